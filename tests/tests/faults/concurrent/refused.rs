@@ -4,9 +4,38 @@
 //! It reports only the first, in the order of docs/reference/format.md: it reads all directories,
 //! locks those to be formatted, and then decides.
 
-use krabka_format_tests::suite::Context;
+use krabka_format_tests::forms::Unavailable;
+use krabka_format_tests::suite::{Context, Suite};
 
-use super::{foreign as foreign_line, hold, in_use, process, take};
+use super::{Broker, REASON, foreign_refusal, lock_directory, locked_lines};
+use crate::OWN_FORMS;
+
+pub(super) fn add(suite: Suite, python: &Result<(), Unavailable>) -> Suite {
+    let suite = cases_in!(
+        suite,
+        &OWN_FORMS,
+        REASON,
+        [
+            refuses_a_locked_foreign_directory_as_foreign,
+            refuses_a_locked_directory_with_leftovers,
+            reports_the_lock_before_a_foreign_directory,
+            reports_the_lock_before_another_cluster,
+            names_the_first_locked_directory,
+            reports_wrong_flags_before_the_lock,
+            reports_the_lock_in_a_dry_run
+        ]
+    );
+    cases_where!(
+        suite,
+        python,
+        &OWN_FORMS,
+        REASON,
+        [
+            reports_the_lock_before_a_broker,
+            reports_a_broker_in_a_dry_run
+        ]
+    )
+}
 
 /// Runs with these arguments, and asserts the exit code, the lines on standard
 /// error, and that nothing is changed.
@@ -23,12 +52,13 @@ fn assert_refused(context: &Context, arguments: &[&str], code: i32, lines: &[Str
 
 /// Checks a foreign directory. A run never locks a foreign directory, so the
 /// lock of another process doesn't matter.
-pub(super) fn foreign(context: &Context) {
+fn refuses_a_locked_foreign_directory_as_foreign(context: &Context) {
     context.write("d1/notes", "");
     context.create("d2");
-    let (d1, d2) = (context.path("d1"), context.path("d2"));
-    let _held = take(&d1);
-    let line = [foreign_line(&d1, "notes")];
+    let d1 = context.path("d1");
+    let d2 = context.path("d2");
+    let _lock = lock_directory(&d1);
+    let line = [foreign_refusal(&d1, "notes")];
     let alone = ["--node-id", "1", "--log-dir", &d1];
     assert_refused(context, &alone, 3, &line);
     let one_of_two = ["--node-id", "1", "--log-dir", &d2, "--log-dir", &d1];
@@ -36,15 +66,15 @@ pub(super) fn foreign(context: &Context) {
     let forced = [&alone[..], &["--ignore-formatted"]].concat();
     assert_refused(context, &forced, 3, &line);
     context.write("d2/__cluster_metadata-0/notes", "");
-    let _held = take(&d2);
+    let _lock = lock_directory(&d2);
     let with_a_log = ["--node-id", "1", "--log-dir", &d2];
     let entry = "__cluster_metadata-0/notes";
-    assert_refused(context, &with_a_log, 3, &[foreign_line(&d2, entry)]);
+    assert_refused(context, &with_a_log, 3, &[foreign_refusal(&d2, entry)]);
 }
 
 /// Checks leftovers of an unfinished run. A run locks a directory with
 /// leftovers like an empty directory.
-pub(super) fn interrupted(context: &Context) {
+fn refuses_a_locked_directory_with_leftovers(context: &Context) {
     context.write("d/meta.properties.tmp", "");
     context.write(
         "d/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint",
@@ -52,29 +82,31 @@ pub(super) fn interrupted(context: &Context) {
     );
     let d = context.path("d");
     let arguments = ["--node-id", "1", "--log-dir", &d];
-    let held = take(&d);
-    assert_refused(context, &arguments, 4, &in_use(&d));
-    drop(held);
+    let lock = lock_directory(&d);
+    assert_refused(context, &arguments, 4, &locked_lines(&d));
+    drop(lock);
     context.run(&arguments).assert_code(0);
 }
 
-pub(super) fn beside_foreign(context: &Context) {
+fn reports_the_lock_before_a_foreign_directory(context: &Context) {
     context.create("d1");
     context.write("d2/notes", "");
-    let (d1, d2) = (context.path("d1"), context.path("d2"));
-    let held = take(&d1);
+    let d1 = context.path("d1");
+    let d2 = context.path("d2");
+    let lock = lock_directory(&d1);
     for (first, second) in [(&d1, &d2), (&d2, &d1)] {
         let arguments = ["--node-id", "1", "--log-dir", first, "--log-dir", second];
-        assert_refused(context, &arguments, 4, &in_use(&d1));
+        assert_refused(context, &arguments, 4, &locked_lines(&d1));
     }
-    drop(held);
+    drop(lock);
     let arguments = ["--node-id", "1", "--log-dir", &d1, "--log-dir", &d2];
-    assert_refused(context, &arguments, 3, &[foreign_line(&d2, "notes")]);
+    assert_refused(context, &arguments, 3, &[foreign_refusal(&d2, "notes")]);
 }
 
-pub(super) fn beside_another_cluster(context: &Context) {
+fn reports_the_lock_before_another_cluster(context: &Context) {
     context.create("d2");
-    let (d1, d2) = (context.path("d1"), context.path("d2"));
+    let d1 = context.path("d1");
+    let d2 = context.path("d2");
     context
         .run(&["--node-id", "1", "--log-dir", &d1])
         .assert_code(0);
@@ -87,35 +119,35 @@ pub(super) fn beside_another_cluster(context: &Context) {
         "--log-dir",
         &d2,
     ];
-    let _held = take(&d2);
-    assert_refused(context, &arguments, 4, &in_use(&d2));
+    let _lock = lock_directory(&d2);
+    assert_refused(context, &arguments, 4, &locked_lines(&d2));
 }
 
 /// Checks that the metadata log directory is locked first, whatever the order
 /// of the other directories is.
-pub(super) fn several(context: &Context) {
+fn names_the_first_locked_directory(context: &Context) {
     let paths = ["d1", "d2", "d3"].map(|name| {
         context.create(name);
         context.path(name)
     });
     let [d1, d2, d3] = &paths;
-    let held: Vec<_> = [d1, d2, d3].map(|path| take(path)).into();
+    let lock: Vec<_> = [d1, d2, d3].map(|path| lock_directory(path)).into();
     let mut arguments = vec!["--node-id", "1"];
     for path in [d3, d1, d2] {
         arguments.extend(["--log-dir", path]);
     }
-    assert_refused(context, &arguments, 4, &in_use(d3));
+    assert_refused(context, &arguments, 4, &locked_lines(d3));
     arguments.extend(["--metadata-log-dir", d2]);
-    assert_refused(context, &arguments, 4, &in_use(d2));
-    drop(held);
+    assert_refused(context, &arguments, 4, &locked_lines(d2));
+    drop(lock);
     context.run(&arguments).assert_code(0);
 }
 
 /// Checks that the command line is checked before any directory.
-pub(super) fn flags(context: &Context) {
+fn reports_wrong_flags_before_the_lock(context: &Context) {
     context.create("d");
     let d = context.path("d");
-    let _held = take(&d);
+    let _lock = lock_directory(&d);
     for wrong in [&["--node-id", "-1"][..], &["--node-id", "1", "--no-such"]] {
         let arguments = [&["--log-dir", d.as_str()], wrong].concat();
         let before = context.tree();
@@ -129,13 +161,14 @@ pub(super) fn flags(context: &Context) {
 /// Checks a dry run. A dry run locks nothing. It reports the locks of other
 /// processes, and ends with the exit code of the real run. It also prints the
 /// states of the directories.
-pub(super) fn dry_run(context: &Context) {
+fn reports_the_lock_in_a_dry_run(context: &Context) {
     context.create("d1");
     context.write("d2/notes", "");
-    let (d1, d2) = (context.path("d1"), context.path("d2"));
+    let d1 = context.path("d1");
+    let d2 = context.path("d2");
     let alone = ["--node-id", "1", "--dry-run", "--log-dir", &d1];
     let both = [&alone[..], &["--log-dir", &d2]].concat();
-    let held = [take(&d1), take(&d2)];
+    let lock = [lock_directory(&d1), lock_directory(&d2)];
     for (arguments, found) in [
         (&alone[..], format!("  {d1}: empty\n")),
         (&both, format!("  {d1}: empty\n  {d2}: foreign\n")),
@@ -144,61 +177,39 @@ pub(super) fn dry_run(context: &Context) {
             .run(arguments)
             .assert_code(4)
             .assert_stdout_contains(&found)
-            .assert_stderr_lines(&in_use(&d1));
+            .assert_stderr_lines(&locked_lines(&d1));
     }
-    drop(held);
+    drop(lock);
     // A run locks neither a formatted directory nor a foreign one.
-    let _held = take(&d2);
+    let _lock = lock_directory(&d2);
     context.run(&alone).assert_code(0).assert_stderr("");
     context
         .run(&both)
         .assert_code(3)
-        .assert_stderr_lines(&[foreign_line(&d2, "notes")]);
+        .assert_stderr_lines(&[foreign_refusal(&d2, "notes")]);
 }
 
-pub(super) fn beside_a_broker(context: &Context) {
+fn reports_the_lock_before_a_broker(context: &Context) {
     context.create("d1");
     context.create("d2");
-    let (d1, d2) = (context.path("d1"), context.path("d2"));
-    let broker = Broker::on(&context.path("d1/.lock"));
-    let held = take(&d2);
+    let d1 = context.path("d1");
+    let d2 = context.path("d2");
+    let broker = Broker::start(&context.path("d1/.lock"));
+    let lock = lock_directory(&d2);
     let arguments = ["--node-id", "1", "--log-dir", &d1, "--log-dir", &d2];
-    assert_refused(context, &arguments, 4, &in_use(&d2));
-    drop(held);
-    assert_refused(context, &arguments, 3, &[broker.line(&d1)]);
+    assert_refused(context, &arguments, 4, &locked_lines(&d2));
+    drop(lock);
+    assert_refused(context, &arguments, 3, &[broker.refusal(&d1)]);
 }
 
 /// Checks that a dry run prints the state of a directory that a broker uses.
-pub(super) fn broker_dry_run(context: &Context) {
+fn reports_a_broker_in_a_dry_run(context: &Context) {
     context.create("d");
     let d = context.path("d");
-    let broker = Broker::on(&context.path("d/.lock"));
+    let broker = Broker::start(&context.path("d/.lock"));
     context
         .run(&["--node-id", "1", "--dry-run", "--log-dir", &d])
         .assert_code(3)
         .assert_stdout_contains(&format!("Log directories:\n  {d}: foreign\n"))
-        .assert_stderr_lines(&[broker.line(&d)]);
-}
-
-/// A process that holds a broker's lock until this value is dropped.
-struct Broker(std::process::Child);
-
-impl Broker {
-    fn on(lock: &str) -> Self {
-        Self(hold(lock))
-    }
-
-    /// Returns the line that refuses the broker's directory.
-    fn line(&self, path: &str) -> String {
-        let foreign = foreign_line(path, ".lock");
-        let holder = process(self.0.id());
-        format!("{foreign} {path}/.lock is locked by {holder}: a broker uses the directory.")
-    }
-}
-
-impl Drop for Broker {
-    fn drop(&mut self) {
-        drop(self.0.stdin.take());
-        self.0.wait().ok();
-    }
+        .assert_stderr_lines(&[broker.refusal(&d)]);
 }

@@ -5,69 +5,75 @@ use krabka_format_tests::forms::{Form, Unavailable};
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::OWN_FORMS;
 use super::mount::Disk;
+use crate::OWN_FORMS;
 
 pub(crate) fn add(suite: Suite, mounts: &Result<(), Unavailable>) -> Suite {
     let reason = "WASI does not show the free space";
     suite
-        .case_where(mounts, &OWN_FORMS, reason, "doctor_sees_full_disks", full)
+        .case_where(
+            mounts,
+            &OWN_FORMS,
+            reason,
+            "doctor_sees_full_disks",
+            doctor_sees_full_disks,
+        )
         .case_where(
             mounts,
             &OWN_FORMS,
             "WASI shows no permissions",
-            "doctor_judges_for_the_owner_if_root_asks",
-            owners,
+            "doctor_as_root_checks_the_permissions_of_the_owner",
+            doctor_as_root_checks_the_permissions_of_the_owner,
         )
         .case_where(
             mounts,
             &[Form::Native],
             "only this form repairs",
-            "repair_fills_no_disk",
-            no_room,
+            "repair_refuses_to_fill_a_disk",
+            repair_refuses_to_fill_a_disk,
         )
 }
 
-fn full(context: &Context) {
+fn doctor_sees_full_disks(context: &Context) {
     let mount = |name: &str, options| {
         context.create(name);
         Disk::mount(context.dir().join(name), options)
     };
     let disks = [mount("d1", "size=1m"), mount("d2", "size=1m,nr_inodes=200")];
     unpack("node-states/base.tar.gz", context.dir());
-    let says = |code, beginning: &str| {
+    let assert_doctor = |code, beginning: &str| {
         let run = context.run(&["doctor", "d1", "d2"]);
         run.assert_code(code);
         assert!(run.stdout.starts_with(beginning), "{run}");
     };
     for (disk, bytes, code, verdict) in [(0, &[0; 4096][..], 3, "fails"), (1, &[], 4, "unknown")] {
         let mut filler = disks[disk].fill(bytes);
-        // The name of the filler's folder would stop a broker.
+        // The name of the filler's directory would stop a broker.
         let name = format!("d{}", disk + 1);
         let [from, to] = ["filler", "remote-log-index-cache"].map(|one| format!("{name}/{one}"));
         let rename = |from, to| std::fs::rename(context.path(from), context.path(to)).unwrap();
         rename(&from, &to);
-        says(code, &format!("{verdict}\n\n{verdict}: {name} is on a "));
+        assert_doctor(code, &format!("{verdict}\n\n{verdict}: {name} is on a "));
         rename(&to, &from);
         filler.remove(1);
         rename(&from, &to);
-        says(4, &format!("unknown\n\nunknown: {name} is on a "));
+        assert_doctor(4, &format!("unknown\n\nunknown: {name} is on a "));
         rename(&to, &from);
         filler.remove_all();
         rename(&from, &to);
-        says(0, "starts\n\nAssumed");
+        assert_doctor(0, "starts\n\nAssumed");
     }
     disks[1].make_read_only();
-    says(3, "degraded\n\ndegraded: d2 is mounted read-only");
+    assert_doctor(3, "degraded\n\ndegraded: d2 is mounted read-only");
     disks[0].make_read_only();
-    says(
+    assert_doctor(
         4,
         "unknown\n\nunknown: d1 is on a file system that is mounted read-only",
     );
 }
 
 /// The accidents `root-partition-copied-with-sudo` and `root-started-once-with-sudo`.
-fn owners(context: &Context) {
+fn doctor_as_root_checks_the_permissions_of_the_owner(context: &Context) {
     unpack("node-states/base.tar.gz", context.dir());
     let verdict_after = |change: &str| {
         shell(change, context.dir());
@@ -90,7 +96,7 @@ fn owners(context: &Context) {
     }
 }
 
-fn no_room(context: &Context) {
+fn repair_refuses_to_fill_a_disk(context: &Context) {
     context.create("d2");
     let _disk = Disk::mount(context.dir().join("d2"), "size=1m");
     unpack("node-states/base.tar.gz", context.dir());

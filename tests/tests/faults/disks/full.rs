@@ -7,7 +7,8 @@ use krabka_format_tests::tree::Tree;
 use serde_json::Value;
 
 use super::mount::Disk;
-use super::{OWN_FORMS, assert_whole, dry_then_real, format};
+use super::{assert_formatted, dry_then_real, format};
+use crate::OWN_FORMS;
 
 const CHECKPOINT: &str = "/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint";
 
@@ -42,7 +43,7 @@ pub(crate) fn add(mut suite: Suite, mounts: &Result<(), Unavailable>) -> Suite {
             // There are enough inodes for the run and for the files that fill
             // the pages.
             let disk = Disk::mount(mount_point(context), "size=128k,nr_inodes=1k");
-            run_out_of(
+            assert_fails_when_full(
                 &disk,
                 &PAGE,
                 room,
@@ -57,7 +58,7 @@ pub(crate) fn add(mut suite: Suite, mounts: &Result<(), Unavailable>) -> Suite {
             "the other forms fail in another operation, and the cases about files cover them";
         suite = suite.case_where(mounts, &OWN_FORMS, reason, &name, move |context| {
             let disk = Disk::mount(mount_point(context), "size=1m,nr_inodes=24");
-            run_out_of(
+            assert_fails_when_full(
                 &disk,
                 &[],
                 room,
@@ -67,23 +68,24 @@ pub(crate) fn add(mut suite: Suite, mounts: &Result<(), Unavailable>) -> Suite {
         });
     }
     let reason = "in a foreign runtime, the limit would also apply to the runtime itself";
-    let suite = suite.case_in(
-        &OWN_FORMS,
-        reason,
-        "reports_the_file_size_limit_of_the_process",
-        limited,
-    );
-    suite.case_in(
-        &[Form::Sandboxed],
-        "only wasmtime reserves addresses",
-        "reports_the_address_space_limit_of_the_process",
-        short_of_addresses,
-    )
+    suite
+        .case_in(
+            &OWN_FORMS,
+            reason,
+            "reports_the_file_size_limit_of_the_process",
+            reports_the_file_size_limit_of_the_process,
+        )
+        .case_in(
+            &[Form::Sandboxed],
+            "only wasmtime reserves addresses",
+            "reports_the_address_space_limit_of_the_process",
+            reports_the_address_space_limit_of_the_process,
+        )
 }
 
 /// Checks the limit that `ulimit -f` sets. The checkpoint at offset 0 is
 /// the first file that exceeds the limit.
-fn limited(context: &Context) {
+fn reports_the_file_size_limit_of_the_process(context: &Context) {
     let run = format(context, "node")
         .under(["prlimit", "--fsize=400"])
         .run();
@@ -93,11 +95,11 @@ fn limited(context: &Context) {
         "A retry cannot help until larger files are allowed (ulimit -f).".to_owned(),
     ]);
     format(context, "node").run().assert_code(0);
-    assert_whole(context, "node");
+    assert_formatted(context, "node");
 }
 
 /// Checks the limit that `ulimit -v` sets.
-fn short_of_addresses(context: &Context) {
+fn reports_the_address_space_limit_of_the_process(context: &Context) {
     let node = format(context, "node");
     let limit = ["prlimit", "--as=4000000000"];
     for (schema, invocation) in [
@@ -116,7 +118,7 @@ fn short_of_addresses(context: &Context) {
         "A retry can help if the cause is temporary.",
     ]);
     node.run().assert_code(0);
-    assert_whole(context, "node");
+    assert_formatted(context, "node");
 }
 
 fn mount_point(context: &Context) -> std::path::PathBuf {
@@ -124,16 +126,22 @@ fn mount_point(context: &Context) -> std::path::PathBuf {
     context.dir().join("disk")
 }
 
-/// Fills the disk with files that contain `piece`, and removes `room` of these files. Then formats
+/// Fills the disk with files that contain `filler_bytes`, and removes `room` of them. Then formats
 /// a directory, and asserts the failure. In `failure`, `~` stands for the log directory. The same
 /// command must finish when there is more room.
-fn run_out_of(disk: &Disk, piece: &[u8], room: usize, context: &Context, failure: &str) {
+fn assert_fails_when_full(
+    disk: &Disk,
+    filler_bytes: &[u8],
+    room: usize,
+    context: &Context,
+    failure: &str,
+) {
     // The run must not change a foreign directory next to the log directory
     // (INV-3).
     context.write("disk/other/topic-0/00000000000000000000.log", "records");
     let other = disk.root().join("other");
     let before = Tree::capture(&other);
-    let mut filler = disk.fill(piece);
+    let mut filler = disk.fill(filler_bytes);
     filler.remove(room);
 
     let run = dry_then_real(context, &format(context, "disk/node"));
@@ -150,8 +158,8 @@ fn run_out_of(disk: &Disk, piece: &[u8], room: usize, context: &Context, failure
             RETRY.to_owned(),
         ])
         .assert_stdout_lines(&announced);
-    let marker = disk.root().join("node/meta.properties");
-    assert!(!marker.exists(), "INV-1\n{run}");
+    let properties = disk.root().join("node/meta.properties");
+    assert!(!properties.exists(), "INV-1\n{run}");
     let differences = before.differences(&Tree::capture(&other));
     assert!(differences.is_empty(), "INV-3\n{differences}");
 
@@ -161,7 +169,7 @@ fn run_out_of(disk: &Disk, piece: &[u8], room: usize, context: &Context, failure
 
     filler.remove_all();
     format(context, "disk/node").run().assert_code(0);
-    assert_whole(context, "disk/node");
+    assert_formatted(context, "disk/node");
     let differences = before.differences(&Tree::capture(&other));
     assert!(differences.is_empty(), "INV-3\n{differences}");
 }

@@ -5,6 +5,7 @@
 use std::fs::{self, File};
 use std::os::unix::fs::{MetadataExt as _, symlink};
 
+use krabka_format_tests::cases;
 use krabka_format_tests::suite::{Context, Suite};
 
 use super::format;
@@ -18,31 +19,25 @@ const NAMES: [&str; 5] = [
     "__cluster_metadata-0",
 ];
 
-/// A case and its name.
-type Case = (&'static str, fn(&Context));
-
 pub(crate) fn add(suite: Suite) -> Suite {
-    let cases: [Case; 6] = [
-        ("never_reads_a_marker_of_two_gibibytes", huge_marker),
-        ("follows_no_link", links),
-        (
-            "never_enters_another_log_directory_through_a_link",
-            partition_link,
-        ),
-        ("escapes_names_in_messages", names),
-        ("refuses_a_directory_with_3000_files", crowd),
-        ("escapes_control_characters_of_a_marker", steering_marker),
-    ];
-    cases
-        .into_iter()
-        .fold(suite, |suite, (name, case)| suite.case(name, case))
+    cases!(
+        suite,
+        [
+            never_reads_a_meta_properties_of_2_gib,
+            follows_no_link,
+            never_enters_another_log_directory_through_a_link,
+            escapes_names_in_messages,
+            refuses_a_directory_with_3000_files,
+            escapes_control_characters_from_meta_properties
+        ]
+    )
 }
 
 /// Runs the formatter with the log directory `d`, and returns standard error.
 /// Asserts that the run exits with 3, prints no control characters, and changes
 /// nothing.
 #[track_caller]
-fn refused(context: &Context) -> String {
+fn assert_refused(context: &Context) -> String {
     let before = context.tree();
     let run = format(context, "d").run();
     run.assert_code(3).assert_stdout("");
@@ -52,9 +47,9 @@ fn refused(context: &Context) -> String {
     run.stderr.clone()
 }
 
-/// Checks a marker of 2 GiB. Its time stamps must not change. The trees are not
+/// Checks that the file's time stamps do not change. The trees are not
 /// compared, because this would read the whole file.
-fn huge_marker(context: &Context) {
+fn never_reads_a_meta_properties_of_2_gib(context: &Context) {
     context.create("d");
     let path = context.dir().join("d/meta.properties");
     let file = File::create(&path).expect("it is created");
@@ -83,7 +78,7 @@ fn huge_marker(context: &Context) {
     assert_eq!(entries.count(), 1);
 }
 
-fn links(context: &Context) {
+fn follows_no_link(context: &Context) {
     context.write("elsewhere/file", "version=1\nnode.id=7\n");
     context.create("elsewhere/directory");
     for name in NAMES {
@@ -96,7 +91,7 @@ fn links(context: &Context) {
             context.create("d");
             let link = context.dir().join("d").join(name);
             symlink(target, &link).expect("a link is made");
-            let stderr = refused(context);
+            let stderr = assert_refused(context);
             let cause = match name {
                 "meta.properties" => "has a meta.properties that is a symlink, which is not \
                      followed. Replace it with the file itself."
@@ -109,7 +104,7 @@ fn links(context: &Context) {
     }
 }
 
-fn partition_link(context: &Context) {
+fn never_enters_another_log_directory_through_a_link(context: &Context) {
     context.write(
         "other/__cluster_metadata-0/00000000000000000000.log",
         "data",
@@ -121,43 +116,43 @@ fn partition_link(context: &Context) {
         context.dir().join(checkpoint),
     )
     .expect("a link is made");
-    let stderr = refused(context);
+    let stderr = assert_refused(context);
     assert!(
         stderr.contains(checkpoint.trim_start_matches("d/")),
         "{stderr}"
     );
 }
 
-fn names(context: &Context) {
+fn escapes_names_in_messages(context: &Context) {
     for name in ["a\nb", "\u{1b}[2J", "\u{9b}31m", "\u{61c}x", "\u{7f}"] {
         context.write(&format!("d/{name}"), "");
     }
-    let stderr = refused(context);
+    let stderr = assert_refused(context);
     assert_eq!(stderr.lines().count(), 1, "{stderr}");
     for shown in ["a\\nb", "\\u{1b}[2J", "\\u{9b}31m", "\\u{61c}x", "\\u{7f}"] {
         assert!(stderr.contains(shown), "{stderr}");
     }
 }
 
-fn crowd(context: &Context) {
+fn refuses_a_directory_with_3000_files(context: &Context) {
     for number in 0..3000 {
         context.write(&format!("d/{number:04}"), "");
     }
     context.write("d/meta.properties.tmp", "");
     context.write("d/bootstrap.json", "");
-    let stderr = refused(context);
+    let stderr = assert_refused(context);
     assert_eq!(stderr.lines().count(), 1, "{stderr}");
     assert!(stderr.contains(" and more, which"), "{stderr}");
 }
 
-fn steering_marker(context: &Context) {
-    for marker in [
+fn escapes_control_characters_from_meta_properties(context: &Context) {
+    for properties in [
         "version=1\nnode.id=1\ncluster.id=\u{1b}[2J\u{9b}x\n",
         "version=1\nnode.id=\u{1b}]0;x\u{7}\ncluster.id=x\n",
         "version=\u{1b}[2J\n",
         "version=1\nnode.id=1\ncluster.id=AQIDBAUGBwgJCgsMDQ4PEA\ndirectory.id=\\u001b[2J\n",
     ] {
-        context.write("d/meta.properties", marker);
-        refused(context);
+        context.write("d/meta.properties", properties);
+        assert_refused(context);
     }
 }

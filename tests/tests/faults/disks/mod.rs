@@ -21,11 +21,8 @@ use krabka_format_tests::memory::Content;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::tree::Tree;
 
-const CLUSTER_ID: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
+pub(crate) const CLUSTER_ID: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
 const DIRECTORY_ID: &str = "MDAwMDAwMDAwMDAwMDAwMA";
-
-/// The forms that can run as another user, and without standard output.
-const OWN_FORMS: [Form; 2] = [Form::Native, Form::Sandboxed];
 
 pub(crate) fn cases(suite: Suite, mounts: &Result<(), Unavailable>) -> Suite {
     let suite = full::add(suite, mounts);
@@ -38,7 +35,7 @@ pub(crate) fn cases(suite: Suite, mounts: &Result<(), Unavailable>) -> Suite {
 
 /// Returns the command that formats the directory `name` of the case. The quorum is dynamic, so the
 /// run writes all files of the default layout.
-fn format(context: &Context, name: &str) -> Invocation {
+pub(crate) fn format(context: &Context, name: &str) -> Invocation {
     let arguments = [
         "--node-id",
         "7",
@@ -57,7 +54,7 @@ fn format(context: &Context, name: &str) -> Invocation {
 
 /// The line that a dry run prints in a foreign runtime, such as Node.js. There, the guest can't
 /// check permissions and free space.
-const NOT_FORESEEN: &str = "Not checked: whether this user may write to the log directories, \
+const NOT_CHECKED: &str = "Not checked: whether this user may write to the log directories, \
     and whether there is room for the files.\n";
 
 /// Runs the command as a dry run, which must change nothing, and then for real. Returns the second
@@ -72,7 +69,7 @@ fn dry_then_real(context: &Context, invocation: &Invocation) -> Run {
     if context.form().is_foreign() && real.code == 4 {
         dry.assert_code(0)
             .assert_stderr("")
-            .assert_stdout_contains(NOT_FORESEEN);
+            .assert_stdout_contains(NOT_CHECKED);
     } else {
         dry.assert_code(real.code).assert_stderr(&real.stderr);
     }
@@ -80,7 +77,7 @@ fn dry_then_real(context: &Context, invocation: &Invocation) -> Run {
 }
 
 /// Returns the content of a directory after an undisturbed run (INV-2).
-fn undisturbed() -> BTreeMap<String, Content> {
+fn expected_contents() -> BTreeMap<String, Content> {
     let context = Context::new(Form::Native);
     format(&context, "d").run().assert_code(0);
     let contents = Tree::capture(&context.dir().join("d")).contents();
@@ -90,10 +87,10 @@ fn undisturbed() -> BTreeMap<String, Content> {
 
 /// Asserts that the directory `name` has the same content as after an undisturbed run.
 #[track_caller]
-fn assert_whole(context: &Context, name: &str) {
+fn assert_formatted(context: &Context, name: &str) {
     let tree = Tree::capture(&context.dir().join(name));
     assert!(
-        tree.contents() == undisturbed(),
+        tree.contents() == expected_contents(),
         "not as after an undisturbed run:\n{tree}"
     );
 }

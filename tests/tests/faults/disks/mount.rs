@@ -8,7 +8,7 @@ use std::{env, fs};
 use krabka_format_tests::forms::Unavailable;
 
 /// The variable that marks a process with its own mount namespace.
-const MARK: &str = "KRABKA_FORMAT_OWN_MOUNTS";
+const NAMESPACE_VARIABLE: &str = "KRABKA_FORMAT_OWN_MOUNTS";
 
 /// Restarts this program in its own mount namespace, unless it already runs in
 /// one. The mounts disappear when the program ends, even if it is killed. No
@@ -16,8 +16,8 @@ const MARK: &str = "KRABKA_FORMAT_OWN_MOUNTS";
 ///
 /// # Errors
 /// If this user may not mount a file system, or `unshare` does not start.
-pub(crate) fn in_a_namespace_of_its_own() -> Result<(), Unavailable> {
-    if env::var_os(MARK).is_some() {
+pub(crate) fn enter_mount_namespace() -> Result<(), Unavailable> {
+    if env::var_os(NAMESPACE_VARIABLE).is_some() {
         return Ok(());
     }
     let unshare = || {
@@ -26,10 +26,10 @@ pub(crate) fn in_a_namespace_of_its_own() -> Result<(), Unavailable> {
         command
     };
     let probe = r#"mount -t tmpfs tmpfs "$0""#;
-    let folder = tempfile::tempdir().expect("there is room for a directory");
+    let directory = tempfile::tempdir().expect("there is room for a directory");
     let permitted = unshare()
         .args(["sh", "-c", probe])
-        .arg(folder.path())
+        .arg(directory.path())
         .stderr(Stdio::null())
         .status();
     let cause = match permitted {
@@ -39,7 +39,7 @@ pub(crate) fn in_a_namespace_of_its_own() -> Result<(), Unavailable> {
             unshare()
                 .arg(program)
                 .args(arguments)
-                .env(MARK, "1")
+                .env(NAMESPACE_VARIABLE, "1")
                 .exec()
                 .to_string()
         }
@@ -76,12 +76,12 @@ impl Disk {
 
     /// Writes files with these bytes until the disk is full.
     pub(crate) fn fill(&self, bytes: &[u8]) -> Filler {
-        let folder = self.root.join("filler");
-        fs::create_dir(&folder).expect("an empty disk has room");
+        let directory = self.root.join("filler");
+        fs::create_dir(&directory).expect("an empty disk has room");
         let mut files = Vec::new();
         loop {
             assert!(files.len() < 1000, "the disk never gets full");
-            let file = folder.join(files.len().to_string());
+            let file = directory.join(files.len().to_string());
             let written = fs::write(&file, bytes);
             if let Err(error) = written {
                 assert_eq!(error.kind(), std::io::ErrorKind::StorageFull);

@@ -5,43 +5,34 @@ use std::os::unix::fs::PermissionsExt as _;
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::{OWN_FORMS, assert_whole, dry_then_real, format};
+use super::{assert_formatted, dry_then_real, format};
+use crate::OWN_FORMS;
 
 const REASON: &str = "cli/same_in_all_forms compares the other forms with these";
 
 /// More bytes than the name of a file can have.
 const TOO_LONG: usize = 300;
 
-/// A case and its name.
-type Case = (&'static str, fn(&Context));
-
 pub(crate) fn add(suite: Suite) -> Suite {
-    let cases: [Case; 12] = [
-        ("refuses_a_file_as_log_directory", file),
-        ("refuses_a_path_below_a_file", below_a_file),
-        ("refuses_a_name_that_is_too_long", too_long),
-        ("creates_missing_parents", parents),
-        ("refuses_a_directory_without_permission", without_permission),
-        ("fails_in_a_directory_that_may_not_be_changed", unchangeable),
-        (
-            "fails_below_a_parent_that_may_not_be_changed",
-            parent_unchangeable,
-        ),
-        (
-            "prints_a_note_about_a_parent_that_may_not_be_synced",
-            parent_unsyncable,
-        ),
-        ("fails_if_leftovers_may_not_be_removed", unremovable),
-        ("fails_in_proc_and_sys", kernel_trees),
-        ("fails_in_a_removed_working_directory", removed),
-        (
-            "leaves_out_a_data_directory_that_cannot_be_opened",
-            left_out,
-        ),
-    ];
-    cases.into_iter().fold(suite, |suite, (name, case)| {
-        suite.case_in(&OWN_FORMS, REASON, name, case)
-    })
+    cases_in!(
+        suite,
+        &OWN_FORMS,
+        REASON,
+        [
+            refuses_a_file_as_log_directory,
+            refuses_a_path_below_a_file,
+            refuses_a_name_that_is_too_long,
+            creates_missing_parents,
+            refuses_a_directory_without_permission,
+            fails_in_a_directory_that_may_not_be_changed,
+            fails_below_a_parent_that_may_not_be_changed,
+            prints_a_note_about_a_parent_that_may_not_be_synced,
+            fails_if_leftovers_may_not_be_removed,
+            fails_in_proc_and_sys,
+            fails_in_a_removed_working_directory,
+            leaves_out_a_data_directory_that_cannot_be_opened
+        ]
+    )
 }
 
 /// Asserts that the metadata log directory `name` cannot be opened, and that
@@ -58,30 +49,30 @@ fn assert_unreadable(context: &Context, name: &str, cause: &str) {
     context.assert_unchanged(&before);
 }
 
-fn file(context: &Context) {
-    allow(context, ".");
+fn refuses_a_file_as_log_directory(context: &Context) {
+    make_writable(context, ".");
     context.write("file", "x");
     assert_unreadable(context, "file", "not a directory");
 }
 
-fn below_a_file(context: &Context) {
-    allow(context, ".");
+fn refuses_a_path_below_a_file(context: &Context) {
+    make_writable(context, ".");
     context.write("file", "x");
     assert_unreadable(context, "file/d", "not a directory");
 }
 
-fn too_long(context: &Context) {
-    allow(context, ".");
+fn refuses_a_name_that_is_too_long(context: &Context) {
+    make_writable(context, ".");
     assert_unreadable(context, &"n".repeat(TOO_LONG), "the file name is too long");
 }
 
-fn parents(context: &Context) {
+fn creates_missing_parents(context: &Context) {
     format(context, "a/b/d").run().assert_code(0);
-    assert_whole(context, "a/b/d");
+    assert_formatted(context, "a/b/d");
 }
 
-fn without_permission(context: &Context) {
-    allow(context, ".");
+fn refuses_a_directory_without_permission(context: &Context) {
+    make_writable(context, ".");
     context.create("d");
     set_mode(context, "d", 0);
     assert_unreadable(context, "d", "permission denied");
@@ -100,15 +91,15 @@ fn assert_not_created(context: &Context, log_directory: &str, entry: &str) {
     context.assert_unchanged(&before);
 }
 
-fn unchangeable(context: &Context) {
-    allow(context, ".");
+fn fails_in_a_directory_that_may_not_be_changed(context: &Context) {
+    make_writable(context, ".");
     context.create("d");
     set_mode(context, "d", 0o555);
     assert_not_created(context, "d", "d/__cluster_metadata-0");
 }
 
-fn parent_unchangeable(context: &Context) {
-    allow(context, ".");
+fn fails_below_a_parent_that_may_not_be_changed(context: &Context) {
+    make_writable(context, ".");
     context.create("p");
     set_mode(context, "p", 0o555);
     assert_not_created(context, "p/d", "p/d");
@@ -116,8 +107,8 @@ fn parent_unchangeable(context: &Context) {
 
 /// Checks a parent directory in which the user may create entries, but which
 /// the user may not open for a sync. A note says that the entry was not synced.
-fn parent_unsyncable(context: &Context) {
-    allow(context, ".");
+fn prints_a_note_about_a_parent_that_may_not_be_synced(context: &Context) {
+    make_writable(context, ".");
     context.create("p");
     set_mode(context, "p", 0o333);
     let invocation = format(context, "p/d").as_nobody();
@@ -127,11 +118,11 @@ fn parent_unsyncable(context: &Context) {
     run.assert_code(0)
         .assert_stderr_contains("directories cannot be synced here.");
     set_mode(context, "p", 0o777);
-    assert_whole(context, "p/d");
+    assert_formatted(context, "p/d");
 }
 
-fn unremovable(context: &Context) {
-    allow(context, ".");
+fn fails_if_leftovers_may_not_be_removed(context: &Context) {
+    make_writable(context, ".");
     context.write(
         "d/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint",
         "",
@@ -146,7 +137,7 @@ fn unremovable(context: &Context) {
 }
 
 /// Checks two trees of the kernel, in which even root can't create a directory.
-fn kernel_trees(context: &Context) {
+fn fails_in_proc_and_sys(context: &Context) {
     for (path, cause) in [
         (
             "/proc/krabka-format",
@@ -162,7 +153,7 @@ fn kernel_trees(context: &Context) {
     }
 }
 
-fn removed(context: &Context) {
+fn fails_in_a_removed_working_directory(context: &Context) {
     let script = r#"mkdir gone; cd gone; rmdir ../gone; exec "$0" "$@""#;
     for flags in [&[][..], &["--dry-run"]] {
         context
@@ -180,24 +171,25 @@ fn removed(context: &Context) {
 
 /// Checks that unreadable data directories are left out, like failed disks in
 /// Kafka.
-fn left_out(context: &Context) {
-    allow(context, ".");
+fn leaves_out_a_data_directory_that_cannot_be_opened(context: &Context) {
+    make_writable(context, ".");
     context.write("file", "x");
     context.create("shut");
     set_mode(context, "shut", 0);
-    let (file, shut) = (context.path("file"), context.path("shut"));
+    let file = context.path("file");
+    let forbidden = context.path("shut");
     let run = format(context, "d")
-        .arguments(["--log-dir", &file, "--log-dir", &shut])
+        .arguments(["--log-dir", &file, "--log-dir", &forbidden])
         .as_nobody()
         .run();
     run.assert_code(0)
         .assert_stderr_lines(&[
             format!("cannot open {file}: not a directory"),
-            format!("cannot open {shut}: permission denied"),
+            format!("cannot open {forbidden}: permission denied"),
         ])
         .assert_stdout_lines(&[
             format!("I/O error trying to read log directory {file}. Ignoring..."),
-            format!("I/O error trying to read log directory {shut}. Ignoring..."),
+            format!("I/O error trying to read log directory {forbidden}. Ignoring..."),
             format!(
                 "Formatting dynamic metadata voter directory {} with metadata.version 4.3-IV0.",
                 context.path("d")
@@ -207,11 +199,11 @@ fn left_out(context: &Context) {
                 super::CLUSTER_ID
             ),
         ]);
-    assert_whole(context, "d");
+    assert_formatted(context, "d");
 }
 
 /// Lets every user change a directory.
-fn allow(context: &Context, name: &str) {
+fn make_writable(context: &Context, name: &str) {
     set_mode(context, name, 0o777);
 }
 

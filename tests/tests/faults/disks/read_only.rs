@@ -8,36 +8,28 @@ use krabka_format_tests::suite::{Context, Suite};
 
 use super::mount::Disk;
 use super::{dry_then_real, format};
+use crate::OWN_FORMS;
 
-/// A case and its name.
-type Case = (&'static str, fn(&Context));
-
-pub(crate) fn add(mut suite: Suite, mounts: &Result<(), Unavailable>) -> Suite {
-    let cases: [Case; 5] = [
-        ("fails_to_create_a_directory_on_a_read_only_disk", absent),
-        (
-            "fails_to_format_an_empty_directory_on_a_read_only_disk",
-            empty,
-        ),
-        ("fails_to_remove_leftovers_on_a_read_only_disk", interrupted),
-        (
-            "refuses_a_formatted_directory_on_a_read_only_disk",
-            formatted,
-        ),
-        (
-            "ignores_a_formatted_directory_on_a_read_only_disk",
-            formatted_and_ignored,
-        ),
-    ];
-    for (name, case) in cases {
-        suite = suite.case_where(mounts, &Form::ALL, "", name, case);
-    }
+pub(crate) fn add(suite: Suite, mounts: &Result<(), Unavailable>) -> Suite {
+    let suite = cases_where!(
+        suite,
+        mounts,
+        &Form::ALL,
+        "",
+        [
+            fails_to_create_a_directory_on_a_read_only_disk,
+            fails_to_format_an_empty_directory_on_a_read_only_disk,
+            fails_to_remove_leftovers_on_a_read_only_disk,
+            refuses_a_formatted_directory_on_a_read_only_disk,
+            ignores_a_formatted_directory_on_a_read_only_disk
+        ]
+    );
     suite.case_where(
         mounts,
-        &[Form::Native, Form::Sandboxed],
+        &OWN_FORMS,
         "WASI has no permissions",
         "prints_no_note_about_a_secret_on_a_read_only_disk",
-        secret,
+        prints_no_note_about_a_secret_on_a_read_only_disk,
     )
 }
 
@@ -74,22 +66,22 @@ fn assert_refused(context: &Context, operation: &str, name: &str) {
     context.assert_unchanged(&before);
 }
 
-fn absent(context: &Context) {
+fn fails_to_create_a_directory_on_a_read_only_disk(context: &Context) {
     let _disk = read_only(context, || {});
     assert_refused(context, "create", "disk/d");
 }
 
-fn empty(context: &Context) {
+fn fails_to_format_an_empty_directory_on_a_read_only_disk(context: &Context) {
     let _disk = read_only(context, || context.create("disk/d"));
     assert_refused(context, "create", "disk/d/__cluster_metadata-0");
 }
 
-fn interrupted(context: &Context) {
+fn fails_to_remove_leftovers_on_a_read_only_disk(context: &Context) {
     let _disk = read_only(context, || context.write("disk/d/bootstrap.json", "{"));
     assert_refused(context, "remove", "disk/d/bootstrap.json");
 }
 
-fn formatted(context: &Context) {
+fn refuses_a_formatted_directory_on_a_read_only_disk(context: &Context) {
     let _disk = read_only(context, || {
         format(context, "disk/d").run().assert_code(0);
     });
@@ -104,7 +96,7 @@ fn formatted(context: &Context) {
 }
 
 /// Checks that a run over formatted directories changes nothing (INV-5).
-fn formatted_and_ignored(context: &Context) {
+fn ignores_a_formatted_directory_on_a_read_only_disk(context: &Context) {
     let _disk = read_only(context, || {
         format(context, "disk/d").run().assert_code(0);
     });
@@ -120,7 +112,7 @@ fn formatted_and_ignored(context: &Context) {
 /// Checks that there is no note about a credential file that all users can read, if its disk is
 /// read-only. In a container, nobody can change the mode of such a file. So the note would appear
 /// at each start, and would not help.
-fn secret(context: &Context) {
+fn prints_no_note_about_a_secret_on_a_read_only_disk(context: &Context) {
     let disk = read_only(context, || {
         context.write("disk/users", "SCRAM-SHA-256=[name=a,password=p]");
         for (name, mode) in [("", 0o755), ("disk", 0o755), ("disk/users", 0o644)] {

@@ -7,23 +7,24 @@ use krabka_format_tests::forms::{Form, Run, Unavailable};
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::tree::Tree;
 
-use super::fixture::{self, Scene};
+use super::fixture::{self, InitialDisk};
 use super::strace;
+use crate::OWN_FORMS;
 
 /// The system calls of the native binary, with and without `--sandbox`. Each has the operation in
 /// the message, and the possible errors.
 const CALLS: [(&str, &str, &[&str]); 8] = [
-    ("mkdirat", "create", OF_A_NEW_ENTRY),
-    ("openat2", "create", OF_A_NEW_ENTRY),
-    ("write", "write", OF_A_WRITE),
-    ("writev", "write", OF_A_WRITE),
-    ("fsync", "sync", OF_A_SYNC),
-    ("unlinkat", "remove", OF_A_REMOVAL),
-    ("renameat", "rename", OF_A_RENAME),
-    ("renameat2", "rename", OF_A_RENAME),
+    ("mkdirat", "create", CREATE_ERRORS),
+    ("openat2", "create", CREATE_ERRORS),
+    ("write", "write", WRITE_ERRORS),
+    ("writev", "write", WRITE_ERRORS),
+    ("fsync", "sync", SYNC_ERRORS),
+    ("unlinkat", "remove", REMOVE_ERRORS),
+    ("renameat", "rename", RENAME_ERRORS),
+    ("renameat2", "rename", RENAME_ERRORS),
 ];
 
-const OF_A_NEW_ENTRY: &[&str] = &[
+const CREATE_ERRORS: &[&str] = &[
     "ENOSPC",
     "EDQUOT",
     "EIO",
@@ -39,7 +40,7 @@ const OF_A_NEW_ENTRY: &[&str] = &[
     "EINTR",
     "ENOENT",
 ];
-const OF_A_WRITE: &[&str] = &[
+const WRITE_ERRORS: &[&str] = &[
     "ENOSPC",
     "EDQUOT",
     "EIO",
@@ -48,11 +49,11 @@ const OF_A_WRITE: &[&str] = &[
     "ENODEV",
     "EREMOTEIO",
 ];
-const OF_A_SYNC: &[&str] = &["EIO", "ENOSPC", "EDQUOT", "ESTALE", "ETIMEDOUT"];
-const OF_A_REMOVAL: &[&str] = &[
+const SYNC_ERRORS: &[&str] = &["EIO", "ENOSPC", "EDQUOT", "ESTALE", "ETIMEDOUT"];
+const REMOVE_ERRORS: &[&str] = &[
     "EIO", "EACCES", "EROFS", "EPERM", "EBUSY", "ENOMEM", "ESTALE", "ENOTCONN", "EINTR",
 ];
-const OF_A_RENAME: &[&str] = &[
+const RENAME_ERRORS: &[&str] = &[
     "ENOSPC", "EDQUOT", "EIO", "EACCES", "EROFS", "EBUSY", "EUCLEAN", "EBADMSG", "EINTR",
 ];
 
@@ -85,7 +86,7 @@ fn cause(errno: &str) -> &'static str {
 }
 
 /// Returns whether a retry can help without a manual change.
-fn is_passing(errno: &str) -> bool {
+fn is_transient(errno: &str) -> bool {
     match errno {
         "ENOSPC" | "EDQUOT" | "EIO" | "EMFILE" | "ENFILE" | "ENOMEM" | "ESTALE" | "ETIMEDOUT"
         | "ENOTCONN" | "ENODEV" | "EINTR" | "ENOENT" | "EREMOTEIO" => true,
@@ -105,38 +106,24 @@ pub(crate) fn last_lines(run: &Run) -> (&str, &str) {
 
 pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
     let reason = "a foreign runtime makes other calls too";
-    let forms = [Form::Native, Form::Sandboxed];
-    let name = "slow_finishes_the_job_after_a_fault_at_any_call";
-    let interrupted = "slow_advises_a_retry_after_an_interrupted_open";
-    suite
-        .case_where(traced, &forms, reason, name, each_call_may_fail)
-        .case_where(traced, &forms, reason, interrupted, interrupted_opens)
-        .case_where(
-            traced,
-            &forms,
-            reason,
-            "repeats_an_interrupted_lock",
-            interrupted_locks,
-        )
-        .case_where(
-            traced,
-            &forms,
-            reason,
-            "slow_refuses_a_nested_directory_even_if_a_call_fails",
-            nested,
-        )
-        .case_where(
-            traced,
-            &forms,
-            reason,
-            "formats_even_if_a_line_cannot_be_printed",
-            unprinted,
-        )
+    cases_where!(
+        suite,
+        traced,
+        &OWN_FORMS,
+        reason,
+        [
+            slow_finishes_the_job_after_a_fault_at_any_call,
+            slow_advises_a_retry_after_an_interrupted_open,
+            repeats_an_interrupted_lock,
+            slow_refuses_a_nested_directory_even_if_a_call_fails,
+            formats_even_if_a_line_cannot_be_printed
+        ]
+    )
 }
 
 /// Checks that a run does its work if it cannot print a line. Only a lost line of standard output
 /// changes the exit code.
-fn unprinted(context: &Context) {
+fn formats_even_if_a_line_cannot_be_printed(context: &Context) {
     let call = if context.form() == Form::Native {
         "write"
     } else {
@@ -166,34 +153,35 @@ fn unprinted(context: &Context) {
 
 /// Checks that an interrupted lock is requested again, and that all directories
 /// get locked.
-fn interrupted_locks(context: &Context) {
-    let whole = fixture::undisturbed();
-    for scene in Scene::ALL {
-        scene.set(context);
+fn repeats_an_interrupted_lock(context: &Context) {
+    let complete = fixture::complete_contents();
+    for initial in InitialDisk::ALL {
+        initial.create(context);
         let invocation = fixture::invocation(context);
         let calls = strace::calls(context, &invocation, "flock").len();
         assert!(calls >= 2, "{calls} locks");
         for number in 1..=calls {
-            scene.set(context);
+            initial.create(context);
             let (run, traced) =
                 strace::inject_and_trace(context, &invocation, "flock", "error=EINTR", number);
-            let what = format!("flock {number} of {calls} is interrupted");
-            assert_eq!(run.code, 0, "{what}\n{run}");
+            let label = format!("flock {number} of {calls} is interrupted");
+            assert_eq!(run.code, 0, "{label}\n{run}");
             let ended = |end: &str| traced.lines().filter(|line| line.ends_with(end)).count();
-            assert_eq!(ended("(INJECTED)"), 1, "{what}: {traced}");
-            assert_eq!(ended(" = 0"), calls, "{what}: {traced}");
-            fixture::check_left(context, &whole, &what);
+            assert_eq!(ended("(INJECTED)"), 1, "{label}: {traced}");
+            assert_eq!(ended(" = 0"), calls, "{label}: {traced}");
+            fixture::assert_consistent(context, &complete, &label);
         }
     }
 }
 
 /// Checks a link into another log directory. Only the directories above the
 /// link's target reveal the nesting. If they cannot be read, the run must fail.
-fn nested(context: &Context) {
+fn slow_refuses_a_nested_directory_even_if_a_call_fails(context: &Context) {
     let inner = "outer/__cluster_metadata-0";
     context.create(inner);
     symlink(inner, context.dir().join("link")).expect("a link is made");
-    let (outer, link) = (context.path("outer"), context.path("link"));
+    let outer = context.path("outer");
+    let link = context.path("link");
     let arguments = ["--node-id", "7", "--log-dir", &outer, "--log-dir", &link];
     let invocation = context.invocation(&arguments);
     let before = Tree::capture(&context.dir().join("outer"));
@@ -201,9 +189,9 @@ fn nested(context: &Context) {
     for call in ["openat", "openat2", "statx"] {
         for errno in ["EMFILE", "ENOMEM", "EINTR"] {
             for number in 1.. {
-                let what = format!("error={errno}");
+                let label = format!("error={errno}");
                 let (run, traced) =
-                    strace::inject_and_trace(context, &invocation, call, &what, number);
+                    strace::inject_and_trace(context, &invocation, call, &label, number);
                 if !traced.contains("(INJECTED)") {
                     break;
                 }
@@ -223,57 +211,61 @@ fn nested(context: &Context) {
 /// Checks that a run does not misjudge the state of a directory if a call is
 /// interrupted. The run advises a retry, or succeeds if it does not need the
 /// result of the call.
-fn interrupted_opens(context: &Context) {
-    let whole = fixture::undisturbed();
-    let scene = Scene::Interrupted;
-    scene.set(context);
+fn slow_advises_a_retry_after_an_interrupted_open(context: &Context) {
+    let complete = fixture::complete_contents();
+    let initial = InitialDisk::Interrupted;
+    initial.create(context);
     let invocation = fixture::invocation(context);
     let calls = strace::calls(context, &invocation, "openat2").len();
     let mut ended = 0;
     for number in 1..=calls {
-        scene.set(context);
+        initial.create(context);
         let run = strace::inject(&invocation, "openat2", "error=EINTR", number);
-        let what = format!("openat2 {number} of {calls} is interrupted");
+        let label = format!("openat2 {number} of {calls} is interrupted");
         let (cause, retry) = last_lines(&run);
-        let is_clear = cause.ends_with(": interrupted") && retry == "A retry can help at once.";
-        assert!(run.code == 0 || run.code == 4 && is_clear, "{what}\n{run}");
+        let advises_retry =
+            cause.ends_with(": interrupted") && retry == "A retry can help at once.";
+        assert!(
+            run.code == 0 || run.code == 4 && advises_retry,
+            "{label}\n{run}"
+        );
         ended += usize::from(run.code == 4);
-        fixture::check_left(context, &whole, &what);
-        fixture::check_finished(context, &whole, &what);
+        fixture::assert_consistent(context, &complete, &label);
+        fixture::assert_rerun_finishes(context, &complete, &label);
     }
     assert!(ended >= 10, "only {ended} of {calls} calls end a run");
 }
 
-fn each_call_may_fail(context: &Context) {
-    let whole = fixture::undisturbed();
-    let scene = Scene::Interrupted;
+fn slow_finishes_the_job_after_a_fault_at_any_call(context: &Context) {
+    let complete = fixture::complete_contents();
+    let initial = InitialDisk::Interrupted;
     let mut failed = 0;
     for (call, operation, errors) in CALLS {
-        scene.set(context);
+        initial.create(context);
         let invocation = fixture::invocation(context);
         let calls = strace::calls(context, &invocation, call);
-        let ours: Vec<usize> = (1..)
+        let call_numbers: Vec<usize> = (1..)
             .zip(&calls)
-            .filter(|(_, line)| is_ours(call, line))
+            .filter(|(_, line)| changes_log_directory(call, line))
             .map(|(number, _)| number)
             .collect();
         // Each error is injected once, and each time at the next call.
-        for (errno, number) in errors.iter().zip(ours.iter().cycle()) {
-            scene.set(context);
+        for (errno, number) in errors.iter().zip(call_numbers.iter().cycle()) {
+            initial.create(context);
             let run = strace::inject(&invocation, call, &format!("error={errno}"), *number);
-            let what = format!("{call} {number} fails with {errno}");
+            let label = format!("{call} {number} fails with {errno}");
             let (line, retry) = last_lines(&run);
-            assert_eq!(run.code, 4, "{what}\n{run}");
+            assert_eq!(run.code, 4, "{label}\n{run}");
             assert!(
                 line.starts_with(&format!("cannot {operation} {}", context.path("above")))
                     && line.ends_with(cause(errno)),
-                "{what}\n{run}"
+                "{label}\n{run}"
             );
-            let can_help = if is_passing(errno) { "can" } else { "cannot" };
+            let can_help = if is_transient(errno) { "can" } else { "cannot" };
             let begins = format!("A retry {can_help} help ");
-            assert!(retry.starts_with(&begins), "{what}\n{run}");
-            fixture::check_left(context, &whole, &what);
-            fixture::check_finished(context, &whole, &what);
+            assert!(retry.starts_with(&begins), "{label}\n{run}");
+            fixture::assert_consistent(context, &complete, &label);
+            fixture::assert_rerun_finishes(context, &complete, &label);
             failed += 1;
         }
     }
@@ -281,7 +273,7 @@ fn each_call_may_fail(context: &Context) {
 }
 
 /// Returns whether a call changes a log directory.
-fn is_ours(call: &str, line: &str) -> bool {
+fn changes_log_directory(call: &str, line: &str) -> bool {
     let is_stream = ["(1,", "(2,"].iter().any(|stream| line.contains(stream));
     match call {
         "openat2" => line.contains("O_CREAT"),

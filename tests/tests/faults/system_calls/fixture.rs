@@ -8,12 +8,11 @@ use krabka_format_tests::memory::Content;
 use krabka_format_tests::suite::Context;
 use krabka_format_tests::tree::Tree;
 
-const CLUSTER_ID: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
-const DIRECTORY_ID: &str = "MDAwMDAwMDAwMDAwMDAwMA";
+use crate::disks::{CLUSTER_ID, format};
 
 /// The disk before a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Scene {
+pub(crate) enum InitialDisk {
     /// The log directories do not exist, and neither does the directory above
     /// them.
     Absent,
@@ -21,7 +20,7 @@ pub(crate) enum Scene {
     Interrupted,
 }
 
-impl Scene {
+impl InitialDisk {
     pub(crate) const ALL: [Self; 2] = [Self::Absent, Self::Interrupted];
 
     pub(crate) const fn name(self) -> &'static str {
@@ -32,7 +31,7 @@ impl Scene {
     }
 
     /// Rebuilds the disk as it must be before the run.
-    pub(crate) fn set(self, context: &Context) {
+    pub(crate) fn create(self, context: &Context) {
         fs::remove_dir_all(context.dir().join("above")).ok();
         if self == Self::Interrupted {
             context.write("above/metadata/bootstrap.json", "{");
@@ -50,26 +49,11 @@ impl Scene {
 
 /// Returns the command of the run.
 pub(crate) fn invocation(context: &Context) -> Invocation {
-    let arguments = [
-        "--node-id",
-        "7",
-        "--cluster-id",
-        CLUSTER_ID,
-        "--directory-id",
-        DIRECTORY_ID,
-        "--standalone",
-        "--controller-listener",
-        "localhost:9093",
-        "--log-dir",
-        &context.path("above/metadata"),
-        "--log-dir",
-        &context.path("above/data"),
-    ];
-    context.invocation(&arguments).at(0)
+    format(context, "above/metadata").arguments(["--log-dir", &context.path("above/data")])
 }
 
 /// Returns the content of the metadata log directory after an undisturbed run.
-pub(crate) fn undisturbed() -> BTreeMap<String, Content> {
+pub(crate) fn complete_contents() -> BTreeMap<String, Content> {
     let context = Context::new(Form::Native);
     invocation(&context).run().assert_code(0);
     contents(&context, "above/metadata").expect("it is there")
@@ -83,43 +67,51 @@ fn contents(context: &Context, name: &str) -> Option<BTreeMap<String, Content>> 
 /// Checks the disk after any disturbance. A directory with a `meta.properties`
 /// must be complete (INV-1), and foreign files must be unchanged (INV-3).
 #[track_caller]
-pub(crate) fn check_left(context: &Context, whole: &BTreeMap<String, Content>, what: &str) {
-    let marker = |name: &str| context.dir().join(name).join("meta.properties").exists();
-    if marker("above/metadata") {
-        let left = contents(context, "above/metadata");
-        assert_eq!(left.as_ref(), Some(whole), "INV-1: {what}");
+pub(crate) fn assert_consistent(
+    context: &Context,
+    complete: &BTreeMap<String, Content>,
+    label: &str,
+) {
+    let is_formatted = |name: &str| context.dir().join(name).join("meta.properties").exists();
+    if is_formatted("above/metadata") {
+        let actual = contents(context, "above/metadata");
+        assert_eq!(actual.as_ref(), Some(complete), "INV-1: {label}");
         assert!(
-            marker("above/data"),
-            "the metadata log directory was published first: {what}"
+            is_formatted("above/data"),
+            "the metadata log directory was published first: {label}"
         );
     }
-    if marker("above/data") {
-        check_data(context, what);
+    if is_formatted("above/data") {
+        assert_data_directory(context, label);
     }
     let neighbour = fs::read(context.dir().join("neighbour")).expect("it is there");
-    assert_eq!(neighbour, b"not ours", "INV-3: {what}");
+    assert_eq!(neighbour, b"not ours", "INV-3: {label}");
 }
 
 #[track_caller]
-fn check_data(context: &Context, what: &str) {
+fn assert_data_directory(context: &Context, label: &str) {
     let tree = Tree::capture(&context.dir().join("above/data"));
-    assert_eq!(tree.paths(), ["meta.properties"], "INV-1: {what}");
+    assert_eq!(tree.paths(), ["meta.properties"], "INV-1: {label}");
     let properties = context.meta_properties("above/data");
-    assert_eq!(properties["cluster.id"], CLUSTER_ID, "INV-6: {what}");
-    assert_eq!(properties["node.id"], "7", "INV-6: {what}");
+    assert_eq!(properties["cluster.id"], CLUSTER_ID, "INV-6: {label}");
+    assert_eq!(properties["node.id"], "7", "INV-6: {label}");
 }
 
 /// Checks INV-2: the same command finishes the job.
 #[track_caller]
-pub(crate) fn check_finished(context: &Context, whole: &BTreeMap<String, Content>, what: &str) {
+pub(crate) fn assert_rerun_finishes(
+    context: &Context,
+    complete: &BTreeMap<String, Content>,
+    label: &str,
+) {
     let was_done = context
         .dir()
         .join("above/metadata/meta.properties")
         .exists();
     let run = invocation(context).run();
     let expected = if was_done { 3 } else { 0 };
-    assert_eq!(run.code, expected, "INV-2: {what}\n{run}");
-    let left = contents(context, "above/metadata");
-    assert_eq!(left.as_ref(), Some(whole), "INV-2: {what}");
-    check_data(context, what);
+    assert_eq!(run.code, expected, "INV-2: {label}\n{run}");
+    let actual = contents(context, "above/metadata");
+    assert_eq!(actual.as_ref(), Some(complete), "INV-2: {label}");
+    assert_data_directory(context, label);
 }

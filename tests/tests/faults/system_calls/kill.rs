@@ -1,11 +1,12 @@
 //! Kills a format at each system call that opens, changes or syncs a file. A rerun must finish the
 //! job.
 
-use krabka_format_tests::forms::{Form, Unavailable};
+use krabka_format_tests::forms::Unavailable;
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::fixture::{self, Scene};
+use super::fixture::{self, InitialDisk};
 use super::strace;
+use crate::OWN_FORMS;
 
 /// The calls of both forms. Each form makes some of them.
 const CALLS: [&str; 8] = [
@@ -24,33 +25,32 @@ const KILLED: i32 = 128 + 9;
 
 pub(crate) fn add(mut suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
     let reason = "a foreign runtime makes other calls too";
-    for scene in Scene::ALL {
+    for initial in InitialDisk::ALL {
         let name = format!(
             "slow_finishes_the_job_after_a_kill_at_any_call_over_{}",
-            scene.name()
+            initial.name()
         );
-        let forms = [Form::Native, Form::Sandboxed];
-        suite = suite.case_where(traced, &forms, reason, &name, move |context| {
-            killed_at_every_call(context, scene);
+        suite = suite.case_where(traced, &OWN_FORMS, reason, &name, move |context| {
+            kill_at_every_call(context, initial);
         });
     }
     suite
 }
 
-fn killed_at_every_call(context: &Context, scene: Scene) {
-    let whole = fixture::undisturbed();
+fn kill_at_every_call(context: &Context, initial: InitialDisk) {
+    let complete = fixture::complete_contents();
     let mut killed = 0;
     for call in CALLS {
-        scene.set(context);
+        initial.create(context);
         let invocation = fixture::invocation(context);
         let calls = strace::calls(context, &invocation, call).len();
         for number in 1..=calls {
-            scene.set(context);
+            initial.create(context);
             let run = strace::inject(&invocation, call, "signal=KILL", number);
-            let what = format!("killed at {call} {number} of {calls}");
-            assert_eq!(run.code, KILLED, "{what}\n{run}");
-            fixture::check_left(context, &whole, &what);
-            fixture::check_finished(context, &whole, &what);
+            let label = format!("killed at {call} {number} of {calls}");
+            assert_eq!(run.code, KILLED, "{label}\n{run}");
+            fixture::assert_consistent(context, &complete, &label);
+            fixture::assert_rerun_finishes(context, &complete, &label);
             killed += 1;
         }
     }

@@ -4,18 +4,18 @@
 use std::process::Command;
 
 use krabka_format_tests::command_line::{CLUSTER, invocation};
-use krabka_format_tests::forms::{Form, Unavailable, require_root};
+use krabka_format_tests::forms::{Unavailable, require_root};
 use krabka_format_tests::golden::shell;
 use krabka_format_tests::suite::{Context, Suite};
 
 use super::strace;
+use crate::OWN_FORMS;
 
 /// Each state of the disk lasts until one of these calls.
 const CALLS: [&str; 4] = ["mkdirat", "fchown", "fsync", "renameat2"];
 
 pub(crate) fn add(mut suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
     let needed = traced.clone().and(require_root("only root changes owners"));
-    let forms = [Form::Native, Form::Sandboxed];
     for (layout, flag) in [
         ("kafka", "--kafka-version 4.3.1"),
         ("krabka", "--krabka-version 1.0"),
@@ -23,7 +23,7 @@ pub(crate) fn add(mut suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
         let name = format!("slow_root_leaves_no_entry_of_its_own_in_the_layout_of_{layout}");
         suite = suite.case_where(
             &needed,
-            &forms,
+            &OWN_FORMS,
             "WASI has no owners",
             &name,
             move |context| {
@@ -59,9 +59,9 @@ fn interrupt_each_call(context: &Context, layout: &str) {
     };
     reset();
     format.clone().run().assert_code(0);
-    let whole = list_volume(context);
-    let is_given_away = |entry: &String| entry.starts_with("1000:2000 ");
-    assert!(whole.iter().all(is_given_away), "{whole:#?}");
+    let complete = list_volume(context);
+    let has_volume_owner = |entry: &String| entry.starts_with("1000:2000 ");
+    assert!(complete.iter().all(has_volume_owner), "{complete:#?}");
 
     for call in CALLS {
         reset();
@@ -71,7 +71,7 @@ fn interrupt_each_call(context: &Context, layout: &str) {
             reset();
             strace::inject(&format, call, "signal=KILL", number).assert_code(128 + 9);
             format.clone().run().assert_code(0);
-            assert_eq!(list_volume(context), whole, "killed at {call} {number}");
+            assert_eq!(list_volume(context), complete, "killed at {call} {number}");
         }
     }
 }

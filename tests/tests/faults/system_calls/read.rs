@@ -2,9 +2,11 @@
 
 use std::fs;
 
-use krabka_format_tests::forms::{Form, Unavailable, require_root};
+use krabka_format_tests::forms::{Unavailable, require_root};
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
+
+use crate::OWN_FORMS;
 
 const SEGMENT: &str = "00000000000000000000.log";
 
@@ -13,19 +15,20 @@ pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
     let root = require_root("strace -P reads the descriptors of a process that is not dumpable");
     suite.case_where(
         &traced.clone().and(root),
-        &[Form::Native, Form::Sandboxed],
+        &OWN_FORMS,
         "a foreign runtime makes other calls too",
         "prints_one_line_for_a_log_that_fails_before_its_end",
-        each_read_may_fail,
+        prints_one_line_for_a_log_that_fails_before_its_end,
     )
 }
 
 /// Fails each read of the log in turn. The last read finds the end of the log.
-fn each_read_may_fail(context: &Context) {
+fn prints_one_line_for_a_log_that_fails_before_its_end(context: &Context) {
     let batch = golden::bytes("kafka-4.4.0/dump/starts-at-7/00000000000000000007.log");
     let batches = (0..5000_u64).flat_map(|offset| [&offset.to_be_bytes(), &batch[8..72]].concat());
     context.write(SEGMENT, batches.collect::<Vec<u8>>());
-    let (log, path) = (context.path("trace"), context.path(SEGMENT));
+    let log = context.path("trace");
+    let path = context.path(SEGMENT);
     let invocation = context.invocation(&["dump", "--verify", SEGMENT]);
     for number in 1.. {
         let inject = format!("inject=read,readv:error=EIO:when={number}");

@@ -20,11 +20,16 @@ const CALLS: [&str; 6] = [
 ];
 
 pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
-    let (forms, reason) = (&[Form::Native], "only this form repairs");
-    let name = "slow_repair_finishes_the_job_after_a_kill_at_any_call";
-    let suite = suite.case_where(traced, forms, reason, name, killed);
-    let name = "repair_holds_the_lock_of_the_node_until_its_last_rename";
-    suite.case_where(traced, forms, reason, name, holds_the_lock)
+    cases_where!(
+        suite,
+        traced,
+        &[Form::Native],
+        "only this form repairs",
+        [
+            slow_repair_finishes_the_job_after_a_kill_at_any_call,
+            repair_holds_the_lock_of_the_node_until_its_last_rename
+        ]
+    )
 }
 
 /// Empties a `meta.properties`, and returns the command that `doctor` prints.
@@ -32,17 +37,15 @@ fn damage(context: &Context) -> Invocation {
     shell("rm -rf d1 d2", context.dir());
     node_state("meta-empty-d2", context.dir());
     // Any other user than root can create only files of its own.
-    shell(
-        "[ $(id -u) != 0 ] || chown -R 1234:5678 d1 d2",
-        context.dir(),
-    );
+    let script = "[ $(id -u) != 0 ] || chown -R 1234:5678 d1 d2";
+    shell(script, context.dir());
     let answer = context.run(&["doctor", "--json", "d1", "d2"]).stdout;
     let answer: Value = serde_json::from_str(&answer).unwrap();
     let command = answer["findings"][0]["command"].as_str().unwrap();
     context.invocation(&command.split(' ').skip(1).collect::<Vec<_>>())
 }
 
-fn killed(context: &Context) {
+fn slow_repair_finishes_the_job_after_a_kill_at_any_call(context: &Context) {
     let mut killed = 0;
     for call in CALLS {
         for number in 1..=strace::calls(context, &damage(context), call).len() {
@@ -60,12 +63,12 @@ fn killed(context: &Context) {
             killed += 1;
         }
     }
-    // It creates three folders, and renames the record twice and two files once.
+    // It creates three directories, and renames the record twice and two files once.
     assert!(killed > 7, "killed only {killed} times");
 }
 
 /// POSIX: a process loses its record locks on a file when it closes any descriptor of that file.
-fn holds_the_lock(context: &Context) {
+fn repair_holds_the_lock_of_the_node_until_its_last_rename(context: &Context) {
     let repair = damage(context);
     shell("touch d1/.lock d2/.lock", context.dir());
     let log = context.path("trace");

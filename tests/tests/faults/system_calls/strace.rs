@@ -83,10 +83,10 @@ fn name(line: &str) -> Option<&str> {
     name.chars().all(is_name).then_some(name)
 }
 
-/// Runs a command, and injects `what` at one of its calls named `call`. `number` selects the call,
+/// Runs a command, and injects `fault` at one of its calls named `call`. `number` selects the call,
 /// counted from 1.
-pub(crate) fn inject(invocation: &Invocation, call: &str, what: &str, number: usize) -> Run {
-    inject_into(invocation, "/dev/null", call, what, number)
+pub(crate) fn inject(invocation: &Invocation, call: &str, fault: &str, number: usize) -> Run {
+    inject_into(invocation, "/dev/null", call, fault, number)
 }
 
 /// Runs like [`inject`], and also returns what `strace` printed for the calls of this kind.
@@ -94,24 +94,24 @@ pub(crate) fn inject_and_trace(
     context: &Context,
     invocation: &Invocation,
     call: &str,
-    what: &str,
+    fault: &str,
     number: usize,
 ) -> (Run, String) {
     let log = context.path("trace");
-    let run = inject_into(invocation, &log, call, what, number);
+    let run = inject_into(invocation, &log, call, fault, number);
     let traced = fs::read_to_string(&log).expect("strace wrote its log");
     fs::remove_file(&log).expect("it is ours");
     (run, traced)
 }
 
-fn inject_into(invocation: &Invocation, log: &str, call: &str, what: &str, number: usize) -> Run {
+fn inject_into(invocation: &Invocation, log: &str, call: &str, fault: &str, number: usize) -> Run {
     let trace = format!("trace={call}");
-    let inject = format!("inject={call}:{what}:when={number}");
+    let inject = format!("inject={call}:{fault}:when={number}");
     let strace = [
         "strace", "-f", "-qq", "-o", log, "-e", &trace, "-e", &inject,
     ];
     // The tests may run under `nohup`. A run keeps ignoring the signals that its parent ignored, so
     // `env` resets them.
-    let words = ["env", "--default-signal"].into_iter().chain(strace);
-    invocation.clone().under(words).run()
+    let wrapper = ["env", "--default-signal"].into_iter().chain(strace);
+    invocation.clone().under(wrapper).run()
 }

@@ -6,13 +6,14 @@ use krabka_format_tests::forms::{Form, Unavailable};
 use krabka_format_tests::suite::{Context, Suite};
 
 use super::fail::last_lines;
-use super::fixture::{self, Scene};
+use super::fixture::{self, InitialDisk};
 use super::strace;
+use crate::OWN_FORMS;
 
-/// The calls that `failed_calls` leaves out. Most of them are about files. The module `fail` tests
+/// The calls that get no injected error. Most of them are about files. The module `fail` tests
 /// those that open, lock, change or sync something. Three other calls can't fail in a way that
 /// matters: `brk`, `exit_group` and `futex`.
-const LEFT_OUT: [&str; 21] = [
+const SKIPPED_CALLS: [&str; 21] = [
     "brk",
     "close",
     "exit_group",
@@ -46,62 +47,57 @@ const REASONS: [&str; 4] = [
 
 pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
     let reason = "a foreign runtime makes other calls too";
-    let forms = [Form::Native, Form::Sandboxed];
+    let suite = cases_where!(
+        suite,
+        traced,
+        &OWN_FORMS,
+        reason,
+        [
+            slow_never_panics_after_a_failed_call,
+            makes_its_memory_private_before_it_reads_credentials
+        ]
+    );
     suite
-        .case_where(
-            traced,
-            &forms,
-            reason,
-            "slow_never_panics_after_a_failed_call",
-            failed_calls,
-        )
         .case_where(
             traced,
             &[Form::Sandboxed],
             "the other forms run no compiled guest",
             "starts_no_thread_and_makes_no_memory_executable",
-            hardened,
-        )
-        .case_where(
-            traced,
-            &forms,
-            reason,
-            "makes_its_memory_private_before_it_reads_credentials",
-            private_memory,
+            starts_no_thread_and_makes_no_memory_executable,
         )
         .case_where(
             traced,
             &[Form::Native],
             "the sandbox also makes the calls of its host",
             "writes_and_syncs_each_file_once",
-            changes,
+            writes_and_syncs_each_file_once,
         )
 }
 
-fn failed_calls(context: &Context) {
-    let whole = fixture::undisturbed();
-    let scene = Scene::Interrupted;
-    scene.set(context);
+fn slow_never_panics_after_a_failed_call(context: &Context) {
+    let complete = fixture::complete_contents();
+    let initial = InitialDisk::Interrupted;
+    initial.create(context);
     let invocation = fixture::invocation(context);
     let calls = strace::all_calls(context, &invocation).into_iter();
     let calls: Vec<_> = calls
-        .filter(|(name, ..)| !LEFT_OUT.contains(&name.as_str()))
+        .filter(|(name, ..)| !SKIPPED_CALLS.contains(&name.as_str()))
         .collect();
     let mut failed = 0;
     for (name, number, line) in &calls {
         for errno in ["ENOMEM", "EPERM"] {
-            scene.set(context);
+            initial.create(context);
             let run = strace::inject(&invocation, name, &format!("error={errno}"), *number);
-            let what = format!("{errno} for {line}");
+            let label = format!("{errno} for {line}");
             let (cause, retry) = last_lines(&run);
             let says_why = REASONS.iter().any(|reason| cause.starts_with(reason));
             assert!(
                 run.code == 0 && retry.is_empty()
                     || run.code == 4 && says_why && retry.starts_with("A retry "),
-                "{what}\n{run}"
+                "{label}\n{run}"
             );
-            fixture::check_left(context, &whole, &what);
-            fixture::check_finished(context, &whole, &what);
+            fixture::assert_consistent(context, &complete, &label);
+            fixture::assert_rerun_finishes(context, &complete, &label);
             failed += usize::from(run.code == 4);
         }
     }
@@ -116,8 +112,8 @@ fn failed_calls(context: &Context) {
 /// Checks that the sandbox needs neither executable memory nor threads. So it
 /// works under systemd's `MemoryDenyWriteExecute`, and if the process may not
 /// start threads.
-fn hardened(context: &Context) {
-    Scene::Absent.set(context);
+fn starts_no_thread_and_makes_no_memory_executable(context: &Context) {
+    InitialDisk::Absent.create(context);
     let calls = strace::all_calls(context, &fixture::invocation(context));
     assert!(calls.len() > 100, "{calls:#?}");
     for (name, _, line) in &calls {
@@ -127,7 +123,7 @@ fn hardened(context: &Context) {
 }
 
 /// Checks the calls that change or sync something, and the number of all calls.
-fn changes(context: &Context) {
+fn writes_and_syncs_each_file_once(context: &Context) {
     let arguments = ["--log-dir=d", "--node-id=1", "-t", "AQIDBAUGBwgJCgsMDQ4PEA"];
     let calls = strace::all_calls(context, &context.invocation(&arguments));
     assert!(calls.len() <= 115, "{} calls: {calls:#?}", calls.len());
@@ -170,7 +166,7 @@ fn change(name: &str, line: &str) -> Option<String> {
     }
 }
 
-fn private_memory(context: &Context) {
+fn makes_its_memory_private_before_it_reads_credentials(context: &Context) {
     context.write("users", "SCRAM-SHA-256=[name=a,password=p]");
     let users = context.path("users");
     let arguments = [
@@ -193,7 +189,7 @@ fn private_memory(context: &Context) {
             .run()
             .assert_code(0);
         let text = std::fs::read_to_string(&log).expect("strace wrote its log");
-        let at = |what: &str| text.lines().position(|line| line.contains(what));
+        let at = |needle: &str| text.lines().position(|line| line.contains(needle));
         let done = match call {
             "prctl" => at("PR_SET_DUMPABLE, SUID_DUMP_DISABLE"),
             _ => at("RLIMIT_CORE, "),
