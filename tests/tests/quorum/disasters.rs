@@ -2,83 +2,92 @@
 
 use std::fs;
 
+use krabka_format_tests::cases;
 use krabka_format_tests::golden::shell;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
-use super::operator::{Followed, disaster, follow, follow_after, partitions, state};
-use super::{ask, quorum, reports};
+use super::operator::{
+    ExecutedPlan, execute_plan, execute_plan_with, partitions, state, unpack_disaster,
+};
+use super::{quorum, quorum_json, reports};
 
 pub(super) const TORN: &str = "power-torn4-4.3.1";
 pub(super) const BACKUP: &str = "backup-4.4.0";
 pub(super) const WITH_BROKERS: [&str; 4] = ["n1", "n4", "n5", "n6"];
 
-/// The jumps with which real clusters have kept all records.
-const LEAST_EPOCH_JUMP: i64 = 10_000;
-const LEAST_PRODUCER_ID_JUMP: i64 = 1_000_000_000;
+/// The increases with which real clusters have kept all records.
+const MIN_EPOCH_JUMP: i64 = 10_000;
+const MIN_PRODUCER_ID_JUMP: i64 = 1_000_000_000;
 
 pub(super) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("restore_lets_no_torn_replica_lead", torn)
-        .case("restore_sees_a_hole_before_a_sound_tail", hole)
-        .case("restore_lets_no_counter_go_back", counters)
-        .case("restore_jumps_past_an_earlier_restore", second_restore)
-        .case("restore_jumps_past_the_epochs_on_the_disks", old_source)
-        .case("quorum_finds_voters_that_are_backups", backups)
-        .case("quorum_finds_old_disks_after_a_restore", old_disks)
+    cases!(
+        suite,
+        [
+            restore_lets_no_torn_replica_lead,
+            restore_detects_a_hole_before_an_intact_tail,
+            restore_lets_no_counter_go_back,
+            restore_jumps_past_an_earlier_restore,
+            restore_jumps_past_the_epochs_on_the_disks,
+            quorum_finds_voters_that_are_backups,
+            quorum_finds_old_disks_after_a_restore
+        ]
+    )
 }
 
 /// Broker 4 has 10 of the 20 records of each partition.
-fn torn(context: &Context) {
-    disaster(context, TORN);
-    reports::assert_same(context, &WITH_BROKERS, &[], 0);
-    let followed = follow(context, &WITH_BROKERS);
-    assert_eq!(followed.plan["losses"], json!([]));
+fn restore_lets_no_torn_replica_lead(context: &Context) {
+    unpack_disaster(context, TORN);
+    reports::assert_equivalent(context, &WITH_BROKERS, &[], 0);
+    let executed = execute_plan(context, &WITH_BROKERS);
+    assert_eq!(executed.plan["losses"], json!([]));
     let state = state(context, "new2");
     assert_eq!(partitions(&state, "t").len(), 4);
     for partition in partitions(&state, "t") {
         assert_eq!(partition["isr"], json!([5, 6]));
         assert!([5, 6].contains(&partition["leader"].as_i64().unwrap()));
     }
-    assert!(followed.texts.contains("unclean.leader.election.enable"));
-    let [note] = followed.notes("unclean-election-off")[..] else {
-        panic!("{:#}", followed.report);
+    assert!(executed.texts.contains("unclean.leader.election.enable"));
+    let [note] = executed.notes("unclean-election-off")[..] else {
+        panic!("{:#}", executed.report);
     };
     assert!(note.contains("for the default of all brokers"), "{note}");
     assert!(note.contains("delete this setting"), "{note}");
-    let (answer, _) = ask(context, &["--log-dir", "n4"], 0);
+    let (answer, _) = quorum_json(context, &["--log-dir", "n4"], 0);
     assert_eq!(answer["brokers"][0]["findings"][0]["code"], "cut-at-start");
 }
 
 /// Repeats the last batch of `t-0` at further offsets, which no checksum covers, and lets the index
 /// name the last copy.
-fn lengthen(context: &Context, node: &str, batches: u32) {
+fn extend_log(context: &Context, node: &str, batches: u32) {
     let file = |suffix| context.path(&format!("{node}/t-0/00000000000000000000.{suffix}"));
     let mut log = fs::read(file("log")).unwrap();
-    let number = |log: &[u8], at: usize| u32::from_be_bytes(log[at..][..4].try_into().unwrap());
+    let read_u32 = |log: &[u8], at: usize| u32::from_be_bytes(log[at..][..4].try_into().unwrap());
+    // Batch header: the low half of the offset at 4, the length at 8, the last offset delta at 23.
     let mut at = 0;
-    while at + 12 + (number(&log, at + 8) as usize) < log.len() {
-        at += 12 + number(&log, at + 8) as usize;
+    while at + 12 + (read_u32(&log, at + 8) as usize) < log.len() {
+        at += 12 + read_u32(&log, at + 8) as usize;
     }
-    let (mut batch, records) = (log[at..].to_vec(), number(&log, at + 23) + 1);
+    let mut batch = log[at..].to_vec();
+    let records = read_u32(&log, at + 23) + 1;
     for _ in 0..batches {
-        let base = number(&batch, 4) + records;
+        let base = read_u32(&batch, 4) + records;
         batch[4..8].copy_from_slice(&base.to_be_bytes());
         at = log.len();
         log.extend(&batch);
     }
-    let entry = [number(&batch, 4) + records - 1, at.try_into().unwrap()];
+    let entry = [read_u32(&batch, 4) + records - 1, at.try_into().unwrap()];
     fs::write(file("index"), entry.map(u32::to_be_bytes).concat()).unwrap();
     fs::write(file("log"), log).unwrap();
 }
 
 /// After a power cut, Kafka checks all that was not synced, and cuts the log at the first damage.
-fn hole(context: &Context) {
-    disaster(context, TORN);
-    lengthen(context, "n5", 1000);
-    lengthen(context, "n6", 900);
+fn restore_detects_a_hole_before_an_intact_tail(context: &Context) {
+    unpack_disaster(context, TORN);
+    extend_log(context, "n5", 1000);
+    extend_log(context, "n6", 900);
     let isr = |context| {
-        follow(context, &WITH_BROKERS);
+        execute_plan(context, &WITH_BROKERS);
         partitions(&state(context, "new2"), "t")[0]["isr"].clone()
     };
     assert_eq!(isr(context), json!([5]));
@@ -120,63 +129,63 @@ impl Counters {
     fn assert_past(self, earlier: Self) {
         let both = format!("{self:?} after {earlier:?}");
         for (new, old) in self.lowest_epochs.into_iter().zip(earlier.highest_epochs) {
-            assert!(new >= old + LEAST_EPOCH_JUMP, "{both}");
+            assert!(new >= old + MIN_EPOCH_JUMP, "{both}");
         }
         let skipped = self.next_producer_id - earlier.next_producer_id;
-        assert!(skipped >= LEAST_PRODUCER_ID_JUMP, "{both}");
+        assert!(skipped >= MIN_PRODUCER_ID_JUMP, "{both}");
         assert!(self.quorum_epoch >= earlier.quorum_epoch + 1000, "{both}");
     }
 }
 
-fn counters(context: &Context) {
-    disaster(context, "stale-restart-4.1.1");
-    let followed = follow(context, &["n3"]);
+fn restore_lets_no_counter_go_back(context: &Context) {
+    unpack_disaster(context, "stale-restart-4.1.1");
+    let executed = execute_plan(context, &["n3"]);
     let restored = Counters::of(context, "new1");
     restored.assert_past(Counters::of(context, "n3"));
-    let reported = &followed.report["restored"];
+    let reported = &executed.report["restored"];
     assert_eq!(reported["nextProducerId"], restored.next_producer_id);
     assert_eq!(reported["leaderEpoch"], restored.lowest_epochs[0]);
-    assert_eq!(followed.plan["sourceEndsAt"], "2026-12-26T21:56:58.740Z");
-    assert!(followed.texts.contains("Restart a client only if"));
+    assert_eq!(executed.plan["sourceEndsAt"], "2026-12-26T21:56:58.740Z");
+    assert!(executed.texts.contains("Restart a client only if"));
     let text = quorum(context, &["n3"]).stdout;
     assert!(text.contains("offset 38, at 2026-12-26T21:56:58"), "{text}");
     assert!(text.contains("which no survivor can list"), "{text}");
 }
 
-fn second_restore(context: &Context) {
-    disaster(context, "stale-restart-4.1.1");
-    follow(context, &["n3"]);
+fn restore_jumps_past_an_earlier_restore(context: &Context) {
+    unpack_disaster(context, "stale-restart-4.1.1");
+    execute_plan(context, &["n3"]);
     let first = Counters::of(context, "new1");
     shell("mv new1 first", context.dir());
 
     // No disk has a trace of the first restore.
-    follow(context, &["n3", "--earlier-restores=1"]);
+    execute_plan(context, &["n3", "--earlier-restores=1"]);
     Counters::of(context, "new1").assert_past(first);
 
     // The survivor has the restored log.
-    follow(context, &["first"]);
+    execute_plan(context, &["first"]);
     Counters::of(context, "new2").assert_past(first);
 
     // Its log is from a backup, but one partition has had a leader since.
     let epochs = format!("0\n2\n0 0\n{} 2\n", first.highest_epochs[0]);
     context.write("n3/t-1/leader-epoch-checkpoint", epochs);
-    follow(context, &["n3"]);
+    execute_plan(context, &["n3"]);
     Counters::of(context, "new1").assert_past(first);
 }
 
 /// Gives the brokers the log of the backup `b1`, and restores from it.
-pub(super) fn from_the_backup(context: &Context, change: &str) -> Followed {
-    disaster(context, BACKUP);
+pub(super) fn restore_from_backup(context: &Context, change: &str) -> ExecutedPlan {
+    unpack_disaster(context, BACKUP);
     let script = "for node in n1 n4 n5 n6; do
         rm -r $node/__cluster_metadata-0; cp -r b1/__cluster_metadata-0 $node
     done; rm n[456]/*/quorum-state";
     shell(&format!("{script}; {change}"), context.dir());
-    follow(context, &WITH_BROKERS)
+    execute_plan(context, &WITH_BROKERS)
 }
 
 /// The backup has leader epoch 2, and the partitions have 10.
-fn old_source(context: &Context) {
-    from_the_backup(context, ":");
+fn restore_jumps_past_the_epochs_on_the_disks(context: &Context) {
+    restore_from_backup(context, ":");
     Counters::of(context, "new2").assert_past(Counters::of(context, "n2"));
     for partition in partitions(&state(context, "new2"), "t") {
         assert_eq!(partition["isr"], json!([4, 5, 6]));
@@ -184,7 +193,7 @@ fn old_source(context: &Context) {
 }
 
 fn assert_behind(context: &Context, directories: &[&str], proof: &str) -> Value {
-    let (answer, codes) = ask(context, directories, 3);
+    let (answer, codes) = quorum_json(context, directories, 3);
     assert_eq!(codes, "voters-behind");
     assert_eq!(answer["canElect"], false);
     let message = answer["findings"][0]["message"].as_str().unwrap();
@@ -194,27 +203,24 @@ fn assert_behind(context: &Context, directories: &[&str], proof: &str) -> Value 
     answer
 }
 
-fn backups(context: &Context) {
-    disaster(context, BACKUP);
+fn quorum_finds_voters_that_are_backups(context: &Context) {
+    unpack_disaster(context, BACKUP);
     let all = ["b1", "b2", "b3", "n4", "n5", "n6"];
-    assert_behind(
-        context,
-        &all,
-        "voters 1, 2, 3 are a majority, and lack committed",
-    );
-    reports::assert_same(context, &all, &[], 3);
-    let followed = follow_after(context, &all, 3);
-    assert_eq!((followed.source, &*followed.restored), (4, &[1, 2, 3][..]));
+    let proof = "voters 1, 2, 3 are a majority, and lack committed";
+    assert_behind(context, &all, proof);
+    reports::assert_equivalent(context, &all, &[], 3);
+    let executed = execute_plan_with(context, &all, 3);
+    assert_eq!((executed.source, &*executed.restored), (4, &[1, 2, 3][..]));
     assert_eq!(
         state(context, "new1")["topics"]["late"]["id"],
         state(context, "n1")["topics"]["late"]["id"]
     );
-    ask(context, &["new1", "new2", "new3", "n4", "n5", "n6"], 0);
+    quorum_json(context, &["new1", "new2", "new3", "n4", "n5", "n6"], 0);
 
     // One backup among current voters merely catches up.
-    ask(context, &["b1", "n2", "n3", "n4", "n5", "n6"], 0);
-    let followed = follow_after(context, &["b1", "b2", "n3", "n4", "n5", "n6"], 3);
-    assert_eq!((followed.source, &*followed.restored), (3, &[1, 2][..]));
+    quorum_json(context, &["b1", "n2", "n3", "n4", "n5", "n6"], 0);
+    let executed = execute_plan_with(context, &["b1", "b2", "n3", "n4", "n5", "n6"], 3);
+    assert_eq!((executed.source, &*executed.restored), (3, &[1, 2][..]));
 
     // Without a snapshot, nothing shows a commit. Node 2 was the leader.
     shell("rm n[456]/*/*.checkpoint", context.dir());
@@ -222,29 +228,26 @@ fn backups(context: &Context) {
     assert_behind(context, &all[1..], "fetched from one of them");
 }
 
-fn old_disks(context: &Context) {
-    disaster(context, "olddisk-back-static-3.9.1");
+fn quorum_finds_old_disks_after_a_restore(context: &Context) {
+    unpack_disaster(context, "olddisk-back-static-3.9.1");
     // The log has node 1 in sync, but its disk is from before the restore.
     assert_eq!(
-        ask(context, &["n1", "n2", "n3"], 3).1,
+        quorum_json(context, &["n1", "n2", "n3"], 3).1,
         "leader-lacks-records"
     );
     shell("mv n2 restored2; mv lost2 n2", context.dir());
     let all = ["n1", "n2", "n3"];
-    assert_behind(
-        context,
-        &all,
-        "voters 1, 2 are a majority, and lack committed",
-    );
-    let followed = follow_after(context, &all, 3);
-    assert_eq!((followed.source, &*followed.restored), (3, &[1, 2][..]));
+    let proof = "voters 1, 2 are a majority, and lack committed";
+    assert_behind(context, &all, proof);
+    let executed = execute_plan_with(context, &all, 3);
+    assert_eq!((executed.source, &*executed.restored), (3, &[1, 2][..]));
     let state = state(context, "new1");
     for partition in [partitions(&state, "t"), partitions(&state, "late")].concat() {
         assert_eq!(partition["isr"], json!([3]));
     }
 
     // The restored nodes have not started yet.
-    disaster(context, "olddisk-back-static-3.9.1");
-    follow(context, &["n1"]);
+    unpack_disaster(context, "olddisk-back-static-3.9.1");
+    execute_plan(context, &["n1"]);
     assert_behind(context, &["n1", "lost2", "new3"], "lack the restored log");
 }

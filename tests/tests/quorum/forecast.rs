@@ -1,50 +1,57 @@
-//! Tests the losses that a recovery plan predicts, and its notes about them. `follow` asserts that
-//! the restore itself reports the same.
+//! Tests the losses that a recovery plan predicts, and its notes about them. `execute_plan` asserts
+//! that the restore itself reports the same.
 
 use std::fs;
 
 use krabka_format_core::ids::Uuid;
 use krabka_format_core::records::kafka::batch::{Attributes, Batch, Record};
+use krabka_format_tests::cases;
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
-use super::disasters::{BACKUP, TORN, WITH_BROKERS, from_the_backup};
-use super::operator::{Followed, command_of, disaster, follow, partitions, run, state};
-use super::{ask, quorum};
+use super::disasters::{BACKUP, TORN, WITH_BROKERS, restore_from_backup};
+use super::operator::{
+    ExecutedPlan, command_of, execute_plan, partitions, run, state, unpack_disaster,
+};
+use super::{quorum, quorum_json};
 
 pub(super) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("plan_names_partitions_without_a_sound_replica", losses)
-        .case("plan_names_replicas_that_were_out_of_sync", out_of_sync)
-        .case("plan_keeps_topics_that_only_disks_have", kept)
-        .case("plan_names_topics_that_it_does_not_keep", not_kept)
-        .case("plan_says_which_brokers_it_has_not_seen", unseen)
-        .case("plan_refuses_a_broker_that_does_not_start", unfit_broker)
-        .case("quorum_answers_for_all_directories_of_a_node", directories)
+    cases!(
+        suite,
+        [
+            plan_names_partitions_without_an_intact_replica,
+            plan_names_replicas_that_were_out_of_sync,
+            plan_keeps_topics_that_only_disks_have,
+            plan_names_topics_that_it_does_not_keep,
+            plan_says_which_brokers_it_has_not_seen,
+            plan_refuses_a_broker_that_does_not_start,
+            quorum_answers_for_all_directories_of_a_node
+        ]
+    )
 }
 
 #[track_caller]
-fn assert_notes(followed: &Followed, code: &str, beginnings: &[&str]) {
-    let notes = followed.notes(code);
+fn assert_notes(executed: &ExecutedPlan, code: &str, beginnings: &[&str]) {
+    let notes = executed.notes(code);
     assert_eq!(notes.len(), beginnings.len(), "{notes:#?}");
     for (note, beginning) in notes.iter().zip(beginnings) {
         assert!(note.starts_with(beginning), "{note}");
     }
 }
 
-fn losses(context: &Context) {
-    disaster(context, TORN);
+fn plan_names_partitions_without_an_intact_replica(context: &Context) {
+    unpack_disaster(context, TORN);
     // The checkpoint of broker 5 shows that it has had more of `t-1`.
     let script = "rm -r n?/t-0 n[46]/t-1; truncate -s -5 n5/t-1/*.log
         printf '0\\n1\\nt 1 20\\n' > n5/replication-offset-checkpoint";
     shell(script, context.dir());
-    let followed = follow(context, &WITH_BROKERS);
+    let executed = execute_plan(context, &WITH_BROKERS);
     let expected = [
         "topic t, partition 0: no replica is left. The records are lost",
         "topic t, partition 1: the replica on node 5 leads, although it has lost records",
     ];
-    assert_notes(&followed, "replicas-lost", &expected);
+    assert_notes(&executed, "replicas-lost", &expected);
     let text = quorum(context, &WITH_BROKERS).stdout;
     let (before_steps, _) = text.split_once("To restore the cluster").unwrap();
     assert!(expected.iter().all(|note| before_steps.contains(note)));
@@ -54,23 +61,23 @@ fn losses(context: &Context) {
 }
 
 /// Broker 4 is lost, and was alone in the ISR of `t-0`.
-fn out_of_sync(context: &Context) {
-    disaster(context, TORN);
+fn plan_names_replicas_that_were_out_of_sync(context: &Context) {
+    unpack_disaster(context, TORN);
     let id = topic_id(context, "t");
-    let only_4 = [1, 0, 5, 2, 0, 0, 0, 4];
+    let isr_of_4 = [1, 0, 5, 2, 0, 0, 0, 4];
     // A `PartitionChangeRecord`.
-    append(
+    append_record(
         context,
-        &[&[1, 5, 0, 0, 0, 0, 0], &id.as_bytes()[..], &only_4].concat(),
+        &[&[1, 5, 0, 0, 0, 0, 0], &id.as_bytes()[..], &isr_of_4].concat(),
     );
     shell("truncate -s -1 n5/t-0/*.log", context.dir());
-    let followed = follow(context, &["n1", "n5", "n6", "--lost-brokers=4"]);
+    let executed = execute_plan(context, &["n1", "n5", "n6", "--lost-brokers=4"]);
     let expected = "topic t, partition 0: no intact in-sync replica is left. The replica on node 6";
-    assert_notes(&followed, "replicas-lost", &[expected]);
+    assert_notes(&executed, "replicas-lost", &[expected]);
     assert_eq!(partitions(&state(context, "new2"), "t")[0]["leader"], 6);
 
-    // A command without the answers cannot compare the replicas.
-    let command = command_of(&followed.plan, 2).replace("--reports \"${REPORTS:-$FROM}\"", "");
+    // A command without the reports cannot compare the replicas.
+    let command = command_of(&executed.plan, 2).replace("--reports \"${REPORTS:-$FROM}\"", "");
     let (command, _) = command.split_once(" --plan").unwrap();
     run(context, command, "blind", "")
         .assert_code(0)
@@ -83,10 +90,10 @@ fn topic_id(context: &Context, topic: &str) -> Uuid {
     Uuid::parse(state["topics"][topic]["id"].as_str().unwrap()).unwrap()
 }
 
-fn kept(context: &Context) {
+fn plan_keeps_topics_that_only_disks_have(context: &Context) {
     let more = "for node in n4 n5; do cp -r $node/t-2 $node/t-4; done";
-    let followed = from_the_backup(context, more);
-    let notes = followed.notes("topic-kept");
+    let executed = restore_from_backup(context, more);
+    let notes = executed.notes("topic-kept");
     let note = |beginning: &str| {
         *notes
             .iter()
@@ -99,37 +106,41 @@ fn kept(context: &Context) {
     );
     assert!(!note("topic t, partitions 3, 4: found only on the disks").contains("Retention"));
     assert_notes(
-        &followed,
+        &executed,
         "replicas-lost",
         &["topic t, partition 3: no replica is left"],
     );
-    let (restored, live) = (state(context, "new2"), state(context, "n2"));
+    let restored = state(context, "new2");
+    let live = state(context, "n2");
     assert_eq!(
         restored["topics"]["late"]["id"],
         live["topics"]["late"]["id"]
     );
     assert_eq!(partitions(&restored, "late")[0]["isr"], json!([4, 5, 6]));
     assert_eq!(partitions(&restored, "t")[4]["replicas"], json!([4, 5]));
-    let kept_for_ever =
+    let no_retention =
         json!({"cleanup.policy": "delete", "retention.bytes": "-1", "retention.ms": "-1"});
-    assert_eq!(restored["configurations"]["topic late"], kept_for_ever);
+    assert_eq!(restored["configurations"]["topic late"], no_retention);
 
     // The topic `t` was deleted and created again.
-    let followed = from_the_backup(context, &with_id("n?/t-?", OTHER_ID));
-    assert_eq!(followed.plan["losses"], json!([]));
+    let executed = restore_from_backup(context, &set_topic_id("n?/t-?", OTHER_ID));
+    assert_eq!(executed.plan["losses"], json!([]));
     assert_eq!(state(context, "new2")["topics"]["t"]["id"], OTHER_ID);
 }
 
 const OTHER_ID: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
 
-fn with_id(partitions: &str, id: &str) -> String {
+fn set_topic_id(partitions: &str, id: &str) -> String {
     format!("sed -i 's/topic_id: .*/topic_id: {id}/' {partitions}/partition.metadata")
 }
 
-fn not_kept(context: &Context) {
+fn plan_names_topics_that_it_does_not_keep(context: &Context) {
     let huge = "for node in n4 n5 n6; do mv $node/late-0 $node/late-2000000000; done";
-    let followed = from_the_backup(context, &format!("{huge}; {}", with_id("n4/t-0", OTHER_ID)));
-    let notes = followed.notes("topic-not-kept");
+    let executed = restore_from_backup(
+        context,
+        &format!("{huge}; {}", set_topic_id("n4/t-0", OTHER_ID)),
+    );
+    let notes = executed.notes("topic-not-kept");
     assert_eq!(notes.len(), 2, "{notes:#?}");
     assert!(notes[0].starts_with("topic late ") && notes[0].contains("not one that Kafka creates"));
     assert!(notes[1].starts_with(&format!("topic t with the id {OTHER_ID}")));
@@ -137,18 +148,18 @@ fn not_kept(context: &Context) {
     assert_eq!(state(context, "new2")["topics"]["late"], Value::Null);
 
     // A `RemoveTopicRecord` in the source, which no broker has fetched.
-    disaster(context, BACKUP);
+    unpack_disaster(context, BACKUP);
     let id = topic_id(context, "late");
-    append(context, &[&[1, 9, 0], &id.as_bytes()[..], &[0]].concat());
-    let followed = follow(context, &WITH_BROKERS);
+    append_record(context, &[&[1, 9, 0], &id.as_bytes()[..], &[0]].concat());
+    let executed = execute_plan(context, &WITH_BROKERS);
     let stray = json!([{"topic": "late", "topicId": id}]);
-    assert_eq!(followed.plan["strayTopics"], stray);
-    assert!(followed.notes("topic-not-kept")[0].contains("the source has deleted it"));
+    assert_eq!(executed.plan["strayTopics"], stray);
+    assert!(executed.notes("topic-not-kept")[0].contains("the source has deleted it"));
     assert_eq!(state(context, "new2")["topics"]["late"], Value::Null);
 }
 
 /// Appends a record to the log of node 1, in the epoch of its last one.
-fn append(context: &Context, value: &[u8]) {
+fn append_record(context: &Context, value: &[u8]) {
     let end = state(context, "n1")["log"].take();
     let record = Record {
         value: Some(value.into()),
@@ -172,29 +183,29 @@ fn append(context: &Context, value: &[u8]) {
 }
 
 /// Each of the three nodes has the log directories `d1` and `d2`.
-fn two_directories(context: &Context) {
+fn unpack_two_directories(context: &Context) {
     unpack("used-disks/cl-kill.tar.gz", context.dir());
     shell("rm n?/d?/*/*index", context.dir());
 }
 
-fn unseen(context: &Context) {
-    two_directories(context);
-    let followed = follow(context, &["n1/d1"]);
+fn plan_says_which_brokers_it_has_not_seen(context: &Context) {
+    unpack_two_directories(context);
+    let executed = execute_plan(context, &["n1/d1"]);
     let expected = ["not all partitions of broker 1 were read. If an unread replica has lost"];
-    assert_notes(&followed, "replicas-not-compared", &expected);
+    assert_notes(&executed, "replicas-not-compared", &expected);
     let answer = quorum(context, &["--json", "n1/d2", "n1/d1"]).stdout;
     context.write("n1/d1.json", answer);
     assert_notes(
-        &follow(context, &["n1/d1.json"]),
+        &execute_plan(context, &["n1/d1.json"]),
         "replicas-not-compared",
         &[],
     );
 }
 
-fn unfit_broker(context: &Context) {
-    disaster(context, TORN);
+fn plan_refuses_a_broker_that_does_not_start(context: &Context) {
+    unpack_disaster(context, TORN);
     shell("mkdir n5/lost+found", context.dir());
-    let (answer, _) = ask(context, &WITH_BROKERS, 3);
+    let (answer, _) = quorum_json(context, &WITH_BROKERS, 3);
     assert_eq!(answer["findings"][0]["path"], "n5/lost+found");
     assert_eq!(answer["recovery"]["steps"], json!([]));
 
@@ -207,15 +218,15 @@ fn unfit_broker(context: &Context) {
     );
 }
 
-fn directories(context: &Context) {
-    two_directories(context);
-    let broker = |arguments: &[&str]| ask(context, arguments, 0).0["brokers"][0].take();
+fn quorum_answers_for_all_directories_of_a_node(context: &Context) {
+    unpack_two_directories(context);
+    let broker = |arguments: &[&str]| quorum_json(context, arguments, 0).0["brokers"][0].take();
     let entries = fs::read_dir(context.path("n1/d1")).unwrap();
     let entries = entries.chain(fs::read_dir(context.path("n1/d2")).unwrap());
-    let folders = entries.filter(|entry| entry.as_ref().unwrap().path().is_dir());
+    let directories = entries.filter(|entry| entry.as_ref().unwrap().path().is_dir());
     let all = broker(&["n1/d1", "n1/d2"]);
     // One is the metadata log, and one is being deleted.
-    assert_eq!(all["replicas"], folders.count() - 2);
+    assert_eq!(all["replicas"], directories.count() - 2);
     assert_eq!(all["complete"], true);
     assert_eq!(broker(&["--log-dir", "n1/d2,n1/d1"]), all);
     assert_eq!(broker(&["n1/d1"])["complete"], false);
@@ -223,7 +234,7 @@ fn directories(context: &Context) {
     let alone = broker(&["--log-dir", "n1/d1"]);
     assert_eq!(alone["complete"], true);
     assert_eq!(alone["findings"][0]["code"], "disk-missing");
-    let (answer, _) = ask(context, &["n1/d1", "n2/d2", "n1/d2", "n2/d1"], 0);
+    let (answer, _) = quorum_json(context, &["n1/d1", "n2/d2", "n1/d2", "n2/d1"], 0);
     assert_eq!(answer["brokers"][0], all);
     assert_eq!(answer["brokers"][1]["directories"], 2);
 }

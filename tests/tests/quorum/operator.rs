@@ -7,10 +7,10 @@ use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::Context;
 use serde_json::Value;
 
-use super::{ask, quorum};
+use super::{quorum, quorum_json};
 
 /// The commands of a plan, which have all succeeded.
-pub(super) struct Followed {
+pub(super) struct ExecutedPlan {
     /// The member `recovery` of the answer.
     pub(super) plan: Value,
     pub(super) source: i64,
@@ -23,35 +23,34 @@ pub(super) struct Followed {
 }
 
 /// Unpacks the disks of a disaster. `tests/data/restores/README.md` describes them.
-pub(super) fn disaster(context: &Context, name: &str) {
+pub(super) fn unpack_disaster(context: &Context, name: &str) {
     shell("rm -rf ./*", context.dir());
     unpack(&format!("restores/{name}.tar.gz"), context.dir());
-    empty_the_preallocated(context);
+    truncate_indexes(context);
 }
 
-/// A kill leaves indexes of 10 MiB, which are too large for a tree.
-pub(super) fn empty_the_preallocated(context: &Context) {
+/// Empties the preallocated 10 MiB indexes that a kill leaves. They are too large for a `Tree`.
+pub(super) fn truncate_indexes(context: &Context) {
     let script = "find . -name '*index' -size +1M -exec truncate -s 0 {} +";
     shell(script, context.dir());
 }
 
-/// Plans, copies the source to `from` and the answers to `reports`, and returns the plan. The answer
-/// for the directory `D` is named `D.json`.
+/// Returns the plan, after copying its source to `from` and each node's report to `reports`. An
+/// argument `D.json` must be the report of the directory `D`.
 pub(super) fn prepare(context: &Context, arguments: &[&str], exit: u8) -> Value {
-    let (mut answer, _) = ask(context, arguments, exit);
+    let (mut answer, _) = quorum_json(context, arguments, exit);
     assert_eq!(answer["recovery"]["refused"], Value::Null, "{arguments:?}");
-    shell(
-        "rm -rf from reports new*; mkdir from reports",
-        context.dir(),
-    );
+    let script = "rm -rf from reports new*; mkdir from reports";
+    shell(script, context.dir());
     for row in answer["nodes"].as_array().unwrap() {
         let Some(path) = row["path"].as_str() else {
             continue;
         };
-        let (directory, id) = (path.trim_end_matches(".json"), &row["nodeId"]);
+        let directory = path.trim_end_matches(".json");
+        let id = &row["nodeId"];
         if directory == path {
-            let own = quorum(context, &["--json", path]).stdout;
-            context.write(&format!("reports/{id}.json"), own);
+            let report = quorum(context, &["--json", path]).stdout;
+            context.write(&format!("reports/{id}.json"), report);
         } else {
             shell(&format!("cp {path} reports/{id}.json"), context.dir());
         }
@@ -66,8 +65,8 @@ pub(super) fn prepare(context: &Context, arguments: &[&str], exit: u8) -> Value 
 /// Returns the command that restores a node.
 pub(super) fn command_of(plan: &Value, node: i64) -> &str {
     let steps = plan["steps"].as_array().unwrap().iter();
-    let own = steps.filter(|step| step["nodes"][0] == node);
-    let mut commands = own.filter_map(|step| step["command"].as_str());
+    let node_steps = steps.filter(|step| step["nodes"][0] == node);
+    let mut commands = node_steps.filter_map(|step| step["command"].as_str());
     commands.next_back().unwrap()
 }
 
@@ -88,14 +87,14 @@ pub(super) fn run(context: &Context, command: &str, directory: &str, kept: &str)
     invocation.preopened(context.dir(), ".").run()
 }
 
-pub(super) fn follow(context: &Context, arguments: &[&str]) -> Followed {
-    follow_after(context, arguments, 0)
+pub(super) fn execute_plan(context: &Context, arguments: &[&str]) -> ExecutedPlan {
+    execute_plan_with(context, arguments, 0)
 }
 
-/// Follows the plan of an answer with this exit code.
-pub(super) fn follow_after(context: &Context, arguments: &[&str], exit: u8) -> Followed {
+/// Runs every command of the plan. `exit` is the expected exit code of `quorum`.
+pub(super) fn execute_plan_with(context: &Context, arguments: &[&str], exit: u8) -> ExecutedPlan {
     let plan = prepare(context, arguments, exit);
-    let mut followed = Followed {
+    let mut executed = ExecutedPlan {
         plan: plan.clone(),
         source: plan["survivor"].as_i64().unwrap(),
         restored: Vec::new(),
@@ -104,7 +103,7 @@ pub(super) fn follow_after(context: &Context, arguments: &[&str], exit: u8) -> F
         texts: String::new(),
     };
     for step in plan["steps"].as_array().unwrap() {
-        followed.texts += step["text"].as_str().unwrap();
+        executed.texts += step["text"].as_str().unwrap();
         let Some(command) = step["command"].as_str() else {
             continue;
         };
@@ -115,10 +114,10 @@ pub(super) fn follow_after(context: &Context, arguments: &[&str], exit: u8) -> F
             format!("n{id}")
         };
         let restores = command.contains("--restore-from");
-        followed.commands += command;
+        executed.commands += command;
         if restores {
-            followed.restored.push(id);
-            followed.note_run(context, command, id, &kept);
+            executed.restored.push(id);
+            executed.run_and_compare(context, command, id, &kept);
         }
         if !restores || context.form() == Form::Native {
             let variables = format!("FROM=from REPORTS=reports DIR=new{id} KEPT={kept}");
@@ -126,12 +125,13 @@ pub(super) fn follow_after(context: &Context, arguments: &[&str], exit: u8) -> F
             assert!(paste(context, &script), "{script}");
         }
     }
-    followed
+    executed
 }
 
-impl Followed {
-    /// Asserts that the run says what the plan has said. The native form runs in `sh` afterwards.
-    fn note_run(&mut self, context: &Context, command: &str, id: i64, kept: &str) {
+impl ExecutedPlan {
+    /// Asserts that a restore reports the losses that the plan predicted. The native form does a
+    /// dry run here, because the caller then runs the command in `sh`.
+    fn run_and_compare(&mut self, context: &Context, command: &str, id: i64, kept: &str) {
         let flags = match context.form() {
             Form::Native => "--json --dry-run",
             _ => "--json",
@@ -168,14 +168,14 @@ impl Followed {
     }
 }
 
-/// Returns the metadata that a directory has.
+/// Returns the output of `dump --state` for a directory.
 pub(super) fn state(context: &Context, directory: &str) -> Value {
     let invocation = context.invocation(&["dump", "--state", "--json", directory]);
     let run = invocation.preopened(context.dir(), ".").run();
     serde_json::from_str(&run.assert_code(0).stdout).unwrap()
 }
 
-/// Lists the partitions of a topic in such metadata.
+/// Lists the partitions of a topic in the result of [`state`].
 pub(super) fn partitions<'a>(state: &'a Value, topic: &str) -> Vec<&'a Value> {
     let partitions = state["topics"][topic]["partitions"].as_object();
     partitions.unwrap().values().collect()

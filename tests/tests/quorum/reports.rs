@@ -2,39 +2,44 @@
 
 use std::fs;
 
+use krabka_format_tests::cases;
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
-use super::{ALL, ask, combined, disks, quorum};
+use super::{NODES, quorum, quorum_json, unpack_combined, unpack_quorum};
 
 pub(super) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("quorum_answers_from_reports_as_from_disks", same)
-        .case("quorum_finds_in_reports_what_the_disks_show", findings)
-        .case("quorum_reads_a_report_that_was_saved_anew", saved_anew)
-        .case("quorum_plans_nothing_from_an_unusable_report", unusable)
+    cases!(
+        suite,
+        [
+            quorum_answers_from_reports_as_from_disks,
+            quorum_finds_in_reports_what_the_disks_show,
+            quorum_reads_a_reformatted_or_reencoded_report,
+            quorum_plans_nothing_from_an_unusable_report
+        ]
+    )
 }
 
-/// Saves the answer for a directory, and returns the name of the file.
-fn report(context: &Context, directory: &str) -> String {
+/// Saves the JSON report of a directory, and returns the name of the file.
+fn save_report(context: &Context, directory: &str) -> String {
     let name = format!("{directory}.json");
     let run = quorum(context, &["--json", directory]);
     fs::write(context.path(&name), run.stdout).unwrap();
     name
 }
 
-/// Returns the answer without what only tells a report from a directory.
-fn comparable(context: &Context, arguments: &[&str], exit: u8) -> Value {
-    let (answer, _) = ask(context, arguments, exit);
+/// Returns the output without the parts that must differ between a report and a directory.
+fn normalized_output(context: &Context, arguments: &[&str], exit: u8) -> Value {
+    let (answer, _) = quorum_json(context, arguments, exit);
     let mut answer: Value = serde_json::from_str(&answer.to_string().replace(".json", "")).unwrap();
     for member in ["report", "notCompared"] {
         answer[member].take();
     }
     for finding in answer["findings"].as_array_mut().unwrap() {
         // These findings name files, which are on the node's machine.
-        let is_own = finding["remedy"].to_string().contains("doctor for details");
-        if is_own || finding["code"] == "observer-ahead" {
+        let names_local_files = finding["remedy"].to_string().contains("doctor for details");
+        if names_local_files || finding["code"] == "observer-ahead" {
             *finding = json!([finding["code"], finding["consequence"]]);
         }
     }
@@ -42,27 +47,27 @@ fn comparable(context: &Context, arguments: &[&str], exit: u8) -> Value {
 }
 
 /// Compares the answers from the directories, from their reports, and from both.
-pub(super) fn assert_same(context: &Context, directories: &[&str], flags: &[&str], exit: u8) {
-    let expected = comparable(context, &[directories, flags].concat(), exit);
+pub(super) fn assert_equivalent(context: &Context, directories: &[&str], flags: &[&str], exit: u8) {
+    let expected = normalized_output(context, &[directories, flags].concat(), exit);
     let reports: Vec<String> = directories
         .iter()
-        .map(|path| report(context, path))
+        .map(|path| save_report(context, path))
         .collect();
     let reports: Vec<&str> = reports.iter().map(String::as_str).collect();
     for given in [&reports, &[&directories[..1], &reports[1..]].concat()] {
-        let found = comparable(context, &[given, flags].concat(), exit);
+        let found = normalized_output(context, &[given, flags].concat(), exit);
         assert_eq!(found, expected, "{given:?} {flags:?}");
     }
 }
 
-fn same(context: &Context) {
+fn quorum_answers_from_reports_as_from_disks(context: &Context) {
     let moved = &["--new-addresses=1@a:1,2@b:1,3@c:1"];
     for name in ["three-leader-killed", "static-idle"] {
-        disks(context, name);
-        assert_same(context, &ALL, moved, 0);
-        assert_same(context, &["n3", "n4"], &[], 0);
+        unpack_quorum(context, name);
+        assert_equivalent(context, &NODES, moved, 0);
+        assert_equivalent(context, &["n3", "n4"], &[], 0);
     }
-    let (answer, _) = ask(context, &["n1", "n4.json"], 0);
+    let (answer, _) = quorum_json(context, &["n1", "n4.json"], 0);
     assert_eq!(answer["notCompared"], json!(["n4.json"]));
     assert!(
         quorum(context, &["n1", "n4.json"])
@@ -71,51 +76,51 @@ fn same(context: &Context) {
     );
 
     shell("rm -rf ./*", context.dir());
-    combined(context);
-    assert_same(context, &["n1/d1", "n2/d1", "n3/d1"], moved, 0);
-    assert_same(context, &["n2/d1", "n3/d1"], &[], 0);
-    assert_same(context, &["n3/d1"], &[], 0);
+    unpack_combined(context);
+    assert_equivalent(context, &["n1/d1", "n2/d1", "n3/d1"], moved, 0);
+    assert_equivalent(context, &["n2/d1", "n3/d1"], &[], 0);
+    assert_equivalent(context, &["n3/d1"], &[], 0);
 }
 
-fn findings(context: &Context) {
+fn quorum_finds_in_reports_what_the_disks_show(context: &Context) {
     unpack("quorums/grown-voters.tar.gz", context.dir());
-    assert_same(context, &["split/n1", "split/n2", "split/n3"], &[], 3);
-    disks(context, "two-standalone");
-    assert_same(context, &["n1", "n2"], &[], 3);
-    disks(context, "three-leader-killed");
+    assert_equivalent(context, &["split/n1", "split/n2", "split/n3"], &[], 3);
+    unpack_quorum(context, "two-standalone");
+    assert_equivalent(context, &["n1", "n2"], &[], 3);
+    unpack_quorum(context, "three-leader-killed");
     shell(": >n2/__cluster_metadata-0/quorum-state", context.dir());
-    assert_same(context, &["n1", "n2", "n4"], &[], 3);
+    assert_equivalent(context, &["n1", "n2", "n4"], &[], 3);
 }
 
-fn saved_anew(context: &Context) {
-    disks(context, "three-leader-killed");
-    let file = &report(context, "n4");
+fn quorum_reads_a_reformatted_or_reencoded_report(context: &Context) {
+    unpack_quorum(context, "three-leader-killed");
+    let file = &save_report(context, "n4");
     let text = fs::read_to_string(context.path(file)).unwrap();
     let answer: Value = serde_json::from_str(&text).unwrap();
     // The quorum has the user `first`, and a topic of that name.
     let facts = answer["report"].to_string();
     let facts = facts.replace("\"name\":\"first\"", "");
     assert!(!facts.contains("first"), "{text}");
-    let expected = ask(context, &["n1", file], 0).0;
+    let expected = quorum_json(context, &["n1", file], 0).0;
     let indented = format!("{answer:#}");
-    let marked = format!("\u{feff}{text}");
+    let with_bom = format!("\u{feff}{text}");
     for bytes in [
         indented.replace('\n', "\r\n").into_bytes(),
-        marked.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        with_bom.encode_utf16().flat_map(u16::to_le_bytes).collect(),
         text.as_bytes().chunks(80).collect::<Vec<_>>().join(&b'\n'),
     ] {
         fs::write(context.path(file), bytes).unwrap();
-        assert_eq!(ask(context, &["n1", file], 0).0, expected);
+        assert_eq!(quorum_json(context, &["n1", file], 0).0, expected);
     }
 }
 
-fn unusable(context: &Context) {
-    disks(context, "three-leader-killed");
-    let file = &report(context, "n2");
+fn quorum_plans_nothing_from_an_unusable_report(context: &Context) {
+    unpack_quorum(context, "three-leader-killed");
+    let file = &save_report(context, "n2");
     let text = fs::read_to_string(context.path(file)).unwrap();
     let mut earlier: Value = serde_json::from_str(&text).unwrap();
     earlier.as_object_mut().unwrap().remove("report");
-    for (contents, why) in [
+    for (contents, reason) in [
         (String::new(), "it is empty"),
         (text[..text.len() / 2].into(), "empty or truncated"),
         (format!("Welcome\n{text}"), "other text around it"),
@@ -141,11 +146,11 @@ fn unusable(context: &Context) {
         ),
     ] {
         fs::write(context.path(file), contents).unwrap();
-        let (answer, codes) = ask(context, &["n1", file, "--lost-brokers=4"], 4);
+        let (answer, codes) = quorum_json(context, &["n1", file, "--lost-brokers=4"], 4);
         assert_eq!(codes, "report-unusable broker-without-disk");
         let message = answer["findings"][0]["message"].as_str().unwrap();
         assert!(
-            message.starts_with(file) && message.contains(why),
+            message.starts_with(file) && message.contains(reason),
             "{message}"
         );
         assert_eq!(answer["recovery"]["steps"], json!([]));
