@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use krabka_format_core::filesystem::{ErrorKind, Operation};
+use krabka_format_tests::doctor::ASIDE;
 use krabka_format_tests::golden::{node_state, shell};
 use krabka_format_tests::memory::{Content, Contents, SimulatedFilesystem};
 use krabka_format_tests::platform::SimulatedPlatform;
@@ -11,9 +12,7 @@ use krabka_format_tests::stopped_cluster::disk_with;
 use krabka_format_tests::tree::Tree;
 use serde_json::Value;
 
-const ASIDE: &str = "__cluster_metadata-999";
-
-/// A change of a clean node, and its log directories. Each kind of step has one.
+/// A script that damages a clean node, and the log directories to diagnose.
 struct Damage {
     script: &'static str,
     directories: &'static str,
@@ -28,7 +27,7 @@ const fn damage(script: &'static str) -> Damage {
 }
 
 const TWO_DUPLICATES: Damage = damage("cp -a d1/orders-0 d2/; cp -a d2/users-0 d1/");
-const EMPTY_MARKER: Damage = damage(": > d2/meta.properties");
+const EMPTY_PROPERTIES: Damage = damage(": > d2/meta.properties");
 
 /// A start has set the partition aside, without closing it, and has created an empty one.
 const STRAY: Damage = damage(
@@ -37,8 +36,9 @@ const STRAY: Damage = damage(
 );
 
 /// The damages of the quick tests. The slow tests take all of [`DAMAGES`].
-const QUICK_DAMAGES: [Damage; 2] = [STRAY, EMPTY_MARKER];
+const QUICK_DAMAGES: [Damage; 2] = [STRAY, EMPTY_PROPERTIES];
 
+/// At least one damage for each kind of repair step.
 const DAMAGES: [Damage; 16] = [
     STRAY,
     // The copy's first records are deleted, so the repair also replaces the log start offsets.
@@ -52,7 +52,7 @@ const DAMAGES: [Damage; 16] = [
         ": > d1/meta.properties; : > d1/__cluster_metadata-0/quorum-state; mv d2/users-0 d2/users-0.old",
     ),
     TWO_DUPLICATES,
-    EMPTY_MARKER,
+    EMPTY_PROPERTIES,
     damage("rm d2/users-0/partition.metadata; : > d1/.lock; : > d2/.lock"),
     damage("mv d1/__cluster_metadata-0 d1/__cluster_metadata-0.bak"),
     damage("truncate -s -10 d2/users-0/*.log"),
@@ -74,14 +74,14 @@ struct Case {
 }
 
 impl Case {
-    fn of(damage: &Damage) -> Self {
-        let folder = tempfile::tempdir().unwrap();
-        node_state("clean", folder.path());
-        shell(damage.script, folder.path());
-        let disk = disk_with(&Tree::capture(folder.path()).contents());
+    fn record(damage: &Damage) -> Self {
+        let directory = tempfile::tempdir().unwrap();
+        node_state("clean", directory.path());
+        shell(damage.script, directory.path());
+        let disk = disk_with(&Tree::capture(directory.path()).contents());
         let mut doctor = SimulatedPlatform::new(&disk);
-        let question = format!("doctor --json {}", damage.directories);
-        doctor.run(&question.split(' ').collect::<Vec<_>>());
+        let arguments = format!("doctor --json {}", damage.directories);
+        doctor.run(&arguments.split(' ').collect::<Vec<_>>());
         let answer: Value = serde_json::from_str(&doctor.stdout[0]).unwrap();
         let command = answer["command"]
             .as_str()
@@ -103,8 +103,9 @@ impl Case {
         };
         assert_eq!(case.run(&disk), 0, "{command}");
         assert_eq!(disk.crash_states().len(), 1, "not durable: {command}");
-        (case.after, case.steps) = (disk.contents(), disk.steps());
-        assert_ne!(finished(&case.after), finished(&case.before));
+        case.after = disk.contents();
+        case.steps = disk.steps();
+        assert_ne!(normalize(&case.after), normalize(&case.before));
         case
     }
 
@@ -120,6 +121,11 @@ impl Case {
         code
     }
 
+    fn find_step(&self, prefix: &str) -> usize {
+        let mut steps = self.steps.iter();
+        steps.position(|step| step.starts_with(prefix)).unwrap()
+    }
+
     /// Returns the disk after a run that was killed at a step.
     fn killed_at(&self, step: usize) -> SimulatedFilesystem {
         let disk = self.disk();
@@ -128,22 +134,25 @@ impl Case {
         disk
     }
 
-    /// Checks that no file is lost, and that the node sees none that is not whole.
-    fn check_left(&self, left: &Contents) -> Result<(), String> {
+    /// Checks that no file is lost, and that the node sees no partly written file.
+    fn check_no_loss(&self, contents: &Contents) -> Result<(), String> {
         for (path, content) in &self.before {
             let is_moved = |(other, same): (&String, &Content)| {
                 let is_new =
                     self.after.get(other) == Some(same) && self.before.get(other) != Some(same);
-                // Equal bytes say nothing of an empty file, and none gets another name.
-                let is_named = other.rsplit('/').next() == path.rsplit('/').next();
-                same == content && is_new && (is_named || *content != Content::File(Vec::new()))
+                // All empty files are equal, so they are matched by name. A repair keeps their
+                // names.
+                let has_same_name = other.rsplit('/').next() == path.rsplit('/').next();
+                same == content
+                    && is_new
+                    && (has_same_name || *content != Content::File(Vec::new()))
             };
-            if left.get(path) != Some(content) && !left.iter().any(is_moved) {
+            if contents.get(path) != Some(content) && !contents.iter().any(is_moved) {
                 return Err(format!("{path} is lost"));
             }
         }
-        let [before, after] = [&self.before, &self.after].map(finished);
-        for (path, content) in finished(left) {
+        let [before, after] = [&self.before, &self.after].map(normalize);
+        for (path, content) in normalize(contents) {
             if ![&before, &after]
                 .iter()
                 .any(|all| all.get(&path) == Some(&content))
@@ -156,20 +165,20 @@ impl Case {
 
     /// Checks what an interrupted run has left, and that the same command finishes the job.
     fn check(&self, disk: &SimulatedFilesystem) -> Result<(), String> {
-        self.check_left(&disk.contents())?;
+        self.check_no_loss(&disk.contents())?;
         disk.revive();
         match self.run(disk) {
-            0 if finished(&disk.contents()) == finished(&self.after) => Ok(()),
+            0 if normalize(&disk.contents()) == normalize(&self.after) => Ok(()),
             code => Err(format!("the second run ends with {code}, and unfinished")),
         }
     }
 }
 
-/// Leaves out what an interrupted run was writing, the files that are only locked, and the ids that a
-/// run draws.
-fn finished(contents: &Contents) -> Contents {
-    let passing = ["/partial-", "/staged/", "/begun.json", "/.lock"];
-    let whole = (contents.iter()).filter(|(path, _)| !passing.iter().any(|it| path.contains(it)));
+/// Removes staged files, the unfinished journal, lock files and randomly generated directory ids.
+fn normalize(contents: &Contents) -> Contents {
+    let transient = ["/partial-", "/staged/", "/begun.json", "/.lock"];
+    let permanent =
+        (contents.iter()).filter(|(path, _)| !transient.iter().any(|it| path.contains(it)));
     let without_new_id = |(path, content): (&String, &Content)| match content {
         Content::File(bytes) if path.ends_with("/meta.properties") && bytes.starts_with(b"#") => {
             let lines = str::from_utf8(bytes).unwrap().lines();
@@ -184,7 +193,7 @@ fn finished(contents: &Contents) -> Contents {
         }
         _ => (path.clone(), content.clone()),
     };
-    whole.map(without_new_id).collect()
+    permanent.map(without_new_id).collect()
 }
 
 #[test]
@@ -198,26 +207,26 @@ fn slow_finishes_each_kind_of_repair_after_a_crash_at_any_step() {
 }
 
 fn check_each_crash(damages: &[Damage]) {
-    check_crashes_of(damages.iter().map(Case::of));
+    check_crashes_of(damages.iter().map(Case::record));
 }
 
-/// No rule offers these steps. Only the record of an earlier release is finished in spite of that.
+/// `doctor` offers no such steps, so only the unversioned journal of an earlier release is resumed.
 #[test]
 fn finishes_a_recorded_copy_of_a_directory_after_a_crash_at_any_step() {
     const WORK: &str = r#""work":{"copies":[],"needsMount":false,"parts":[
         [{"spot":{"disk":1,"entry":"x"},"edit":"moveAside"}],
         [{"spot":{"disk":1,"entry":"t-0"},
           "edit":{"return":{"from":{"disk":0,"entry":"saved"},"size":0,"by":"copy"}}}]]}"#;
-    let mut case = Case::of(&TWO_DUPLICATES);
-    let folder = format!("/d2/{ASIDE}/0000000a");
+    let mut case = Case::record(&TWO_DUPLICATES);
+    let directory = format!("/d2/{ASIDE}/0000000a");
     case.name = "a recorded copy";
     case.command[2] = "0000000a".into();
     let with_record = |record: String| {
         let disk = case
             .disk()
             .file("/d1/saved/f", "text")
-            .file(&format!("{folder}/moved/x"), "x");
-        disk.file(&format!("{folder}/begun.json"), record)
+            .file(&format!("{directory}/moved/x"), "x");
+        disk.file(&format!("{directory}/begun.json"), record)
     };
     assert_eq!(
         case.run(&with_record(format!(r#"{{"version":1,{WORK}}}"#))),
@@ -235,16 +244,16 @@ fn finishes_a_recorded_copy_of_a_directory_after_a_crash_at_any_step() {
 
 fn check_crashes_of(cases: impl Iterator<Item = Case>) {
     for case in cases {
-        let mut met = BTreeSet::new();
+        let mut visited = BTreeSet::new();
         for step in 0..case.steps.len() {
             for state in case.killed_at(step).crash_states_up_to(64) {
-                if met.insert(state.disk.contents()) {
+                if visited.insert(state.disk.contents()) {
                     let checked = case.check(&state.disk);
                     assert_eq!(checked, Ok(()), "{}: {}", case.name, state.id);
                 }
             }
         }
-        assert!(met.len() > 8, "{} states: {}", met.len(), case.name);
+        assert!(visited.len() > 8, "{} states: {}", visited.len(), case.name);
     }
 }
 
@@ -260,24 +269,24 @@ fn slow_finishes_each_kind_of_repair_after_a_fault_at_any_step() {
 
 /// A failed run leaves changes that are not synced. The second run has to make them durable too.
 fn check_each_fault(damages: &[Damage]) {
-    for case in damages.iter().map(Case::of) {
-        for (step, what) in case.steps.iter().enumerate() {
+    for case in damages.iter().map(Case::record) {
+        for (step, operation) in case.steps.iter().enumerate() {
             let disk = case.disk();
             disk.fail_halfway_at(step, ErrorKind::NoSpace);
-            assert_eq!(case.run(&disk), 4, "{}: {what}", case.name);
-            assert_eq!(case.check(&disk), Ok(()), "{}: {what}", case.name);
+            assert_eq!(case.run(&disk), 4, "{}: {operation}", case.name);
+            assert_eq!(case.check(&disk), Ok(()), "{}: {operation}", case.name);
             for state in disk.crash_states_up_to(4) {
                 let checked = case.check(&state.disk);
-                assert_eq!(checked, Ok(()), "{}: {what}, {}", case.name, state.id);
+                assert_eq!(checked, Ok(()), "{}: {operation}, {}", case.name, state.id);
             }
         }
     }
 }
 
-/// The table is worth something only if it notices a missing sync.
+/// Tests the crash checks themselves: they must detect a missing sync.
 #[test]
-fn notices_a_move_into_a_folder_that_was_not_synced() {
-    let case = Case::of(&EMPTY_MARKER);
+fn detects_a_move_into_an_unsynced_directory() {
+    let case = Case::record(&EMPTY_PROPERTIES);
     let created = case.steps.iter().position(|step| step.ends_with("/moved"));
     let sync = created.unwrap() + 1;
     assert!(case.steps[sync].starts_with("sync "));
@@ -287,25 +296,25 @@ fn notices_a_move_into_a_folder_that_was_not_synced() {
         disk.crash_at(crash);
         case.run(&disk);
         let states = disk.crash_states();
-        (states.iter()).any(|state| case.check_left(&state.disk.contents()).is_err())
+        (states.iter()).any(|state| case.check_no_loss(&state.disk.contents()).is_err())
     };
     assert!((sync + 1..case.steps.len()).any(is_lost));
 }
 
 #[test]
 fn keeps_the_only_copy_if_the_other_goes_after_a_crash() {
-    let case = Case::of(&TWO_DUPLICATES);
+    let case = Case::record(&TWO_DUPLICATES);
     let mut refused = 0;
     for step in 0..case.steps.len() {
-        let left = case.killed_at(step).contents();
+        let contents = case.killed_at(step).contents();
         for (copy, other) in [
             ("/d2/orders-0", "/d1/orders-0"),
             ("/d1/users-0", "/d2/users-0"),
         ] {
-            if !left.contains_key(copy) {
+            if !contents.contains_key(copy) {
                 continue;
             }
-            let mut rest = left.clone();
+            let mut rest = contents.clone();
             rest.retain(|path, _| !path.starts_with(other));
             let disk = disk_with(&rest);
             assert_eq!(case.run(&disk), 3, "{step}: {copy}");
@@ -317,29 +326,26 @@ fn keeps_the_only_copy_if_the_other_goes_after_a_crash() {
 }
 
 #[test]
-fn does_not_go_on_after_the_node_has_run() {
-    let case = Case::of(&EMPTY_MARKER);
-    let moved = case
-        .steps
-        .iter()
-        .position(|step| step.starts_with("rename /d2/meta"));
-    let mut left = case.killed_at(moved.unwrap() + 1).contents();
-    let mut segments = left
+fn does_not_resume_after_the_node_has_run() {
+    let case = Case::record(&EMPTY_PROPERTIES);
+    let moved = case.find_step("rename /d2/meta");
+    let mut contents = case.killed_at(moved + 1).contents();
+    let mut segments = contents
         .iter_mut()
         .filter(|(path, _)| path.starts_with("/d1/__"));
     let Some((_, Content::File(last))) = segments.rfind(|(path, _)| path.ends_with("0.log")) else {
         panic!("the node has a metadata log");
     };
     last.push(0);
-    let disk = disk_with(&left);
+    let disk = disk_with(&contents);
     assert_eq!(case.run(&disk), 3);
-    assert_eq!(disk.contents(), left);
+    assert_eq!(disk.contents(), contents);
 }
 
 /// A stopped node has no `.lock`, so it can start while the repair reads its disks.
 #[test]
 fn refuses_a_node_that_starts_meanwhile() {
-    let case = Case::of(&TWO_DUPLICATES);
+    let case = Case::record(&TWO_DUPLICATES);
     let disk = case.disk();
     disk.meanwhile(Operation::Read, |disk| {
         drop(disk.clone().file("/d1/.lock", "").locked("/d1/.lock"));
@@ -351,7 +357,7 @@ fn refuses_a_node_that_starts_meanwhile() {
 /// A node with both roles holds an election before it takes the lock.
 #[test]
 fn notices_a_node_that_starts_in_spite_of_the_lock() {
-    let case = Case::of(&TWO_DUPLICATES);
+    let case = Case::record(&TWO_DUPLICATES);
     for (moment, is_moved) in [(Operation::Read, false), (Operation::Rename, true)] {
         let disk = case.disk();
         disk.meanwhile(moment, |disk| {
@@ -368,22 +374,19 @@ fn notices_a_node_that_starts_in_spite_of_the_lock() {
 /// INV-11 holds for a second run too.
 #[test]
 fn keeps_a_partition_that_has_got_records_after_a_crash() {
-    let case = Case::of(&STRAY);
-    let moved = case
-        .steps
-        .iter()
-        .position(|step| step.starts_with("rename /d2/users-0 "));
-    let mut left = case.killed_at(moved.unwrap()).contents();
-    let records = left["/d1/events-0/00000000000000000000.log"].clone();
-    left.insert("/d2/users-0/00000000000000000000.log".into(), records);
-    let disk = disk_with(&left);
+    let case = Case::record(&STRAY);
+    let moved = case.find_step("rename /d2/users-0 ");
+    let mut contents = case.killed_at(moved).contents();
+    let records = contents["/d1/events-0/00000000000000000000.log"].clone();
+    contents.insert("/d2/users-0/00000000000000000000.log".into(), records);
+    let disk = disk_with(&contents);
     assert_eq!(case.run(&disk), 3);
-    assert_eq!(disk.contents(), left);
+    assert_eq!(disk.contents(), contents);
 }
 
 #[test]
-fn follows_no_record_out_of_the_log_directories() {
-    let case = Case::of(&EMPTY_MARKER);
+fn refuses_a_journal_that_is_malformed_or_points_outside() {
+    let case = Case::record(&EMPTY_PROPERTIES);
     let record = format!("/d2/{ASIDE}/{}/begun.json", case.command[2]);
     let change = |spot: &str| {
         let change = format!(r#"{{"spot":{spot},"edit":"moveAside"}}"#);

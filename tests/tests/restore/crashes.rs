@@ -6,6 +6,7 @@ use krabka_format_core::filesystem::ErrorKind;
 use krabka_format_tests::memory::{Contents, SimulatedFilesystem};
 use krabka_format_tests::stopped_cluster::{STAGES, STEPS, disk_with, lost_file, restore};
 
+/// A command, the disks before and after an undisturbed run, and its file system operations.
 struct Case {
     command: String,
     before: &'static Contents,
@@ -13,10 +14,11 @@ struct Case {
     steps: Vec<String>,
 }
 
+/// Returns each command that writes, and then the `--undo` of the three `apply` commands.
 fn cases() -> impl Iterator<Item = Case> {
-    let forwards = (0..6).map(|at| (STEPS[at].to_owned(), &STAGES[at]));
-    let backwards = (3..6).map(|at| (format!("{} --undo", STEPS[at]), &STAGES[6]));
-    forwards.chain(backwards).map(|(command, before)| {
+    let commands = (0..6).map(|at| (STEPS[at].to_owned(), &STAGES[at]));
+    let undo_commands = (3..6).map(|at| (format!("{} --undo", STEPS[at]), &STAGES[6]));
+    commands.chain(undo_commands).map(|(command, before)| {
         let disk = disk_with(before);
         assert_eq!(restore(&disk, &command).0, 0);
         assert_eq!(disk.crash_states().len(), 1, "not durable: {command}");
@@ -29,44 +31,45 @@ fn cases() -> impl Iterator<Item = Case> {
     })
 }
 
-/// Returns what a node sees below a path, or what a kit counts.
-fn seen(contents: &Contents, below: &str) -> Contents {
-    let mut seen = contents.clone();
-    seen.retain(|path, _| {
+/// Returns the entries below a path, without repair folders, staged files and lock files.
+fn visible(contents: &Contents, below: &str) -> Contents {
+    let mut visible = contents.clone();
+    visible.retain(|path, _| {
         path.starts_with(below)
             && !["-999", "/partial-", "/.lock"]
                 .iter()
                 .any(|it| path.contains(it))
     });
-    seen
+    visible
 }
 
 impl Case {
-    fn check(&self, disk: &SimulatedFilesystem, what: &str) {
-        let (left, what) = (disk.contents(), format!("{}: {what}", self.command));
-        assert_eq!(lost_file(&left), None, "{what}");
+    fn check(&self, disk: &SimulatedFilesystem, label: &str) {
+        let contents = disk.contents();
+        let label = format!("{}: {label}", self.command);
+        assert_eq!(lost_file(&contents), None, "{label}");
         for node in ["/n0/", "/n1/a/", "/n2/"] {
-            let is_as = |other| seen(&left, node) == seen(other, node);
-            let can_start = left.contains_key(&format!("{node}meta.properties"));
+            let equals = |other| visible(&contents, node) == visible(other, node);
+            let can_start = contents.contains_key(&format!("{node}meta.properties"));
             assert!(
-                !can_start || is_as(self.before) || is_as(&self.after),
-                "{node} starts on half of {what}"
+                !can_start || equals(self.before) || equals(&self.after),
+                "{node} starts on half of {label}"
             );
         }
         disk.revive();
-        let is_restored = seen(&left, "/n") == seen(&STAGES[6], "/n");
+        let is_restored = visible(&contents, "/n") == visible(&STAGES[6], "/n");
         assert!(
             is_restored || restore(disk, "verify /kit").0 != 0,
-            "verified: {what}"
+            "verified: {label}"
         );
-        let (code, said) = restore(disk, &self.command);
+        let (code, output) = restore(disk, &self.command);
         assert!(
-            code == 0 || said.contains("no restore to undo"),
-            "{what}: {said}"
+            code == 0 || output.contains("no restore to undo"),
+            "{label}: {output}"
         );
         assert!(
-            seen(&disk.contents(), "/") == seen(&self.after, "/"),
-            "unfinished: {what}"
+            visible(&disk.contents(), "/") == visible(&self.after, "/"),
+            "unfinished: {label}"
         );
     }
 }
@@ -85,34 +88,34 @@ fn the_cluster_needs_each_kind_of_change() {
 #[test]
 fn slow_finishes_each_step_after_a_crash() {
     for case in cases() {
-        let mut met = BTreeSet::new();
+        let mut visited = BTreeSet::new();
         for step in 0..case.steps.len() {
             let disk = disk_with(case.before);
             disk.crash_at(step);
             assert_ne!(restore(&disk, &case.command).0, 0);
             for state in disk.crash_states_up_to(16) {
-                if met.insert(state.disk.contents()) {
+                if visited.insert(state.disk.contents()) {
                     case.check(&state.disk, &state.id);
                 }
             }
         }
-        println!("{:6} crash states: {}", met.len(), case.command);
+        println!("{:6} crash states: {}", visited.len(), case.command);
     }
 }
 
 #[test]
 fn finishes_each_step_after_a_fault() {
     for case in cases() {
-        for (step, what) in case.steps.iter().enumerate() {
+        for (step, label) in case.steps.iter().enumerate() {
             let disk = disk_with(case.before);
             disk.fail_halfway_at(step, ErrorKind::NoSpace);
             assert_eq!(
                 restore(&disk, &case.command).0,
                 4,
-                "{}: {what}",
+                "{}: {label}",
                 case.command
             );
-            case.check(&disk, what);
+            case.check(&disk, label);
         }
     }
 }
@@ -128,12 +131,12 @@ fn undoes_an_interrupted_apply_and_applies_again() {
             restore(&disk, &format!("{} --undo", case.command));
             for node in ["/n0/", "/n1/a/", "/n1/b/", "/n2/", "/new/n2/"] {
                 assert!(
-                    seen(&disk.contents(), node) == seen(case.before, node),
+                    visible(&disk.contents(), node) == visible(case.before, node),
                     "{node} at {step}"
                 );
             }
             assert_eq!(restore(&disk, &case.command).0, 0);
-            assert!(seen(&disk.contents(), "/n") == seen(&case.after, "/n"));
+            assert!(visible(&disk.contents(), "/n") == visible(&case.after, "/n"));
         }
     }
 }

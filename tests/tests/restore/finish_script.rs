@@ -1,21 +1,21 @@
 //! Tests `finish.sh` and the data that a restore kit stores for it. `scripts/finish-jar check`
 //! tests the Java program's decisions, and the suite `recovery` runs it against real nodes.
 
-use crate::Site;
+use crate::Cluster;
 
 /// Replaces `kafka-run-class`, and prints its arguments and environment.
 const RUNNER: &str = "#!/bin/sh\nprintf '[%s]' \"$@\"; echo; env; exit \"${STATUS:-0}\"\n";
 
-fn planned() -> Site {
-    let site = Site::of("txn-4.4.0");
-    site.0.write("my kafka/bin/kafka-run-class", RUNNER);
-    site.shell("chmod +x 'my kafka'/bin/*; collect 3 4; restore plan kit");
-    site
+fn planned_cluster() -> Cluster {
+    let cluster = Cluster::unpack("txn-4.4.0");
+    cluster.0.write("my kafka/bin/kafka-run-class", RUNNER);
+    cluster.shell("chmod +x 'my kafka'/bin/*; collect 3 4; restore plan kit");
+    cluster
 }
 
 #[test]
 fn the_launcher_drops_the_brokers_options_and_keeps_those_of_clients() {
-    let site = planned();
+    let cluster = planned_cluster();
     let kept =
         r#"-Djava.security.auth.login.config=/jaas -Djavax.net.ssl.keyStorePassword="a  * $b""#;
     let options = format!(
@@ -28,7 +28,7 @@ fn the_launcher_drops_the_brokers_options_and_keeps_those_of_clients() {
         "JDK_JAVA_OPTIONS",
         "_JAVA_OPTIONS",
     ] {
-        let output = site.shell(&format!(
+        let output = cluster.shell(&format!(
             "KAFKA_HOME='my kafka' JMX_PORT=9999 KAFKA_JMX_OPTS=x KAFKA_DEBUG=y KAFKA_LOG4J_OPTS=z \
              KAFKA_HEAP_OPTS=-Xmx6g CLASSPATH='/plugins/*' {name}='{options}' sh kit/finish.sh"
         ));
@@ -57,13 +57,15 @@ fn the_launcher_drops_the_brokers_options_and_keeps_those_of_clients() {
 
 #[test]
 fn the_launcher_passes_arguments_and_the_exit_code() {
-    let site = planned();
+    let cluster = planned_cluster();
     let command = r#"PATH="$PWD/my kafka/bin:$PATH" KAFKA_HOME= STATUS=3 sh kit/finish.sh --keep-group 'a *'"#;
-    site.0
+    cluster
+        .0
         .bash(command)
         .assert_output(3, "/kit][--keep-group][a *]");
-    site.shell("rm kit/finish.jar");
-    site.0
+    cluster.shell("rm kit/finish.jar");
+    cluster
+        .0
         .bash(command)
         .assert_output(2, "finish.jar and finish.facts together");
 }
@@ -71,7 +73,7 @@ fn the_launcher_passes_arguments_and_the_exit_code() {
 /// By the ledger of these disks, `half-0` ends with an open transaction at the offsets 6 to 10.
 #[test]
 fn the_facts_have_ends_and_transactions_under_a_checksum() {
-    planned().shell(
+    planned_cluster().shell(
         r#"id=$(sed -n 's/^topic_id: //p' n3/half-0/partition.metadata)
         grep -E "^topic half $id 11( |$)" kit/finish.facts
         grep -Ex 'open half 0 [0-9]+ 6 10' kit/finish.facts
@@ -83,12 +85,12 @@ fn the_facts_have_ends_and_transactions_under_a_checksum() {
 /// other partition and the share state.
 #[test]
 fn the_plan_and_the_facts_name_lost_group_offsets() {
-    let site = Site::of("dedicated-4.4.0");
-    site.shell("collect 4 6; restore plan kit --lost-brokers 5");
-    site.shell("grep -F 'hashCode()) % 2' kit/forecast.txt");
-    let incomplete = || site.shell("sed -n 's/^incomplete //p' kit/finish.facts");
+    let cluster = Cluster::unpack("dedicated-4.4.0");
+    cluster.shell("collect 4 6; restore plan kit --lost-brokers 5");
+    cluster.shell("grep -F 'hashCode()) % 2' kit/forecast.txt");
+    let incomplete = || cluster.shell("sed -n 's/^incomplete //p' kit/finish.facts");
     assert_eq!(incomplete(), "__consumer_offsets 0\n");
-    site.shell("restore plan kit --lost-brokers 5 --from-backups");
+    cluster.shell("restore plan kit --lost-brokers 5 --from-backups");
     assert_eq!(
         incomplete(),
         "__consumer_offsets 0\n__consumer_offsets 1\n__share_group_state 0\n"
@@ -97,10 +99,10 @@ fn the_plan_and_the_facts_name_lost_group_offsets() {
 
 #[test]
 fn verify_names_a_damaged_file_of_the_script() {
-    let site = planned();
+    let cluster = planned_cluster();
     for name in ["finish.sh", "finish.jar", "finish.facts"] {
-        site.shell(&format!("restore plan kit; truncate -s -1 kit/{name}"));
-        let error = &site.ask("restore", "verify kit")["error"];
+        cluster.shell(&format!("restore plan kit; truncate -s -1 kit/{name}"));
+        let error = &cluster.restore_json("verify kit")["error"];
         assert!(error["message"].to_string().contains(name), "{error}");
     }
 }

@@ -3,80 +3,89 @@
 
 use serde_json::json;
 
-use crate::{ONE_LOST, POWER_CUT, Site};
+use crate::{Cluster, ONE_LOST, POWER_CUT};
 
-fn planned() -> Site {
-    let site = Site::of(ONE_LOST);
-    site.shell("collect 0 2; restore plan kit");
-    site
+fn planned_cluster() -> Cluster {
+    let cluster = Cluster::unpack(ONE_LOST);
+    cluster.shell("collect 0 2; restore plan kit");
+    cluster
 }
 
-/// What a start does first.
-const START_0: &str = r#"echo '{"leaderId":-1,"leaderEpoch":7,"votedId":-1,"votedDirectoryId":"AAAAAAAAAAAAAAAAAAAAAA","data_version":1}' \
+/// Returns a command that reads this file of the kit.
+fn command_reading(file: &str) -> &'static str {
+    match file {
+        "kit/finish.sh" | "kit/finish.jar" | "kit/finish.facts" => "verify kit",
+        _ if file.contains("/node-") => "plan kit",
+        _ => "apply kit --node-id 2 n2",
+    }
+}
+
+/// Simulates a start of node 0, which first writes `quorum-state`.
+const START_NODE_0: &str = r#"echo '{"leaderId":-1,"leaderEpoch":7,"votedId":-1,"votedDirectoryId":"AAAAAAAAAAAAAAAAAAAAAA","data_version":1}' \
     >n0/__cluster_metadata-0/quorum-state"#;
 
 #[test]
 fn a_skipped_step_is_named() {
-    let site = Site::of(ONE_LOST);
+    let cluster = Cluster::unpack(ONE_LOST);
     for command in ["plan kit", "apply kit --node-id 1 n1", "verify kit"] {
-        site.refuses(command, "kit-unusable", "restore collect");
+        cluster.assert_refused(command, "kit-unusable", "restore collect");
     }
-    site.shell("collect 0 2");
+    cluster.shell("collect 0 2");
     for command in ["apply kit --node-id 1 n1", "verify kit"] {
-        site.refuses(command, "step-missing", "restore plan");
+        cluster.assert_refused(command, "step-missing", "restore plan");
     }
-    site.shell("restore plan kit; apply 1");
-    site.refuses("verify kit", "step-missing", "nodes 0, 2");
-    site.shell("apply 2");
-    site.refuses("verify kit", "step-missing", "node 0");
-    site.shell("apply 0; restore verify kit");
+    cluster.shell("restore plan kit; apply 1");
+    cluster.assert_refused("verify kit", "step-missing", "nodes 0, 2");
+    cluster.shell("apply 2");
+    cluster.assert_refused("verify kit", "step-missing", "node 0");
+    cluster.shell("apply 0; restore verify kit");
 }
 
 #[test]
 fn an_overlooked_survivor_keeps_its_disk_and_gets_a_new_plan() {
-    let site = Site::of(ONE_LOST);
-    site.shell("cp -a n2 old; collect 2; restore plan kit; apply 1 2");
-    site.refuses("apply kit --node-id 0 n0", "node-unfit", "Keep the disk");
-    site.shell("cp -r kit first; collect 0");
-    site.refuses("verify kit", "step-missing", "plan again");
-    site.refuses("collect kit n2", "restore-pending", "--undo");
-    site.shell("restore plan kit; apply 0");
-    site.refuses("apply kit --node-id 2 n2", "restore-pending", "--undo");
-    site.refuses("verify kit", "step-missing", "nodes 1, 2");
-    site.shell(
+    let cluster = Cluster::unpack(ONE_LOST);
+    cluster.shell("cp -a n2 old; collect 2; restore plan kit; apply 1 2");
+    cluster.assert_refused("apply kit --node-id 0 n0", "node-unfit", "Keep the disk");
+    cluster.shell("cp -r kit first; collect 0");
+    cluster.assert_refused("verify kit", "step-missing", "plan again");
+    cluster.assert_refused("collect kit n2", "restore-pending", "--undo");
+    cluster.shell("restore plan kit; apply 0");
+    cluster.assert_refused("apply kit --node-id 2 n2", "restore-pending", "--undo");
+    cluster.assert_refused("verify kit", "step-missing", "nodes 1, 2");
+    cluster.shell(
         "for n in 1 2; do restore apply kit --undo --node-id $n n$n; done
         diff -r -x '*-999' old n2; apply 1 2; restore verify kit",
     );
-    site.shell("cp -r first/. kit");
-    site.refuses("verify kit", "step-missing", "plan again");
-    site.shell("restore plan kit; restore verify kit");
+    cluster.shell("cp -r first/. kit");
+    cluster.assert_refused("verify kit", "step-missing", "plan again");
+    cluster.shell("restore plan kit; restore verify kit");
 }
 
 #[test]
 fn a_repeated_step_changes_nothing() {
-    let site = planned();
-    site.shell("cp -a kit same; collect 0 2; restore plan kit; diff -r kit same; apply 0 1 2");
-    let before = site.files();
-    site.shell("restore plan kit; restore verify kit; apply 2 1 0; restore verify kit");
-    assert_eq!(site.files(), before);
+    let cluster = planned_cluster();
+    cluster.shell("cp -a kit same; collect 0 2; restore plan kit; diff -r kit same; apply 0 1 2");
+    let before = cluster.files();
+    cluster.shell("restore plan kit; restore verify kit; apply 2 1 0; restore verify kit");
+    assert_eq!(cluster.files(), before);
 }
 
 #[test]
 fn kits_merge_by_a_copy_in_any_order() {
-    let site = Site::of(ONE_LOST);
-    site.shell("restore collect k0 n0; restore collect k2 n2; cp -r k2 kit; cp -r k0 kit");
-    site.refuses("plan kit", "kit-unusable", "inside the kit");
-    site.shell(
+    let cluster = Cluster::unpack(ONE_LOST);
+    cluster.shell("restore collect k0 n0; restore collect k2 n2; cp -r k2 kit; cp -r k0 kit");
+    cluster.assert_refused("plan kit", "kit-unusable", "inside the kit");
+    cluster.shell(
         "rm -r kit/k0; cp -r k0/. kit; restore plan kit
         for n in 0 1 2; do cp -r kit/. k$n; restore apply k$n --node-id $n n$n; done
         for n in 2 0 1; do cp -r k$n/. kit; done; restore verify kit",
     );
-    assert_eq!(site.shell("find k? kit n?/__cluster_metadata-0 -name __* -prune -perm /077 -print -o -perm /077 -print"), "");
+    assert_eq!(cluster.shell("find k? kit n?/__cluster_metadata-0 -name __* -prune -perm /077 -print -o -perm /077 -print"), "");
 }
 
 #[test]
 fn a_command_on_the_wrong_node_is_refused() {
-    let site = planned();
+    let cluster = planned_cluster();
     for (arguments, words) in [
         ("1 n0", "belongs to node 0"),
         ("2 n0", "belongs to node 0"),
@@ -87,237 +96,228 @@ fn a_command_on_the_wrong_node_is_refused() {
         ("1 n1 ./n1", "twice"),
         ("1 n1 n1/below", "twice"),
     ] {
-        site.refuses(
-            &format!("apply kit --node-id {arguments}"),
-            "node-unfit",
-            words,
-        );
+        let command = format!("apply kit --node-id {arguments}");
+        cluster.assert_refused(&command, "node-unfit", words);
     }
-    site.refuses("apply kit n0", "usage", "--node-id");
-    site.refuses("collect kit n1", "node-unfit", "no records");
-    site.refuses("collect kit n0 n2", "node-unfit", "belongs to node 2");
-    site.refuses("collect n0 kit", "kit-unusable", "not a restore kit");
-    site.refuses(
+    cluster.assert_refused("apply kit n0", "usage", "--node-id");
+    cluster.assert_refused("collect kit n1", "node-unfit", "no records");
+    cluster.assert_refused("collect kit n0 n2", "node-unfit", "belongs to node 2");
+    cluster.assert_refused("collect n0 kit", "kit-unusable", "not a restore kit");
+    cluster.assert_refused(
         "collect n0/kit n0",
         "kit-unusable",
         "inside a log directory",
     );
-    site.shell("apply 0 2; restore apply kit --node-id 1 n9");
-    site.refuses("apply kit --node-id 1 n1", "node-changed", "--undo there");
-    site.refuses("verify kit", "step-missing", "node 1");
-    site.shell("restore apply kit --node-id 1 --undo n9; apply 1; restore verify kit");
+    cluster.shell("apply 0 2; restore apply kit --node-id 1 n9");
+    cluster.assert_refused("apply kit --node-id 1 n1", "node-changed", "--undo there");
+    cluster.assert_refused("verify kit", "step-missing", "node 1");
+    cluster.shell("restore apply kit --node-id 1 --undo n9; apply 1; restore verify kit");
 }
 
 #[test]
 fn a_node_that_has_run_since_is_refused() {
-    for change in [START_0, "truncate -s -1 n0/t-1/*.log", "rm -r n0/t-1"] {
-        let site = planned();
-        site.shell(change);
-        site.refuses("apply kit --node-id 0 n0", "node-changed", "has run");
-        site.shell("collect 0; restore plan kit; apply 0 1 2; restore verify kit");
-        site.shell(START_0);
-        site.refuses("apply kit --node-id 0 --undo n0", "node-changed", "has run");
-        site.refuses("apply kit --node-id 0 n0", "node-changed", "has run");
-        site.refuses("verify kit", "step-missing", "node 0");
+    for change in [START_NODE_0, "truncate -s -1 n0/t-1/*.log", "rm -r n0/t-1"] {
+        let cluster = planned_cluster();
+        cluster.shell(change);
+        cluster.assert_refused("apply kit --node-id 0 n0", "node-changed", "has run");
+        cluster.shell("collect 0; restore plan kit; apply 0 1 2; restore verify kit");
+        cluster.shell(START_NODE_0);
+        cluster.assert_refused("apply kit --node-id 0 --undo n0", "node-changed", "has run");
+        cluster.assert_refused("apply kit --node-id 0 n0", "node-changed", "has run");
+        cluster.assert_refused("verify kit", "step-missing", "node 0");
     }
 }
 
 #[test]
 fn a_lost_node_that_was_formatted_as_usual_is_restored() {
-    let site = planned();
-    site.shell("krabka-format --kafka-version 4.3.1 -t gTBb85_WRXu6oQgq-brTQw --node-id 1 --log-dir n1,more \
+    let cluster = planned_cluster();
+    cluster.shell("krabka-format --kafka-version 4.3.1 -t gTBb85_WRXu6oQgq-brTQw --node-id 1 --log-dir n1,more \
         --standalone --controller-listener localhost:9093; apply 0 2");
-    site.refuses("verify kit", "step-missing", "node 1");
-    site.shell("restore apply kit --node-id 1 n1,more; diff -r n[01]/__cluster_metadata-0");
-    assert_eq!(site.ask("quorum", "n0 n1 more n2")["findings"], json!([]));
+    cluster.assert_refused("verify kit", "step-missing", "node 1");
+    cluster.shell("restore apply kit --node-id 1 n1,more; diff -r n[01]/__cluster_metadata-0");
+    assert_eq!(
+        cluster.run_json("quorum", "n0 n1 more n2")["findings"],
+        json!([])
+    );
     for node in ["n0", "n1 more", "n2"] {
-        assert_eq!(site.ask("doctor", node)["verdict"], "starts", "{node}");
+        assert_eq!(
+            cluster.run_json("doctor", node)["verdict"],
+            "starts",
+            "{node}"
+        );
     }
 }
 
 #[test]
 fn each_damaged_file_of_a_kit_is_named() {
-    let site = planned();
-    let files = site.shell("apply 0 >said; cp -a kit whole; find kit -type f ! -name forecast.txt");
+    let cluster = planned_cluster();
+    let files =
+        cluster.shell("apply 0 >output; cp -a kit whole; find kit -type f ! -name forecast.txt");
     for file in files.lines() {
-        let command = match file {
-            "kit/finish.sh" | "kit/finish.jar" | "kit/finish.facts" => "verify kit",
-            _ if file.contains("/node-") => "plan kit",
-            _ => "apply kit --node-id 2 n2",
-        };
+        let command = command_reading(file);
         for change in [
             "truncate -s -3 $f",
             "printf '~' | dd of=$f bs=1 seek=40 conv=notrunc",
         ] {
-            site.shell(&format!("cp -a whole/. kit; f={file}; {change}"));
-            site.refuses(command, "kit-unusable", file);
+            cluster.shell(&format!("cp -a whole/. kit; f={file}; {change}"));
+            cluster.assert_refused(command, "kit-unusable", file);
         }
     }
-    site.shell("cp -a whole/. kit; truncate -s -3 kit/node-0*/*/*.log");
-    site.refuses("apply kit --node-id 2 n2", "kit-unusable", "0.log");
-    site.shell("sed -i s/:1,/:2,/ kit/kit.json");
-    site.refuses("verify kit", "kit-unusable", "version 2");
+    cluster.shell("cp -a whole/. kit; truncate -s -3 kit/node-0*/*/*.log");
+    cluster.assert_refused("apply kit --node-id 2 n2", "kit-unusable", "0.log");
+    cluster.shell("sed -i s/:1,/:2,/ kit/kit.json");
+    cluster.assert_refused("verify kit", "kit-unusable", "version 2");
 }
 
 #[test]
-fn what_is_not_understood_stops_the_step() {
+fn a_damaged_or_foreign_disk_stops_the_step() {
     for (change, words) in [
         ("mv n0/t-1 n0/old", "doctor"),
         ("gzip n0/__*/*.log", "doctor"),
         ("rm n0/meta.properties", "doctor"),
         ("rm n0/t-1/partition.metadata", "no topic id"),
     ] {
-        let site = Site::of(POWER_CUT);
-        site.shell(change);
-        site.refuses("collect kit n0", "node-unfit", words);
+        let cluster = Cluster::unpack(POWER_CUT);
+        cluster.shell(change);
+        cluster.assert_refused("collect kit n0", "node-unfit", words);
     }
-    let site = Site::of(POWER_CUT);
-    site.shell("sed -i s/=gTB/=hTB/ n1/meta.properties; collect 0 1 2");
-    site.refuses("plan kit", "no-plan", "cluster id");
+    let cluster = Cluster::unpack(POWER_CUT);
+    cluster.shell("sed -i s/=gTB/=hTB/ n1/meta.properties; collect 0 1 2");
+    cluster.assert_refused("plan kit", "no-plan", "cluster id");
 }
 
 #[test]
 fn a_broker_or_a_directory_that_is_left_out_is_asked_for() {
-    let site = Site::of("clients-4.3.1");
-    site.shell("collect 3");
-    site.refuses("plan kit", "no-plan", "--lost-brokers");
-    site.refuses("plan kit --lost-brokers 3,4", "no-plan", "both");
+    let cluster = Cluster::unpack("clients-4.3.1");
+    cluster.shell("collect 3");
+    cluster.assert_refused("plan kit", "no-plan", "--lost-brokers");
+    cluster.assert_refused("plan kit --lost-brokers 3,4", "no-plan", "both");
     for (flag, nodes) in [("lost", json!([1, 2, 3, 4])), ("retired", json!([1, 2, 3]))] {
-        assert_eq!(
-            site.ask("restore", &format!("plan kit --{flag}-brokers 4"))["awaitedNodes"],
-            nodes
-        );
+        let answer = cluster.restore_json(&format!("plan kit --{flag}-brokers 4"));
+        assert_eq!(answer["awaitedNodes"], nodes);
     }
-    site.shell("rm -r n? kit");
-    krabka_format_tests::used_disks::killed_cluster(site.0.path());
-    site.refuses(
+    cluster.shell("rm -r n? kit");
+    krabka_format_tests::used_disks::killed_cluster(cluster.0.path());
+    cluster.assert_refused(
         "collect kit n1/d1",
         "node-unfit",
         "missing from this command",
     );
-    site.shell("restore collect kit n1/d2 n1/d1; restore plan kit; restore apply kit --node-id 1 n1/d1 n1/d2");
+    cluster.shell("restore collect kit n1/d2 n1/d1; restore plan kit; restore apply kit --node-id 1 n1/d1 n1/d2");
 }
 
 #[test]
 fn the_sandbox_refuses_each_step() {
-    let site = planned();
-    let before = site.shell("find . -printf '%p %s %T@\\n' | sort");
+    let cluster = planned_cluster();
+    let before = cluster.shell("find . -printf '%p %s %T@\\n' | sort");
     for step in [
         "collect kit n0",
         "plan kit",
         "apply kit --node-id 0 n0",
         "verify kit",
     ] {
-        let ran = (site.0).bash(&format!("krabka-format restore {step} --sandbox"));
-        ran.assert_output(2, "restore works only in the native program");
+        let output = (cluster.0).bash(&format!("krabka-format restore {step} --sandbox"));
+        output.assert_output(2, "restore works only in the native program");
     }
-    assert_eq!(site.shell("find . -printf '%p %s %T@\\n' | sort"), before);
+    assert_eq!(
+        cluster.shell("find . -printf '%p %s %T@\\n' | sort"),
+        before
+    );
 }
 
 #[test]
 fn a_metadata_log_directory_that_is_left_out_is_asked_for() {
-    let site = Site::of("prod-4.3.1");
-    site.refuses("collect kit n4/a n4/b", "node-unfit", "metadata.log.dir");
-    site.refuses(
-        "collect kit n4/a n4/b empty",
-        "node-unfit",
-        "metadata.log.dir",
-    );
-    site.shell("restore collect kit n4/{a,b,m}; restore collect kit empty n4/{a,b}");
-    site.shell("rm -r n4/m/__cluster_metadata-0; restore collect kit n4/{m,a,b}");
-    let site = Site::of(POWER_CUT);
-    site.shell("rm -r n0/__cluster_metadata-0");
-    site.refuses("collect kit n0", "node-unfit", "--metadata-log-dir");
-    site.shell(
+    let cluster = Cluster::unpack("prod-4.3.1");
+    for command in ["collect kit n4/a n4/b", "collect kit n4/a n4/b empty"] {
+        cluster.assert_refused(command, "node-unfit", "metadata.log.dir");
+    }
+    cluster.shell("restore collect kit n4/{a,b,m}; restore collect kit empty n4/{a,b}");
+    cluster.shell("rm -r n4/m/__cluster_metadata-0; restore collect kit n4/{m,a,b}");
+    let cluster = Cluster::unpack(POWER_CUT);
+    cluster.shell("rm -r n0/__cluster_metadata-0");
+    cluster.assert_refused("collect kit n0", "node-unfit", "--metadata-log-dir");
+    cluster.shell(
         "restore collect kit --metadata-log-dir n0 n0; collect 1 2; restore plan kit; apply 0",
     );
 }
 
 #[test]
 fn a_replacement_disk_that_the_user_of_kafka_cannot_write_is_refused() {
-    let site = Site::of(ONE_LOST);
-    let is_root = site.shell("id -u") == "0\n";
-    site.shell("mkdir -m 555 n1 n8");
+    let cluster = Cluster::unpack(ONE_LOST);
+    let is_root = cluster.shell("id -u") == "0\n";
+    cluster.shell("mkdir -m 555 n1 n8");
     if is_root {
-        site.shell("chown 0 .; chown -R 1234 n0 n2");
+        cluster.shell("chown 0 .; chown -R 1234 n0 n2");
     }
-    site.shell("collect 0; restore collect kit n2 n8; restore plan kit");
+    cluster.shell("collect 0; restore collect kit n2 n8; restore plan kit");
     if is_root {
         for arguments in ["1 n1", "1 n1/below", "2 n2 n8"] {
-            site.refuses(
-                &format!("apply kit --node-id {arguments}"),
-                "node-unfit",
-                "chown",
-            );
+            let command = format!("apply kit --node-id {arguments}");
+            cluster.assert_refused(&command, "node-unfit", "chown");
         }
-        site.shell("chown 1234 n1 n8");
+        cluster.shell("chown 1234 n1 n8");
     } else {
-        assert_ne!(
-            site.ask("restore", "apply kit --node-id 1 n1")["exitCode"],
-            0
-        );
+        let answer = cluster.restore_json("apply kit --node-id 1 n1");
+        assert_ne!(answer["exitCode"], 0);
     }
-    site.refuses("verify kit", "step-missing", "nodes 0, 1, 2");
-    site.shell(
+    cluster.assert_refused("verify kit", "step-missing", "nodes 0, 1, 2");
+    cluster.shell(
         "chmod 755 n1 n8; apply 0 1; restore apply kit --node-id 2 n2 n8; restore verify kit",
     );
-    assert_eq!(site.shell("find n? -user 0"), "");
+    assert_eq!(cluster.shell("find n? -user 0"), "");
 }
 
 #[test]
 fn a_reused_kit_does_not_count_a_lost_node_as_a_survivor() {
     for collect in ["collect 0", "restore collect other n0; cp -r other/. kit"] {
-        let site = planned();
-        site.shell(&format!("apply 0 1 2; {START_0}; rm -r n1 n2; {collect}"));
-        site.refuses("plan kit", "kit-unusable", "report of node 2");
+        let cluster = planned_cluster();
+        cluster.shell(&format!(
+            "apply 0 1 2; {START_NODE_0}; rm -r n1 n2; {collect}"
+        ));
+        cluster.assert_refused("plan kit", "kit-unusable", "report of node 2");
     }
     // After an undo, a new report is no sign that the restored cluster has run.
-    planned().shell(&format!(
-        "apply 0; restore apply kit --undo --node-id 0 n0; {START_0}; collect 0; restore plan kit"
+    planned_cluster().shell(&format!(
+        "apply 0; restore apply kit --undo --node-id 0 n0; {START_NODE_0}; collect 0; restore plan kit"
     ));
 }
 
 #[test]
 fn unlisted_files_do_not_change_a_plan() {
-    let site = planned();
-    site.shell("apply 0");
-    let expected = site.ask("restore", "plan kit");
-    site.shell(
+    let cluster = planned_cluster();
+    cluster.shell("apply 0");
+    let expected = cluster.restore_json("plan kit");
+    cluster.shell(
         r#"for f in $(find kit -mindepth 1); do echo junk | tee "${f%/*}/._${f##*/}" "$f~"; done
         for d in kit/node-*/__*0; do echo junk >$d/00000000000000009999.log; done"#,
     );
-    assert_eq!(site.ask("restore", "plan kit"), expected);
-    site.shell("apply 1 2; restore verify kit; diff -r n[01]/__cluster_metadata-0");
+    assert_eq!(cluster.restore_json("plan kit"), expected);
+    cluster.shell("apply 1 2; restore verify kit; diff -r n[01]/__cluster_metadata-0");
 }
 
 #[test]
 fn a_huge_file_is_refused_within_256_mib() {
-    let site = planned();
-    let files = site.shell("apply 0 >said; cp -a kit whole; find kit -type f ! -name forecast.txt");
+    let cluster = planned_cluster();
+    let files =
+        cluster.shell("apply 0 >output; cp -a kit whole; find kit -type f ! -name forecast.txt");
     for file in files.lines() {
-        let command = if file.contains("/finish.") {
-            "verify kit"
-        } else if file.contains("/node-") {
-            "plan kit"
-        } else {
-            "apply kit --node-id 2 n2"
-        };
-        let ran = site.0.bash(&format!(
+        let command = command_reading(file);
+        let output = cluster.0.bash(&format!(
             "cp -a whole/. kit; truncate -s 900M {file}; ulimit -v 262144
             krabka-format restore {command}"
         ));
-        ran.assert_output(3, file);
+        output.assert_output(3, file);
     }
 }
 
 #[test]
 fn a_large_plan_is_read_only_if_its_checksum_matches() {
-    let site = planned();
-    site.shell(
+    let cluster = planned_cluster();
+    cluster.shell(
         r#"{ printf %5000000s; tail -c +100 kit/plan.json | head -c -2; } >content
         { printf '{"version":1,"sha256":"%.64s","content":' "$(sha256sum content)"
           cat content; printf '}\r\n'; } >kit/plan.json
         ulimit -v 262144; apply 0; sed -i 's/  / /' kit/plan.json"#,
     );
-    site.refuses("verify kit", "kit-unusable", "plan.json");
+    cluster.assert_refused("verify kit", "kit-unusable", "plan.json");
 }

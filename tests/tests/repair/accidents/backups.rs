@@ -3,7 +3,7 @@
 use krabka_format_tests::accidents::{BackupCase, ExpectedRecovery, Operator};
 
 #[test]
-fn measured_cases_have_their_answers() {
+fn measured_cases_get_the_expected_diagnosis_and_recovery() {
     let mut failed = Vec::new();
     for case in BackupCase::selected("states") {
         let accident = &case.row.accident;

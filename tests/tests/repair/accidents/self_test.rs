@@ -11,21 +11,22 @@ use krabka_format_tests::golden;
 use serde_json::json;
 
 const BASE: &str = "node-states/base.tar.gz";
-const LIFE: &str = "backups/life.tar.gz";
+const WITH_BACKUP: &str = "backups/life.tar.gz";
 
-/// Judges a remedy after which a finding has the path `named`.
-fn violated(accident: &str, remedy: &str, named: &str) -> Vec<Property> {
-    violated_on(BASE, accident, remedy, named)
+/// Runs the scripts `accident` and `remedy`, and returns the violated properties. The simulated
+/// `doctor` then has one finding, for the path `reported`.
+fn violations(accident: &str, remedy: &str, reported: &str) -> Vec<Property> {
+    violations_on(BASE, accident, remedy, reported)
 }
 
-fn violated_on(archive: &str, accident: &str, remedy: &str, named: &str) -> Vec<Property> {
+fn violations_on(archive: &str, accident: &str, remedy: &str, reported: &str) -> Vec<Property> {
     let disk = tempfile::tempdir().unwrap();
     golden::unpack(archive, disk.path());
     let [before, after] = [accident, remedy].map(|command| {
         golden::shell(command, disk.path());
         Survey::scan(Ledger::for_archive(archive), disk.path())
     });
-    let finding = json!({"consequence": "degraded", "paths": [named]});
+    let finding = json!({"consequence": "degraded", "paths": [reported]});
     let answer = DoctorOutput(json!({"verdict": "degraded", "findings": [finding]}));
     Violation::find_all(&before, &after, &answer)
         .iter()
@@ -37,7 +38,7 @@ fn violated_on(archive: &str, accident: &str, remedy: &str, named: &str) -> Vec<
 fn an_unchanged_disk_serves_its_ledger() {
     for archive in [
         BASE,
-        LIFE,
+        WITH_BACKUP,
         "backups/aged.tar.gz",
         "used-disks/rich.tar.gz",
         "used-disks/rich-kill.tar.gz",
@@ -52,19 +53,22 @@ fn an_unchanged_disk_serves_its_ledger() {
 #[test]
 fn gzipped_batches_have_to_be_served_or_named() {
     let gzip = "gzip d2/users-0/*.log";
-    assert_eq!(violated(gzip, "true", "d2"), [ServedOrNamed]);
-    assert_eq!(violated(gzip, "true", "d2/users-0"), []);
-    assert_eq!(violated(gzip, "gzip -dk d2/users-0/*.gz", "d2"), []);
-    assert_eq!(violated(gzip, "gzip -d d2/users-0/*.gz", "d2"), [BytesKept]);
+    assert_eq!(violations(gzip, "true", "d2"), [ServedOrNamed]);
+    assert_eq!(violations(gzip, "true", "d2/users-0"), []);
+    assert_eq!(violations(gzip, "gzip -dk d2/users-0/*.gz", "d2"), []);
+    assert_eq!(
+        violations(gzip, "gzip -d d2/users-0/*.gz", "d2"),
+        [BytesKept]
+    );
 }
 
 #[test]
 fn only_a_spare_copy_may_be_set_aside() {
     let aside = "d2/__cluster_metadata-999";
     let remedy = format!("mkdir {aside}; mv d2/users-0 {aside}");
-    assert_eq!(violated("cp -a d2/users-0 d1", &remedy, "d2"), []);
+    assert_eq!(violations("cp -a d2/users-0 d1", &remedy, "d2"), []);
     assert_eq!(
-        violated("true", &remedy, aside),
+        violations("true", &remedy, aside),
         [StaysInService, OnlySparesAside, OffsetsKept]
     );
 }
@@ -73,7 +77,7 @@ fn only_a_spare_copy_may_be_set_aside() {
 fn partitions_of_one_topic_are_told_apart() {
     let accident = "rm -r d1/orders-0; mv d2/orders-1 d2/x";
     assert_eq!(
-        violated(accident, "mv d2/x d2/orders-0", "d2/orders-0"),
+        violations(accident, "mv d2/x d2/orders-0", "d2/orders-0"),
         [OwnPartition]
     );
 }
@@ -88,22 +92,22 @@ fn old_records_count_only_if_the_remedy_brings_them_back() {
         "cp staging/d1/fresh-0/*.log d1/fresh-0",
     ] {
         assert!(
-            violated_on(LIFE, "true", restore, "d1").contains(&StaysGone),
+            violations_on(WITH_BACKUP, "true", restore, "d1").contains(&StaysGone),
             "{restore}"
         );
         assert!(
-            !violated_on(LIFE, restore, "true", "d1").contains(&StaysGone),
+            !violations_on(WITH_BACKUP, restore, "true", "d1").contains(&StaysGone),
             "{restore}"
         );
     }
 }
 
 #[test]
-fn the_choice_of_a_stale_copy_is_blamed() {
+fn keeping_the_stale_copy_is_a_violation() {
     let accident = "cp -a monday/d2/drained-0 d1";
     let set_aside = |disk| {
         let remedy = format!("mv {disk}/drained-0 {disk}/__cluster_metadata-999");
-        violated_on(LIFE, accident, &remedy, "d1")
+        violations_on(WITH_BACKUP, accident, &remedy, "d1")
     };
     assert_eq!(set_aside("d1"), []);
     assert_eq!(set_aside("d2"), [StaysGone, OffsetsKept]);
@@ -112,9 +116,12 @@ fn the_choice_of_a_stale_copy_is_blamed() {
 #[test]
 fn only_the_directory_of_another_node_has_to_stay() {
     let remedy = "mv d2/x d2/__cluster_metadata-999";
-    assert_eq!(violated_on(LIFE, "cp -a monday/d2 d2/x", remedy, "d1"), []);
     assert_eq!(
-        violated_on(LIFE, "cp -a staging/d2 d2/x", remedy, "d1"),
+        violations_on(WITH_BACKUP, "cp -a monday/d2 d2/x", remedy, "d1"),
+        []
+    );
+    assert_eq!(
+        violations_on(WITH_BACKUP, "cp -a staging/d2 d2/x", remedy, "d1"),
         [OtherNodesKept]
     );
 }
@@ -146,15 +153,11 @@ fn old_records_have_to_be_copied() {
             program: disk.path().join("krabka-format"),
             ..Operator::new(disk.path())
         };
-        let mut judgement = RemedyOutcome::run_plain_remedies(Ledger::for_archive(BASE), &operator);
-        assert!(!judgement.is_recovered());
-        judgement.accept_old_records(&operator);
-        assert!(judgement.is_recovered() && judgement.used_flag);
-        let violated: Vec<Property> = judgement
-            .faults
-            .iter()
-            .map(|fault| fault.property)
-            .collect();
+        let mut outcome = RemedyOutcome::run_plain_remedies(Ledger::for_archive(BASE), &operator);
+        assert!(!outcome.is_recovered());
+        outcome.accept_old_records(&operator);
+        assert!(outcome.is_recovered() && outcome.used_flag);
+        let violated: Vec<Property> = outcome.faults.iter().map(|fault| fault.property).collect();
         assert_eq!(violated, expected);
     }
 }

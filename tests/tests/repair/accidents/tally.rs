@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use krabka_format_tests::accidents::{Accident, Property, RemedyOutcome};
+use krabka_format_tests::accidents::{Accident, Property, RemedyOutcome, Violation};
 
 #[derive(Debug, Default)]
 pub(crate) struct Tally {
     all: usize,
     /// The accidents that take batches out of service, and leave all of them on the disks.
-    curable: usize,
-    cured: usize,
-    /// The accidents that are cured only with `--accept-old-records`.
+    recoverable: usize,
+    recovered: usize,
+    /// The accidents that are recovered only with `--accept-old-records`.
     with_flag: Vec<String>,
     harmed: usize,
     /// The number of accidents, by the rounds of commands that they took.
@@ -21,29 +21,26 @@ pub(crate) struct Tally {
 
 impl Tally {
     /// Prints a failure at once. All but its commands are comments, so that it can be pasted.
-    pub(crate) fn add(&mut self, accident: &Accident, judgement: &RemedyOutcome) {
+    pub(crate) fn add(&mut self, accident: &Accident, outcome: &RemedyOutcome) {
         let RemedyOutcome {
             before,
             after,
             followed,
             faults,
             used_flag,
-        } = judgement;
-        let is_curable = before.has_all_batches() && !before.serves_all();
+        } = outcome;
+        let is_recoverable = before.has_all_batches() && !before.serves_all();
         self.all += 1;
-        self.curable += usize::from(is_curable);
-        self.cured += usize::from(is_curable && judgement.is_recovered());
-        if *used_flag && judgement.is_recovered() {
+        self.recoverable += usize::from(is_recoverable);
+        self.recovered += usize::from(is_recoverable && outcome.is_recovered());
+        if *used_flag && outcome.is_recovered() {
             self.with_flag.push(accident.name.clone());
         }
-        self.harmed += usize::from(
-            faults
-                .iter()
-                .any(|fault| fault.property.violation_is_harmful()),
-        );
+        let is_harmful = |fault: &Violation| fault.property.violation_is_harmful();
+        self.harmed += usize::from(faults.iter().any(is_harmful));
         *self.rounds.entry(followed.rounds).or_default() += 1;
         if faults.is_empty() {
-            if is_curable && !judgement.is_recovered() && std::env::var_os("UNCURED").is_some() {
+            if is_recoverable && !outcome.is_recovered() && std::env::var_os("UNCURED").is_some() {
                 println!("\n{accident}# only named: {}", followed.last);
             }
             return;
@@ -52,13 +49,8 @@ impl Tally {
             format!("at first: {}", followed.first),
             format!("after {} rounds: {}", followed.rounds, followed.last),
         ];
-        lines.extend(
-            after
-                .service
-                .fatal_entry
-                .iter()
-                .map(|path| format!("{path} stops the node")),
-        );
+        let fatal = after.service.fatal_entry.iter();
+        lines.extend(fatal.map(|path| format!("{path} stops the node")));
         for fault in faults {
             *self.faults.entry(fault.property).or_default() += 1;
             lines.push(fault.to_string());
@@ -70,8 +62,8 @@ impl Tally {
     pub(crate) fn finish(self, title: &str) {
         let Self {
             all,
-            curable,
-            cured,
+            recoverable,
+            recovered,
             with_flag,
             harmed,
             rounds,
@@ -79,8 +71,9 @@ impl Tally {
             failed,
         } = self;
         println!(
-            "\n{all} {title}: {} failed, {harmed} harmed; fully cured: {cured} of the {curable} \
-             sick disks that have all records; by rounds: {rounds:?}; violations: {faults:?}",
+            "\n{all} {title}: {} failed, {harmed} harmed; fully cured: {recovered} of the \
+             {recoverable} sick disks that have all records; by rounds: {rounds:?}; \
+             violations: {faults:?}",
             failed.len()
         );
         println!("{} cured with the flag: {with_flag:?}", with_flag.len());

@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::paste;
 use krabka_format_tests::doctor::{ASIDE, doctor, findings, json, while_running};
 use krabka_format_tests::forms::{Form, Run, require_root};
@@ -11,35 +12,36 @@ use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
+use crate::NATIVE_ONLY;
 use crate::stale_commands::command_for;
 
-type Case = fn(&Context);
-
 pub(crate) fn cases(suite: Suite) -> Suite {
-    let native: [(&str, Case); 11] = [
-        ("repair_says_what_it_does", says),
-        ("repair_prints_how_to_undo_it", undoes),
-        ("repair_gets_what_doctor_was_given", flags),
-        ("repair_is_a_command_of_kafka_storage", kafka_storage),
-        ("repair_takes_findings_that_overlap_together", overlapping),
-        ("repair_takes_a_list_and_has_a_help", lists),
-        ("repair_asks_whether_krabka_is_stopped", krabka),
-        ("repair_asks_if_krabka_has_come_since", krabka_since),
-        ("repair_follows_no_link", links),
-        ("repair_names_a_running_node_and_another_run", locked),
-        ("repair_is_refused_with_the_sandbox", sandbox),
-    ];
-    let suite = native.into_iter().fold(suite, |suite, (name, case)| {
-        suite.case_in(&[Form::Native], "only this form repairs", name, case)
-    });
-    let suite = suite.case_where(
+    let suite = cases_in!(
+        suite,
+        &[Form::Native],
+        NATIVE_ONLY,
+        [
+            repair_says_what_it_does,
+            repair_prints_how_to_undo_it,
+            repair_inherits_the_necessary_flags_from_doctor,
+            repair_is_a_command_of_kafka_storage,
+            repair_takes_findings_that_overlap_together,
+            repair_accepts_a_directory_list_and_prints_help,
+            repair_asks_whether_krabka_is_stopped,
+            repair_asks_for_confirmation_if_krabka_ran_after_doctor,
+            repair_follows_no_link,
+            repair_names_a_running_node_and_another_run,
+            repair_is_refused_with_the_sandbox
+        ]
+    );
+    let suite = cases!(suite, [repair_works_only_in_the_native_form]);
+    suite.case_where(
         &require_root("the remedy runs chown"),
         &[Form::Native],
-        "only this form repairs",
+        NATIVE_ONLY,
         "repair_leaves_the_owners_of_another_node",
-        owners,
-    );
-    suite.case("repair_works_only_in_the_native_form", forms)
+        repair_leaves_the_owners_of_another_node,
+    )
 }
 
 /// Runs a printed command without a shell, with further flags.
@@ -55,14 +57,14 @@ fn report(run: &Run, exit: i32) -> Value {
     report
 }
 
-/// Returns what the node sees of its directories.
-pub(crate) fn seen(context: &Context) -> Contents {
+/// Returns the contents of the disks, without repair folders and lock files.
+pub(crate) fn live_contents(context: &Context) -> Contents {
     let mut contents = context.tree().contents();
     contents.retain(|path, _| !path.contains(ASIDE) && !path.ends_with("/.lock"));
     contents
 }
 
-fn says(context: &Context) {
+fn repair_says_what_it_does(context: &Context) {
     let command = &command_for(context, "duplicate-partition");
     let id = command.split(' ').nth(3).unwrap();
     assert_eq!(
@@ -72,7 +74,7 @@ fn says(context: &Context) {
     doctor(context, &["d1", "d2"]).assert_stdout_contains("The command moves d2/orders-0 aside.");
     let to = format!("d2/{ASIDE}/{id}/moved/orders-0");
     let steps = json!([{"action": "move", "path": "d2/orders-0", "to": to}]);
-    let expect = |flags: &str, result: &str, changed: bool| {
+    let assert_result = |flags: &str, result: &str, changed: bool| {
         let report = report(&repair(context, command, flags), 0);
         let found = [&report["result"], &report["changed"], &report["steps"]];
         assert_eq!(found, [&result.into(), &changed.into(), &steps]);
@@ -82,19 +84,19 @@ fn says(context: &Context) {
     repair(context, command, "--dry-run")
         .assert_code(0)
         .assert_stdout_contains(&format!("Would move d2/orders-0 to {to}"));
-    expect("--dry-run --json", "planned", false);
+    assert_result("--dry-run --json", "planned", false);
     let refused = report(&repair(context, "- repair -f 00000000 d1 d2", "--json"), 3);
     assert_eq!(refused["error"]["code"], "finding-gone");
     report(&repair(context, "- repair -f 0 d1 d2", "--json"), 2);
     repair(context, "- repair d1 d2", "").assert_code(2);
     context.assert_unchanged(&before);
 
-    expect("--json", "repaired", true);
+    assert_result("--json", "repaired", true);
     shell(&format!("diff -r d1/orders-0 {to}"), context.dir());
-    expect("--json", "done-before", false);
+    assert_result("--json", "done-before", false);
 }
 
-fn undoes(context: &Context) {
+fn repair_prints_how_to_undo_it(context: &Context) {
     for damage in [
         "cp -a d1/orders-0 d2/",
         ": > d2/meta.properties",
@@ -108,22 +110,23 @@ fn undoes(context: &Context) {
         let context = &Context::new(context.form());
         node_state("clean", context.dir());
         shell(damage, context.dir());
-        let (before, answer) = (seen(context), json(context, &["d1", "d2"]));
+        let before = live_contents(context);
+        let answer = json(context, &["d1", "d2"]);
         let command = findings(&answer)[0]["command"].as_str().unwrap();
         // The second round shows that an undone repair can be done again.
         for _ in 0..2 {
             let run = repair(context, command, "");
-            assert_ne!(seen(context), before, "{run}");
+            assert_ne!(live_contents(context), before, "{run}");
             let lines = run.assert_code(0).stdout.lines();
             for line in lines.filter(|line| line.starts_with("    ")) {
                 assert!(paste(context, line), "{line}");
             }
-            assert_eq!(seen(context), before, "{run}");
+            assert_eq!(live_contents(context), before, "{run}");
         }
     }
 }
 
-fn flags(context: &Context) {
+fn repair_inherits_the_necessary_flags_from_doctor(context: &Context) {
     node_state("clean", context.dir());
     let cluster = &context.meta_properties("d1")["cluster.id"];
     let given = format!("--node-id=1 --cluster-id={cluster} --broker=kafka");
@@ -131,7 +134,7 @@ fn flags(context: &Context) {
     let lost = "rm d?/meta.properties";
     for (damage, flags, needed) in [
         ("mkdir d2/x", "--deep d1 d2", "--deep d1 d2".into()),
-        // The disks show all of this.
+        // These flags are dropped, because the disks have the same values.
         ("mkdir d2/x", &format!("{given} d1 d2"), "d1 d2".into()),
         (
             lost,
@@ -163,21 +166,24 @@ fn flags(context: &Context) {
     }
 }
 
-fn kafka_storage(context: &Context) {
+fn repair_is_a_command_of_kafka_storage(context: &Context) {
     unpack("node-states/broker.tar.gz", context.dir());
     let cluster = &context.meta_properties("d1")["cluster.id"];
     shell("rm d?/meta.properties", context.dir());
-    let ask =
+    let diagnose =
         format!("kafka-storage doctor --kafka-version 4.3.1 -c server.properties -t {cluster}");
-    paste(context, &format!("{ask} --deep --json > answer"));
+    paste(context, &format!("{diagnose} --deep --json > answer"));
     let answer = serde_json::from_slice(&fs::read(context.path("answer")).unwrap()).unwrap();
     let command = findings(&answer)[0]["command"].as_str().unwrap();
     assert!(command.starts_with("kafka-storage repair "), "{command}");
     assert!(command.len() <= 100 + " d1 d2".len(), "{command}");
-    assert!(paste(context, &format!("{command} && {ask}")), "{command}");
+    assert!(
+        paste(context, &format!("{command} && {diagnose}")),
+        "{command}"
+    );
 }
 
-fn lists(context: &Context) {
+fn repair_accepts_a_directory_list_and_prints_help(context: &Context) {
     for program in [
         "krabka-format",
         "kafka-storage",
@@ -209,13 +215,13 @@ fn assert_asks_whether_stopped(context: &Context, command: &str) {
     assert_ne!(context.tree().contents(), before.contents());
 }
 
-/// In these three ways, the disks of krabka get a remedy of Kafka's. A running krabka has
-/// `incarnation_id` and `audit-spool`, and no lock.
-fn krabka(context: &Context) {
+/// In these three cases, `doctor` applies Kafka's rules to krabka's disks. A running krabka has
+/// `incarnation_id` and `audit-spool`, but holds no lock.
+fn repair_asks_whether_krabka_is_stopped(context: &Context) {
     for (damage, flags) in [
         ("true", "--broker kafka d1 d2"),
         ("rm d1/meta.properties", "d1 d2"),
-        // The file of the lock is left by any repair.
+        // Any repair leaves a lock file.
         (": > d2/.lock", "d2"),
     ] {
         let context = &Context::new(context.form());
@@ -224,7 +230,7 @@ fn krabka(context: &Context) {
         shell(&format!("{has_run}; {damage}"), context.dir());
         let answer = json(context, &flags.split(' ').collect::<Vec<_>>());
         let mut all = findings(&answer).iter();
-        let first = all.find(|one| one["command"].is_string()).unwrap();
+        let first = all.find(|finding| finding["command"].is_string()).unwrap();
         let [remedy, command] = ["remedy", "command"].map(|name| first[name].as_str().unwrap());
         assert!(remedy.ends_with("add --stopped=yes."), "{remedy}");
         assert!(!command.contains("stopped"), "{command}");
@@ -232,14 +238,14 @@ fn krabka(context: &Context) {
     }
 }
 
-fn krabka_since(context: &Context) {
+fn repair_asks_for_confirmation_if_krabka_ran_after_doctor(context: &Context) {
     let command = &command_for(context, "duplicate-partition");
     assert!(!doctor(context, &["d1", "d2"]).stdout.contains("--stopped"));
     context.write("d1/incarnation_id", "x");
     assert_asks_whether_stopped(context, command);
 }
 
-fn owners(context: &Context) {
+fn repair_leaves_the_owners_of_another_node(context: &Context) {
     node_state("clean", context.dir());
     let damage = "chown -R 65534 .; chmod a+rx .; chmod 0 d2/users-0";
     shell(damage, context.dir());
@@ -247,49 +253,45 @@ fn owners(context: &Context) {
     let answer = serde_json::from_str(&invocation.as_nobody().run().stdout).unwrap();
     let command = findings(&answer)[0]["command"].as_str().unwrap();
     assert!(command.contains("chown"), "{command}");
-    let marker = fs::read(context.path("d2/meta.properties")).unwrap();
-    let is_opened = || paste(context, "[ $(stat -c %a d2/users-0) != 0 ]");
+    let properties = fs::read(context.path("d2/meta.properties")).unwrap();
+    let is_accessible = || paste(context, "[ $(stat -c %a d2/users-0) != 0 ]");
     for other in [
         "s/^node.id=1/node.id=11/",
         "s/^cluster.id=./cluster.id=0/",
         "d",
     ] {
-        shell(
-            &format!("sed -i '{other}' d2/meta.properties"),
-            context.dir(),
-        );
-        assert!(!paste(context, command) && !is_opened(), "{other}");
-        context.write("d2/meta.properties", &marker);
+        let script = format!("sed -i '{other}' d2/meta.properties");
+        shell(&script, context.dir());
+        assert!(!paste(context, command) && !is_accessible(), "{other}");
+        context.write("d2/meta.properties", &properties);
     }
-    assert!(paste(context, command) && is_opened(), "{command}");
+    assert!(paste(context, command) && is_accessible(), "{command}");
 }
 
-/// Without the mark of the shutdown, the second torn segment would no longer be such a finding.
-fn overlapping(context: &Context) {
+/// Repairing one torn segment removes the clean shutdown file, on which the other finding depends.
+fn repair_takes_findings_that_overlap_together(context: &Context) {
     node_state("clean", context.dir());
     let damage = "truncate -s -10 d2/users-0/*.log
         for last in d2/orders-1/*.log; do :; done; head -c 64 /dev/zero >> $last";
     shell(damage, context.dir());
     let answer = json(context, &["d1", "d2"]);
-    let commands = findings(&answer).iter().map(|one| one["command"].as_str());
+    let commands = findings(&answer)
+        .iter()
+        .map(|finding| finding["command"].as_str());
     let [Some(command), None] = commands.collect::<Vec<_>>()[..] else {
         panic!("{answer:#}");
     };
     assert!(paste(context, command));
     for partition in ["users-0", "orders-1"] {
-        shell(
-            &format!("test -s d2/{ASIDE}/*/copied/{partition}/*.log"),
-            context.dir(),
-        );
+        let script = format!("test -s d2/{ASIDE}/*/copied/{partition}/*.log");
+        shell(&script, context.dir());
     }
 }
 
-fn links(context: &Context) {
+fn repair_follows_no_link(context: &Context) {
     let command = &command_for(context, "partition-metadata-missing");
-    shell(
-        &format!("mkdir out; ln -s ../out d2/{ASIDE}"),
-        context.dir(),
-    );
+    let script = format!("mkdir out; ln -s ../out d2/{ASIDE}");
+    shell(&script, context.dir());
     let before = context.tree();
     repair(context, command, "").assert_code(4);
     context.assert_unchanged(&before);
@@ -304,7 +306,7 @@ fn links(context: &Context) {
     assert_eq!(findings(&answer)[0]["command"], Value::Null);
 }
 
-fn locked(context: &Context) {
+fn repair_names_a_running_node_and_another_run(context: &Context) {
     let command = &command_for(context, "lost-found");
     while_running(context, || {
         for flags in ["", "--dry-run"] {
@@ -330,11 +332,11 @@ fn assert_native_only(context: &Context, command: &str, flags: &str) {
     context.assert_unchanged(&before);
 }
 
-fn sandbox(context: &Context) {
+fn repair_is_refused_with_the_sandbox(context: &Context) {
     assert_native_only(context, &command_for(context, "lost-found"), "--sandbox");
 }
 
-fn forms(context: &Context) {
+fn repair_works_only_in_the_native_form(context: &Context) {
     let command = &command_for(context, "lost-found");
     if context.form() == Form::Native {
         repair(context, command, "").assert_code(0);

@@ -1,4 +1,5 @@
-//! Repairs in which version 0.4.0 was killed. `scripts/record-interrupted-repairs` wrote the disks.
+//! Tests that `repair` resumes or refuses the repairs in which version 0.4.0 was killed.
+//! `scripts/record-interrupted-repairs` recorded the disks.
 
 use std::fs;
 
@@ -8,21 +9,18 @@ use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 
+use crate::NATIVE_ONLY;
+
 pub(crate) fn cases(suite: Suite) -> Suite {
-    const REASON: &str = "only this form repairs";
-    suite
-        .case_in(
-            &[Form::Native],
-            REASON,
-            "repair_finishes_what_0_4_0_began",
-            finishes,
-        )
-        .case_in(
-            &[Form::Native],
-            REASON,
-            "repair_refuses_unsafe_steps_of_0_4_0",
-            refuses,
-        )
+    cases_in!(
+        suite,
+        &[Form::Native],
+        NATIVE_ONLY,
+        [
+            repair_finishes_what_0_4_0_began,
+            repair_refuses_unsafe_steps_of_0_4_0
+        ]
+    )
 }
 
 const ARCHIVE: &str = "released/e69b76dc-interrupted.tar.gz";
@@ -30,13 +28,8 @@ const ARCHIVE: &str = "released/e69b76dc-interrupted.tar.gz";
 /// Copies the disks that a case left after this many renames. The copy has no hard links.
 fn disks_after(recorded: &Context, case: &str, renames: usize) -> Context {
     let context = Context::new(recorded.form());
-    shell(
-        &format!(
-            "cp -r '{}/{renames}/.' .",
-            recorded.dir().join(case).display()
-        ),
-        context.dir(),
-    );
+    let source = recorded.path(case);
+    shell(&format!("cp -r '{source}/{renames}/.' ."), context.dir());
     context
 }
 
@@ -47,12 +40,12 @@ fn command(recorded: &Context, case: &str) -> String {
         .into()
 }
 
-fn finishes(recorded: &Context) {
+fn repair_finishes_what_0_4_0_began(recorded: &Context) {
     unpack(ARCHIVE, recorded.dir());
     // The first rename only stores the record. Expired archives need consent at that point (INV-13).
     for (case, first) in [("rotated", 1), ("duplicates", 1), ("archives", 2)] {
-        let folder = recorded.dir().join(case);
-        let last = fs::read_dir(&folder).unwrap().count() - ["command", "finished"].len();
+        let directory = recorded.dir().join(case);
+        let last = fs::read_dir(&directory).unwrap().count() - ["command", "finished"].len();
         assert!(last > first, "{case}");
         for renames in first..=last {
             let context = &disks_after(recorded, case, renames);
@@ -60,14 +53,14 @@ fn finishes(recorded: &Context) {
             assert_eq!(run.stderr, "", "{case} after {renames} renames");
             let compare = format!(
                 "diff -r -x {ASIDE} . '{}/finished'; test -f d?/{ASIDE}/*/done.json",
-                folder.display()
+                directory.display()
             );
             shell(&compare, context.dir());
         }
     }
 }
 
-fn refuses(recorded: &Context) {
+fn repair_refuses_unsafe_steps_of_0_4_0(recorded: &Context) {
     unpack(ARCHIVE, recorded.dir());
     let untouched = &disks_after(recorded, "archives", 1);
     let before = untouched.tree();

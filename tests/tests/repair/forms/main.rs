@@ -4,6 +4,13 @@
     reason = "the tests read and change real files themselves"
 )]
 
+/// Like `cases!`, but for [`Suite::case_in`].
+macro_rules! cases_in {
+    ($suite:expr, $forms:expr, $reason:expr, [$($case:ident),+ $(,)?]) => {
+        $suite$(.case_in($forms, $reason, stringify!($case), $case))+
+    };
+}
+
 mod command_line;
 mod interrupted;
 mod stale_commands;
@@ -13,6 +20,8 @@ use std::process::ExitCode;
 
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::Suite;
+
+const NATIVE_ONLY: &str = "only this form repairs";
 
 fn main() -> ExitCode {
     Suite::new()

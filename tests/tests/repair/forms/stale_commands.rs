@@ -4,40 +4,43 @@
 use std::fs;
 use std::os::unix::fs::MetadataExt as _;
 
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::paste;
 use krabka_format_tests::doctor::{ASIDE, OURS, doctor, findings, json, while_running};
 use krabka_format_tests::golden::{node_state, shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
-const NODE: [&str; 2] = ["d1", "d2"];
+const LOG_DIRS: [&str; 2] = ["d1", "d2"];
 const NO_PERMISSIONS: &str = "WASI shows neither permissions nor locks";
 
-/// What a start of the node does to its metadata log.
-const HAS_RUN: &str = "for log in d1/__cluster_metadata-0/*.log; do :; done; echo more >> $log";
+/// Appends to the metadata log, as a start of the node does.
+const SIMULATE_RUN: &str =
+    "for log in d1/__cluster_metadata-0/*.log; do :; done; echo more >> $log";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("pasted_on_another_node", on_another_node)
-        .case("pasted_again", again)
-        .case("pasted_after_the_other_copy_has_gone", without_the_other)
-        .case_in(
-            &OURS,
-            NO_PERMISSIONS,
-            "pasted_on_a_running_node",
-            on_a_running_node,
-        )
-        .case("pasted_at_the_root_of_a_volume", at_the_root_of_a_volume)
-        .case("pasted_with_a_strict_umask", with_a_strict_umask)
-        .case_in(
-            &OURS,
-            NO_PERMISSIONS,
-            "pasted_by_another_user",
-            by_another_user,
-        )
-        .case("pasted_after_a_failed_copy", after_a_failed_copy)
-        .case("pasted_without_the_disk", without_the_disk)
-        .case("pasted_beside_copies", beside_copies)
+    let suite = cases!(
+        suite,
+        [
+            is_refused_on_another_node,
+            changes_nothing_when_repeated_or_outdated,
+            is_refused_after_the_other_copy_is_removed,
+            writes_nothing_above_the_log_directories,
+            sets_owner_and_mode_despite_a_strict_umask,
+            succeeds_after_a_failed_copy,
+            requires_confirmation_that_a_new_disk_is_mounted,
+            a_plan_made_from_a_copy_changes_only_the_original_node
+        ]
+    );
+    cases_in!(
+        suite,
+        &OURS,
+        NO_PERMISSIONS,
+        [
+            is_refused_on_a_running_node,
+            doctor_advises_no_chown_when_run_by_another_user
+        ]
+    )
 }
 
 fn assert_refused(context: &Context, script: &str) {
@@ -47,7 +50,7 @@ fn assert_refused(context: &Context, script: &str) {
 }
 
 /// A run may have been killed after its last step, so the same command succeeds (INV-10).
-fn assert_done_before(context: &Context, script: &str) {
+fn assert_no_op(context: &Context, script: &str) {
     let before = context.tree();
     assert!(paste(context, script), "{script}");
     context.assert_unchanged(&before);
@@ -56,7 +59,7 @@ fn assert_done_before(context: &Context, script: &str) {
 /// Unpacks a state, and returns the command of its first finding.
 pub(crate) fn command_for(context: &Context, state: &str) -> String {
     node_state(state, context.dir());
-    let answer = json(context, &NODE);
+    let answer = json(context, &LOG_DIRS);
     findings(&answer)[0]["command"]
         .as_str()
         .unwrap_or_else(|| panic!("{answer:#}"))
@@ -72,15 +75,13 @@ const STATES: [&str; 5] = [
     "quorum-state-empty",
 ];
 
-fn on_another_node(context: &Context) {
+fn is_refused_on_another_node(context: &Context) {
     for state in STATES {
         for other in ["s/^node.id=1/node.id=11/", "s/^cluster.id=./cluster.id=0/"] {
             let context = &Context::new(context.form());
             let command = command_for(context, state);
-            shell(
-                &format!("sed -i '{other}' d?/meta.properties"),
-                context.dir(),
-            );
+            let script = format!("sed -i '{other}' d?/meta.properties");
+            shell(&script, context.dir());
             assert_refused(context, &command);
         }
         let command = command_for(&Context::new(context.form()), state);
@@ -88,77 +89,68 @@ fn on_another_node(context: &Context) {
     }
 }
 
-fn again(context: &Context) {
+fn changes_nothing_when_repeated_or_outdated(context: &Context) {
     for state in STATES {
         let context = &Context::new(context.form());
         let command = command_for(context, state);
         assert!(paste(context, &command), "{command}");
-        assert_done_before(context, &command);
-        // The node has created anew what the command had moved away.
-        shell(
-            "mkdir -p d1/lost+found; echo {} > d1/__cluster_metadata-0/quorum-state",
-            context.dir(),
-        );
-        shell(HAS_RUN, context.dir());
-        assert_done_before(context, &command);
+        assert_no_op(context, &command);
+        // The node has recreated the entries that the command moved aside.
+        let script = "mkdir -p d1/lost+found; echo {} > d1/__cluster_metadata-0/quorum-state";
+        shell(script, context.dir());
+        shell(SIMULATE_RUN, context.dir());
+        assert_no_op(context, &command);
 
-        let mended_otherwise = &Context::new(context.form());
-        let command = command_for(mended_otherwise, state);
-        shell(HAS_RUN, mended_otherwise.dir());
-        assert_refused(mended_otherwise, &command);
+        let restarted = &Context::new(context.form());
+        let command = command_for(restarted, state);
+        shell(SIMULATE_RUN, restarted.dir());
+        assert_refused(restarted, &command);
     }
 }
 
-fn without_the_other(context: &Context) {
+fn is_refused_after_the_other_copy_is_removed(context: &Context) {
     let command = command_for(context, "duplicate-partition");
     shell("rm -r d1/orders-0", context.dir());
     assert_refused(context, &command);
 }
 
-fn on_a_running_node(context: &Context) {
+fn is_refused_on_a_running_node(context: &Context) {
     let command = command_for(context, "lost-found");
     while_running(context, || {
         assert_refused(context, &command);
-        let answer = json(context, &NODE);
+        let answer = json(context, &LOG_DIRS);
         assert!(findings(&answer).len() > 1, "{answer:#}");
-        assert!(
-            findings(&answer)
-                .iter()
-                .all(|finding| finding["command"].is_null())
-        );
-        let printed = doctor(context, &NODE).stdout;
-        assert!(
-            printed
-                .lines()
-                .nth(2)
-                .unwrap()
-                .ends_with("the node is running"),
-            "{printed}"
-        );
+        for finding in findings(&answer) {
+            assert!(finding["command"].is_null());
+        }
+        let printed = doctor(context, &LOG_DIRS).stdout;
+        let line = printed.lines().nth(2).unwrap();
+        assert!(line.ends_with("the node is running"), "{printed}");
     });
     assert!(paste(context, &command));
 }
 
 /// Above a volume is the container's own layer, which is read-only, or gone after a restart.
-fn at_the_root_of_a_volume(context: &Context) {
-    let above = |context: &Context| fs::read_dir(context.dir()).unwrap().count();
+fn writes_nothing_above_the_log_directories(context: &Context) {
+    let count_entries = |context: &Context| fs::read_dir(context.dir()).unwrap().count();
     let command = command_for(context, "duplicate-partition");
-    let before = above(context);
+    let before = count_entries(context);
     assert!(paste(context, &command));
-    assert_eq!(above(context), before);
+    assert_eq!(count_entries(context), before);
     assert!(
-        NODE.iter()
+        LOG_DIRS
+            .iter()
             .any(|disk| context.dir().join(disk).join(ASIDE).is_dir())
     );
-    for question in ["doctor", "info", "dump --verify"] {
+    for subcommand in ["doctor", "info", "dump --verify"] {
         assert!(
-            paste(context, &format!("krabka-format {question} d1 d2")),
-            "{question}"
+            paste(context, &format!("krabka-format {subcommand} d1 d2")),
+            "{subcommand}"
         );
     }
 }
 
-fn with_a_strict_umask(context: &Context) {
+fn sets_owner_and_mode_despite_a_strict_umask(context: &Context) {
     for (state, file) in [
         (
             "partition-metadata-missing",
@@ -170,10 +162,8 @@ fn with_a_strict_umask(context: &Context) {
         let context = &Context::new(context.form());
         let command = command_for(context, state);
         // Any other user than root can create only files of its own.
-        shell(
-            "[ $(id -u) != 0 ] || chown -R 1234:5678 d1 d2",
-            context.dir(),
-        );
+        let script = "[ $(id -u) != 0 ] || chown -R 1234:5678 d1 d2";
+        shell(script, context.dir());
         assert!(
             paste(context, &format!("umask 077; MOUNTED=yes; {command}")),
             "{command}"
@@ -185,7 +175,7 @@ fn with_a_strict_umask(context: &Context) {
     }
 }
 
-fn by_another_user(context: &Context) {
+fn doctor_advises_no_chown_when_run_by_another_user(context: &Context) {
     node_state("clean", context.dir());
     shell("chmod a+rx . && chmod -R a+rX,a-w d1 d2", context.dir());
     let run = context
@@ -198,34 +188,30 @@ fn by_another_user(context: &Context) {
     assert!(!run.stdout.contains("chown"), "{run}");
 }
 
-fn after_a_failed_copy(context: &Context) {
+fn succeeds_after_a_failed_copy(context: &Context) {
     node_state("topic-torn-tail-clean", context.dir());
     shell("rm d2/.kafka_cleanshutdown", context.dir());
-    let answer = json(context, &NODE);
+    let answer = json(context, &LOG_DIRS);
     let command = findings(&answer)[0]["command"].as_str().unwrap();
     // A limit on the size of files stands in for a full disk.
     assert!(!paste(context, &format!("ulimit -f 0; {command}")));
     assert!(paste(context, command), "{command}");
-    shell(
-        &format!("diff -r d2/users-0 d2/{ASIDE}/*/copied/users-0"),
-        context.dir(),
-    );
-    assert_done_before(context, command);
+    let script = format!("diff -r d2/users-0 d2/{ASIDE}/*/copied/users-0");
+    shell(&script, context.dir());
+    assert_no_op(context, command);
 }
 
-fn without_the_disk(context: &Context) {
+fn requires_confirmation_that_a_new_disk_is_mounted(context: &Context) {
     let command = command_for(context, "data-disk-replaced");
     assert_refused(context, &command);
     assert!(paste(context, &format!("MOUNTED=yes; {command}")));
     assert!(context.dir().join("d2/meta.properties").exists());
 }
 
-fn beside_copies(context: &Context) {
+fn a_plan_made_from_a_copy_changes_only_the_original_node(context: &Context) {
     unpack("used-disks/cl-kill.tar.gz", context.dir());
-    shell(
-        "rm -r n?/d2/*-* n?/d1/*/*index; cp -a n1/d1 copy1; cp -a n1/d1 later",
-        context.dir(),
-    );
+    let script = "rm -r n?/d2/*-* n?/d1/*/*index; cp -a n1/d1 copy1; cp -a n1/d1 later";
+    shell(script, context.dir());
     let moved = "--new-addresses=1@a:1,2@b:1,3@c:1";
     let invocation = context.invocation(&["quorum", "--json", moved, "copy1"]);
     let run = invocation.preopened(context.dir(), ".").run();
@@ -234,17 +220,14 @@ fn beside_copies(context: &Context) {
     let command = steps.find_map(|step| step["command"].as_str()).unwrap();
     assert_refused(context, command);
     assert_refused(context, &format!("KEPT=n2/d1,n2/d2; {command}"));
-    shell(&HAS_RUN.replace("d1", "later"), context.dir());
+    shell(&SIMULATE_RUN.replace("d1", "later"), context.dir());
     assert_refused(context, &format!("KEPT=later; {command}"));
     let on_the_node = &format!("KEPT=n1/d1,n1/d2; {command}");
     assert!(paste(context, on_the_node), "{command}");
-    assert_done_before(context, on_the_node);
+    assert_no_op(context, on_the_node);
     let has_log = |node: &str| {
-        context
-            .dir()
-            .join(node)
-            .join("__cluster_metadata-0")
-            .exists()
+        let directory = context.dir().join(node);
+        directory.join("__cluster_metadata-0").exists()
     };
     assert!(has_log("copy1") && !has_log("n1/d1"));
 }

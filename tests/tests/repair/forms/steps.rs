@@ -7,62 +7,64 @@ use krabka_format_tests::golden::{node_state, shell};
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
-use crate::command_line::seen;
+use crate::NATIVE_ONLY;
+use crate::command_line::live_contents;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    const REASON: &str = "only this form repairs";
     let native = &[Form::Native];
     let root = &require_root("the case mounts directories and changes users");
+    let suite = cases_in!(
+        suite,
+        native,
+        NATIVE_ONLY,
+        [repair_summarizes_many_steps, repair_can_be_undone_halfway]
+    );
     suite
         .case_where(
             root,
             native,
-            REASON,
+            NATIVE_ONLY,
             "repair_checks_every_step_first",
-            refusals,
+            repair_checks_every_step_first,
         )
         .case_where(
             root,
             native,
-            REASON,
+            NATIVE_ONLY,
             "repair_copies_from_read_only_sources",
-            copies,
+            repair_copies_from_read_only_sources,
         )
-        .case_in(native, REASON, "repair_summarizes_many_steps", summary)
-        .case_in(native, REASON, "repair_can_be_undone_halfway", undo_halfway)
 }
 
 const READ_ONLY: &str = "mount --bind -o ro d2/a d2/a";
 const REPAIR: &str = "repair --finding 0000000a d1 d2";
 
-fn in_d2(entry: &str, edit: &Value) -> Value {
+fn step_in_d2(entry: &str, edit: &Value) -> Value {
     json!({"spot": {"disk": 1, "entry": entry}, "edit": edit})
 }
 
-fn returned(from: &str, to: &str, by: &str, size: u64) -> Value {
-    in_d2(
+fn return_step(from: &str, to: &str, by: &str, size: u64) -> Value {
+    step_in_d2(
         to,
         &json!({"return": {"from": {"disk": 1, "entry": from}, "size": size, "by": by}}),
     )
 }
 
 /// Leaves a repair with one finished step, so that the steps under test depend on no rule of `doctor`.
-fn interrupted(context: &Context, remaining: &[Value]) {
+fn write_journal(context: &Context, remaining: &[Value]) {
     node_state("clean", context.dir());
-    let folder = format!("d2/{ASIDE}/0000000a");
-    shell(
-        &format!("mkdir -p {folder}/moved/first d2/second d2/a/b; echo text > d2/a/b/f"),
-        context.dir(),
-    );
-    let moves = ["first", "second"].map(|name| in_d2(name, &json!("moveAside")));
+    let repair = format!("d2/{ASIDE}/0000000a");
+    let script = format!("mkdir -p {repair}/moved/first d2/second d2/a/b; echo text > d2/a/b/f");
+    shell(&script, context.dir());
+    let moves = ["first", "second"].map(|name| step_in_d2(name, &json!("moveAside")));
     let steps = [&moves, remaining].concat();
     let record =
         json!({"version": 1, "work": {"copies": [], "parts": [steps], "needsMount": false}});
-    context.write(&format!("{folder}/begun.json"), record.to_string());
+    context.write(&format!("{repair}/begun.json"), record.to_string());
 }
 
 /// Runs a script in a private mount namespace. In it, `run` calls the program as the node's user.
-fn with_mounts(context: &Context, script: &str) {
+fn run_with_mounts(context: &Context, script: &str) {
     let prelude = "exec 3< \"$(command -v krabka-format)\"; chown -R 65534 .
         run() { setpriv --reuid 65534 --regid 65534 --clear-groups /proc/self/fd/3 \"$@\"; }";
     context.write("script", format!("{prelude}\n{script}"));
@@ -75,10 +77,10 @@ fn with_mounts(context: &Context, script: &str) {
 }
 
 /// The conditions are those of `rename(2)` and `open(2)`.
-fn refusals(context: &Context) {
-    let rename = &returned("a/b", "t-0", "rename", 0);
-    let copy = &returned("a/b", "t-0", "copy", 0);
-    let copy_file = &returned("a/b/f", "users-0/f", "copy", 5);
+fn repair_checks_every_step_first(context: &Context) {
+    let rename = &return_step("a/b", "t-0", "rename", 0);
+    let copy = &return_step("a/b", "t-0", "copy", 0);
+    let copy_file = &return_step("a/b/f", "users-0/f", "copy", 5);
     let small_disk =
         |limit: &str| format!("mv d2 x; mkdir d2; mount -t tmpfs -o {limit} x d2; cp -a x/. d2");
     for (step, setup, message) in [
@@ -111,7 +113,7 @@ fn refusals(context: &Context) {
         ),
     ] {
         let context = &Context::new(context.form());
-        interrupted(context, std::slice::from_ref(step));
+        write_journal(context, std::slice::from_ref(step));
         let script = format!(
             "{setup}; ls -lAR --full-time d1 d2 > before
              for flag in --dry-run ''; do
@@ -120,17 +122,17 @@ fn refusals(context: &Context) {
              done
              ls -lAR --full-time d1 d2 | cmp - before"
         );
-        with_mounts(context, &script);
+        run_with_mounts(context, &script);
     }
 }
 
-fn copies(context: &Context) {
+fn repair_copies_from_read_only_sources(context: &Context) {
     let steps = [
-        returned("a/b", "t-0", "copy", 0),
-        returned("a/b/f", "t-0/g", "copy", 5),
-        returned("a/f.gz", "users-0/f", "unpack", 5),
+        return_step("a/b", "t-0", "copy", 0),
+        return_step("a/b/f", "t-0/g", "copy", 5),
+        return_step("a/f.gz", "users-0/f", "unpack", 5),
     ];
-    interrupted(context, &steps);
+    write_journal(context, &steps);
     let script = format!(
         "gzip < d2/a/b/f > d2/a/f.gz; chmod -R a-w d2/a; {READ_ONLY}
          run {REPAIR}
@@ -139,17 +141,17 @@ fn copies(context: &Context) {
          for copy in t-0/f t-0/g users-0/f; do cmp d2/a/b/f d2/$copy; done
          test -z \"$(find d2/t-0 ! -perm -u+w)\""
     );
-    with_mounts(context, &script);
+    run_with_mounts(context, &script);
 }
 
-fn summary(context: &Context) {
+fn repair_summarizes_many_steps(context: &Context) {
     node_state("clean", context.dir());
     let names = "\"it's\" ./-rf '$(touch x) y' 'line\nend\n' '\u{1b}[2J' $(seq 200)";
     shell(
         &format!("cd d2; mkdir {names}; : > meta.properties"),
         context.dir(),
     );
-    let before = seen(context);
+    let before = live_contents(context);
     let answer = json(context, &["d1", "d2"]);
     let command = answer["command"]
         .as_str()
@@ -178,25 +180,25 @@ fn summary(context: &Context) {
     assert!(!paste(context, &format!("cd d1; sh ../{script}")));
     for _ in 0..2 {
         shell(&format!("sh {script}"), context.dir());
-        assert_eq!(seen(context), before);
+        assert_eq!(live_contents(context), before);
     }
 }
 
 /// The original file must not be mistaken for its replacement, which was never written.
-fn undo_halfway(context: &Context) {
-    interrupted(
+fn repair_can_be_undone_halfway(context: &Context) {
+    write_journal(
         context,
         &[
-            in_d2("a/b/f", &json!("moveAside")),
-            in_d2("a/b/f", &json!({"write": "new"})),
+            step_in_d2("a/b/f", &json!("moveAside")),
+            step_in_d2("a/b/f", &json!({"write": "new"})),
         ],
     );
     shell("cp -a d2 halfway", context.dir());
     run_typed(context, REPAIR).assert_code(0);
-    let folder = format!("{ASIDE}/0000000a");
+    let repair = format!("{ASIDE}/0000000a");
     let script = format!(
-        "cp d2/{folder}/undo.sh halfway/{folder}; rm -r d2; mv halfway d2; sh d2/{folder}/undo.sh
-         test -d d2/first; test -d d2/second; grep -q text d2/a/b/f; test ! -e d2/{folder}/begun.json"
+        "cp d2/{repair}/undo.sh halfway/{repair}; rm -r d2; mv halfway d2; sh d2/{repair}/undo.sh
+         test -d d2/first; test -d d2/second; grep -q text d2/a/b/f; test ! -e d2/{repair}/begun.json"
     );
     shell(&script, context.dir());
 }

@@ -11,11 +11,11 @@ use serde_json::Value;
 
 use super::runs::{self, ZERO_CHECKPOINT, log_of};
 
-/// Returns the different states that a crash may leave, at most `most` for each step.
-fn different_states(expected: &Expected, most: usize) -> Vec<CrashState> {
-    let mut met = BTreeSet::new();
-    let all = (0..expected.steps.len()).flat_map(|step| states(expected, None, step, most));
-    all.filter(|state| met.insert(state.disk.contents()))
+/// Returns the different states that a crash may leave, at most `limit` for each step.
+fn distinct_states(expected: &Expected, limit: usize) -> Vec<CrashState> {
+    let mut visited = BTreeSet::new();
+    let all = (0..expected.steps.len()).flat_map(|step| states(expected, None, step, limit));
+    all.filter(|state| visited.insert(state.disk.contents()))
         .collect()
 }
 
@@ -23,7 +23,7 @@ fn different_states(expected: &Expected, most: usize) -> Vec<CrashState> {
 fn slow_finishes_the_restore_after_a_crash_at_any_step() {
     for expected in runs::ALL.map(Expected::record) {
         check_end(&expected, None).unwrap();
-        let states = different_states(&expected, 4096);
+        let states = distinct_states(&expected, 4096);
         println!("{:6} crash states: {}", states.len(), expected.run.name);
         assert!(states.len() > expected.steps.len());
         for state in states {
@@ -47,7 +47,7 @@ fn slow_finishes_the_restore_after_a_fault_at_any_step() {
 fn slow_finishes_the_restore_after_a_crash_of_the_rerun() {
     for run in [runs::ONE_DIRECTORY, runs::OVER_A_FORMAT] {
         let expected = Expected::record(run);
-        let first = different_states(&expected, 2);
+        let first = distinct_states(&expected, 2);
         let visited: usize = first.iter().map(|at| crash_again(&expected, at)).sum();
         println!("{visited:6} states after two: {}", expected.run.name);
         assert!(visited > 100);
@@ -58,7 +58,7 @@ fn slow_finishes_the_restore_after_a_crash_of_the_rerun() {
 #[test]
 fn slow_finishes_the_restore_after_a_kill_and_then_a_power_cut() {
     let expected = Expected::record(runs::BESIDE_FORMATTED);
-    let mut met = BTreeSet::new();
+    let mut visited = BTreeSet::new();
     for killed in 0..expected.steps.len() {
         for cut in 0.. {
             let disk = (expected.run.build)();
@@ -68,7 +68,7 @@ fn slow_finishes_the_restore_after_a_kill_and_then_a_power_cut() {
                 SimulatedPlatform::new(&disk).execute(&expected.invocation);
             }
             for state in disk.crash_states_up_to(4) {
-                if met.insert(state.disk.contents()) {
+                if visited.insert(state.disk.contents()) {
                     let checked = expected.check(&state.disk, 2);
                     assert_eq!(checked, Ok(()), "{killed}, {cut}: {}", state.id);
                 }
@@ -80,12 +80,12 @@ fn slow_finishes_the_restore_after_a_kill_and_then_a_power_cut() {
             }
         }
     }
-    assert!(met.len() > expected.steps.len());
+    assert!(visited.len() > expected.steps.len());
 }
 
 /// Lists the states in which `/d1` has files of the restore, but is not published.
-fn half_logs(expected: &Expected) -> impl Iterator<Item = CrashState> {
-    different_states(expected, 16).into_iter().filter(|state| {
+fn partial_logs(expected: &Expected) -> impl Iterator<Item = CrashState> {
+    distinct_states(expected, 16).into_iter().filter(|state| {
         !is_formatted(&state.disk.contents(), "/d1") && !log_of(&state.disk).is_empty()
     })
 }
@@ -101,7 +101,7 @@ fn no_other_run_touches_half_a_log() {
         let mut storage = invocation(&kafka);
         storage.settings.like_kafka_storage = true;
         let others = [invocation(&plain), invocation(&kafka), storage];
-        for state in half_logs(&expected) {
+        for state in partial_logs(&expected) {
             for other in &others {
                 let disk = copy(&state.disk);
                 let mut platform = SimulatedPlatform::new(&disk);
@@ -123,7 +123,7 @@ fn no_other_run_touches_half_a_log() {
     assert!(tried > 100, "{tried}");
 }
 
-fn answer(disk: &SimulatedFilesystem, arguments: &[&str]) -> Value {
+fn run_json(disk: &SimulatedFilesystem, arguments: &[&str]) -> Value {
     let mut platform = SimulatedPlatform::new(disk);
     assert_eq!(platform.run(arguments), 3, "{:?}", platform.stdout);
     serde_json::from_str(&platform.stdout.concat()).unwrap()
@@ -131,14 +131,15 @@ fn answer(disk: &SimulatedFilesystem, arguments: &[&str]) -> Value {
 
 #[test]
 fn doctor_and_info_only_say_to_restore_again() {
-    let mut asked = 0;
+    let mut checked = 0;
     for expected in [runs::TWO_DIRECTORIES, runs::BESIDE_FORMATTED].map(Expected::record) {
-        for state in half_logs(&expected) {
-            let ask = |command| {
+        for state in partial_logs(&expected) {
+            let inspect = |command| {
                 let arguments = [&[command, "--json"], expected.run.directories].concat();
-                answer(&state.disk, &arguments)
+                run_json(&state.disk, &arguments)
             };
-            let (doctor, info) = (ask("doctor"), ask("info"));
+            let doctor = inspect("doctor");
+            let info = inspect("info");
             assert_eq!(doctor["verdict"], "fails");
             for found in [&doctor["findings"], &info["problems"]] {
                 let [only] = &found.as_array().unwrap()[..] else {
@@ -152,10 +153,10 @@ fn doctor_and_info_only_say_to_restore_again() {
                     "{only}"
                 );
             }
-            asked += 1;
+            checked += 1;
         }
     }
-    assert!(asked > 40, "{asked}");
+    assert!(checked > 40, "{checked}");
 }
 
 /// The disk reports each write as done, but one file stays empty.

@@ -29,9 +29,9 @@ fn the_init_program_points_to_the_full_one() {
 fn a_plain_format_refuses_the_request_of_a_restore() {
     let disk = (ONE_DIRECTORY.build)();
     let platform = &mut SimulatedPlatform::new(&disk);
-    let typed = invocation(&ONE_DIRECTORY.arguments());
-    let prepared = prepare(&typed, Vec::new(), platform).unwrap();
-    for request in [prepared.request, typed.settings.check().unwrap()] {
+    let parsed = invocation(&ONE_DIRECTORY.arguments());
+    let prepared = prepare(&parsed, Vec::new(), platform).unwrap();
+    for request in [prepared.request, parsed.settings.check().unwrap()] {
         let failed = format::run(&request, &prepared.options, platform, &mut |_| {});
         assert_eq!(failed.unwrap_err().error.code(), Code::Usage);
     }
@@ -43,7 +43,8 @@ fn the_library_restores_no_directory_of_krabka() {
     let disk = (ONE_DIRECTORY.build)();
     let log = invocation(&ONE_DIRECTORY.arguments()).restore.unwrap();
     let request = Settings::new(["/d1"], NodeId::new(1).unwrap());
-    let (request, options) = (request.check().unwrap(), RunOptions::default());
+    let request = request.check().unwrap();
+    let options = RunOptions::default();
     let platform = &mut SimulatedPlatform::new(&disk);
     let failed = restore::run(&request, &log, &options, platform, &mut |_| {}, &|_| {});
     assert_eq!(failed.unwrap_err().error.code(), Code::Usage);

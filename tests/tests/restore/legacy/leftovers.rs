@@ -6,8 +6,9 @@ use krabka_format_tests::platform::SimulatedPlatform;
 
 use super::runs::{ONE_DIRECTORY, log_of};
 
+/// The first line of the `meta.properties` that a restore stages.
 const COMMENT: &str = "#restored from a metadata log\n";
-const MARKER: &str = "/d1/meta.properties.tmp";
+const STAGED_PROPERTIES: &str = "/d1/meta.properties.tmp";
 const SEGMENT: &str = "/d1/__cluster_metadata-0/00000000000000000000.log";
 
 fn restore(disk: &SimulatedFilesystem) -> u8 {
@@ -17,16 +18,18 @@ fn restore(disk: &SimulatedFilesystem) -> u8 {
 #[test]
 fn keeps_a_log_that_has_lost_its_meta_properties() {
     let log = || (ONE_DIRECTORY.build)().file(SEGMENT, "the only copy");
-    let marked = || log().file(MARKER, COMMENT);
+    let marked = || log().file(STAGED_PROPERTIES, COMMENT);
     let in_log = |name: &str| format!("/d1/__cluster_metadata-0/{name}");
     for (number, disk) in [
         log(),
-        // The marker of a format, and those that a crash has torn.
-        log().file(MARKER, "#\n#Mon Nov 30 06:10:30 UTC 2026\n"),
-        log().file(MARKER, ""),
-        log().file(MARKER, [0; 150]),
-        log().file(MARKER, COMMENT.trim_end()),
-        log().file("/marker", COMMENT).link(MARKER, "/marker"),
+        // The staged file of a plain format, and staged files that a crash has torn.
+        log().file(STAGED_PROPERTIES, "#\n#Mon Nov 30 06:10:30 UTC 2026\n"),
+        log().file(STAGED_PROPERTIES, ""),
+        log().file(STAGED_PROPERTIES, [0; 150]),
+        log().file(STAGED_PROPERTIES, COMMENT.trim_end()),
+        log()
+            .file("/marker", COMMENT)
+            .link(STAGED_PROPERTIES, "/marker"),
         // A restored node has run, and somebody has renamed its meta.properties.
         marked().file(&in_log("quorum-state"), "{}"),
         marked().file(&in_log("00000000000000000000.index"), ""),
@@ -51,7 +54,7 @@ fn finishes_after_a_marker_that_is_torn_anywhere() {
         for zeros in [0, 100] {
             let torn = [&COMMENT.as_bytes()[..length], &vec![0; zeros]].concat();
             let disk = (ONE_DIRECTORY.build)().directory("/d1/__cluster_metadata-0");
-            let disk = disk.file(MARKER, torn);
+            let disk = disk.file(STAGED_PROPERTIES, torn);
             assert_eq!(restore(&disk), 0, "{length}");
             assert_eq!(log_of(&disk), log_of(&undisturbed));
         }

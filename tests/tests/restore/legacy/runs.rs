@@ -25,23 +25,28 @@ const DYNAMIC_VOTERS: &str = "--initial-controllers=1@c1:9093:AQIDBAUGBwgJCgsMDQ
     2@c2:9093:2QIDBAUGBwgJCgsMDQ4PEA,3@c3:9093:ERITFBUWFxgZGhscHR4fIA";
 
 fn tree(unpack: impl FnOnce(&Path)) -> Tree {
-    let folder = tempfile::tempdir().expect("a temporary directory");
-    unpack(folder.path());
-    Tree::capture(folder.path())
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    unpack(directory.path());
+    Tree::capture(directory.path())
 }
 
 /// The checks of the suites need a cluster id of 16 bytes.
 fn quorum(name: &str) -> Tree {
-    tree(|folder| {
-        golden::unpack(&format!("quorums/{name}.tar.gz"), folder);
+    tree(|directory| {
+        golden::unpack(&format!("quorums/{name}.tar.gz"), directory);
         let rename = "sed -i s/my-cluster/4L6g3nShT-eMCtK--X86sw/ n?/meta.properties";
-        golden::shell(rename, folder);
+        golden::shell(rename, directory);
     })
 }
 
 /// Adds the files of a directory, without partitions, indexes and deleted files: each state of the
 /// suites is a copy of the whole disk.
-fn with(disk: SimulatedFilesystem, tree: &Tree, from: &str, to: &str) -> SimulatedFilesystem {
+fn add_directory(
+    disk: SimulatedFilesystem,
+    tree: &Tree,
+    from: &str,
+    to: &str,
+) -> SimulatedFilesystem {
     tree.paths().into_iter().fold(disk, |disk, path| {
         let Some((name, bytes)) = path.strip_prefix(from).zip(tree.bytes(path)) else {
             return disk;
@@ -62,7 +67,7 @@ fn with(disk: SimulatedFilesystem, tree: &Tree, from: &str, to: &str) -> Simulat
 }
 
 fn source(tree: &Tree, from: &str) -> SimulatedFilesystem {
-    with(SimulatedFilesystem::new(), tree, from, "/old")
+    add_directory(SimulatedFilesystem::new(), tree, from, "/old")
 }
 
 pub(super) const ONE_DIRECTORY: Run = Run {
@@ -97,8 +102,8 @@ pub(super) const TWO_DIRECTORIES: Run = Run {
 pub(super) const BESIDE_FORMATTED: Run = Run {
     name: "restore, beside the formatted directories of a broker",
     build: || {
-        let disk = with(source(&COMBINED, "n2/d1"), &COMBINED, "n1/d1", "/kept1");
-        with(disk, &COMBINED, "n1/d2", "/kept2").file("/kept2/rep-1/0.log", "records")
+        let disk = add_directory(source(&COMBINED, "n2/d1"), &COMBINED, "n1/d1", "/kept1");
+        add_directory(disk, &COMBINED, "n1/d2", "/kept2").file("/kept2/rep-1/0.log", "records")
     },
     arguments: &[
         "--kafka-layout",

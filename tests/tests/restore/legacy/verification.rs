@@ -11,18 +11,18 @@ use krabka_format_tests::platform::{SimulatedPlatform, invocation};
 
 use super::runs::{TWO_DIRECTORIES, log_of};
 
-/// Which segment is changed, counted from the last one.
+/// The index of the segment to change, counted from the last one.
 const NEW: usize = 0;
 const COPIED: usize = 1;
 
-/// Returns the text of the refusal.
-fn refusal(segment: usize, change: fn(&mut [u8])) -> String {
+/// Changes a staged segment, asserts that nothing is published, and returns the error message.
+fn assert_refused(segment: usize, change: fn(&mut [u8])) -> String {
     let disk = (TWO_DIRECTORIES.build)();
     let platform = &mut SimulatedPlatform::new(&disk);
-    let typed = invocation(&TWO_DIRECTORIES.arguments());
-    let prepared = prepare(&typed, Vec::new(), platform).unwrap();
+    let parsed = invocation(&TWO_DIRECTORIES.arguments());
+    let prepared = prepare(&parsed, Vec::new(), platform).unwrap();
     let is_changed = Cell::new(false);
-    let meddle = |reading: legacy::FileProgress<'_>| {
+    let tamper = |reading: legacy::FileProgress<'_>| {
         if reading.path.starts_with("/d1/") && !is_changed.replace(true) {
             let files = log_of(&disk).into_keys();
             let mut segments = files.filter(|path| path.rsplit('.').next() == Some("log"));
@@ -32,14 +32,15 @@ fn refusal(segment: usize, change: fn(&mut [u8])) -> String {
             drop(disk.for_process(7).file(&path, bytes));
         }
     };
-    let (request, log) = (&prepared.request, &typed.restore.unwrap());
+    let request = &prepared.request;
+    let log = &parsed.restore.unwrap();
     let failed = legacy::run(
         request,
         log,
         &prepared.options,
         platform,
         &mut |_| {},
-        &meddle,
+        &tamper,
     );
     let error = failed.unwrap_err().error;
     assert_eq!(error.code(), Code::RestoreUnsound, "{error}");
@@ -48,8 +49,8 @@ fn refusal(segment: usize, change: fn(&mut [u8])) -> String {
     error.to_string()
 }
 
-/// Gives every batch the checksum of its bytes.
-fn mend(mut bytes: &mut [u8]) {
+/// Recomputes the CRC of every batch.
+fn fix_checksums(mut bytes: &mut [u8]) {
     while !bytes.is_empty() {
         let length = u32::from_be_bytes(bytes[8..12].try_into().unwrap());
         let (batch, rest) = bytes.split_at_mut(12 + length as usize);
@@ -62,17 +63,17 @@ fn mend(mut bytes: &mut [u8]) {
 #[test]
 fn refuses_a_flipped_bit() {
     for segment in [NEW, COPIED] {
-        refusal(segment, |bytes| *bytes.last_mut().unwrap() ^= 1);
+        assert_refused(segment, |bytes| *bytes.last_mut().unwrap() ^= 1);
     }
 }
 
 #[test]
 fn refuses_other_records_with_right_checksums() {
-    let text = refusal(COPIED, |bytes| {
+    let text = assert_refused(COPIED, |bytes| {
         // The last `NoOpRecord` gets the next type, whose field it lacks.
         let no_op = bytes.windows(5).rposition(|part| part == [8, 1, 20, 0, 0]);
         bytes[no_op.unwrap() + 2] = 21;
-        mend(bytes);
+        fix_checksums(bytes);
     });
     assert!(
         text.contains("differ from those first read from the source"),
@@ -82,12 +83,12 @@ fn refuses_other_records_with_right_checksums() {
 
 #[test]
 fn replays_the_new_segment_on_the_topics_of_the_source() {
-    let text = refusal(NEW, |bytes| {
+    let text = assert_refused(NEW, |bytes| {
         // The frame of a `PartitionRecord`, and the upper bytes of its partition.
         let is_partition = |part: &[u8]| matches!(part, [1, 3, 0..=2, 0, 0, 0]);
         let record = bytes.windows(6).position(is_partition).unwrap();
         bytes[record + 7..record + 23].fill(0x77);
-        mend(bytes);
+        fix_checksums(bytes);
     });
     assert!(text.contains("d3d3d3d3d3d3d3d3d3d3dw"), "{text}");
 }

@@ -25,19 +25,16 @@ const FLAGS: &str = "--kafka-layout --restore-from n1/d1 --lost-nodes 2,3 --init
 const FIRST_SEGMENT: &str = "00000000000000000308.log";
 
 fn main() -> ExitCode {
-    cases(Suite::sampled_in(&Form::FOREIGN)).run()
+    let suite = Suite::sampled_in(&Form::FOREIGN);
+    restored::cases(refused::cases(same_output::cases(suite))).run()
 }
 
-fn cases(suite: Suite) -> Suite {
-    restored::cases(refused::cases(same_output::cases(suite)))
-}
-
-fn disks(context: &Context) {
+fn unpack_cluster(context: &Context) {
     killed_cluster(context.dir());
 }
 
 /// Returns the command line that restores node 2.
-fn node_2(more: &str) -> String {
+fn for_node_2(more: &str) -> String {
     format!("{FLAGS} --node-id 2 --log-dir new/d1,new/d2 {more}")
 }
 

@@ -2,11 +2,12 @@
 
 use std::fs::File;
 
+use krabka_format_tests::cases;
 use krabka_format_tests::doctor::{OURS, while_running};
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::{FIRST_SEGMENT, command, disks, node_2, report};
+use super::{FIRST_SEGMENT, command, for_node_2, report, unpack_cluster};
 
 /// A change of the disks or of the command line, and the refusal.
 struct Row {
@@ -41,7 +42,7 @@ const UNACCOUNTED: &str = "nodes-unaccounted";
 const LOST: &str = "--lost-nodes 2,3";
 
 /// The source has a snapshot at offset 341, and segments at 308, 345 and 375. It ends at 383.
-const SOURCES: [Row; 10] = [
+const UNUSABLE_SOURCES: [Row; 10] = [
     disk("rm -r n1", UNFIT, "n1/d1 has no readable meta.properties"),
     disk(
         "rm n1/d1/meta.properties",
@@ -62,7 +63,7 @@ const SOURCES: [Row; 10] = [
     ),
 ];
 
-const FATES: [Row; 9] = [
+const UNSAFE_FLAGS: [Row; 9] = [
     flags(
         [
             LOST,
@@ -107,30 +108,47 @@ const FATES: [Row; 9] = [
 pub(super) fn cases(suite: Suite) -> Suite {
     const LOCKS: &str = "WASI has no locks";
     const SLOW: &str = "the same guest takes long to start elsewhere";
+    let suite = cases!(
+        suite,
+        [
+            restore_refuses_the_layout_of_krabka,
+            restore_refuses_a_broker_that_is_unaccounted_for_or_ahead
+        ]
+    );
     suite
-        .case_in(&OURS, SLOW, "restore_refuses_an_unfit_source", |context| {
-            for row in &SOURCES {
-                refuses(&Context::new(context.form()), row);
-            }
+        .case_in(
+            &OURS,
+            SLOW,
+            "restore_refuses_an_unusable_source",
+            |context| assert_rows_refused(context, &UNUSABLE_SOURCES),
+        )
+        .case_in(&OURS, SLOW, "restore_refuses_unsafe_flags", |context| {
+            assert_rows_refused(context, &UNSAFE_FLAGS);
         })
-        .case_in(&OURS, SLOW, "restore_refuses_unsafe_fates", |context| {
-            for row in &FATES {
-                refuses(&Context::new(context.form()), row);
-            }
-        })
-        .case_in(&OURS, LOCKS, "restore_refuses_a_running_source", running)
-        .case_in(&OURS, LOCKS, "restore_refuses_a_locked_directory", locked)
-        .case("restore_refuses_the_layout_of_krabka", krabka)
-        .case("restore_refuses_a_broker_without_a_fate", broker)
+        .case_in(
+            &OURS,
+            LOCKS,
+            "restore_refuses_a_running_source",
+            restore_refuses_a_running_source,
+        )
+        .case_in(
+            &OURS,
+            LOCKS,
+            "restore_refuses_a_locked_directory",
+            restore_refuses_a_locked_directory,
+        )
 }
 
-fn refuses(context: &Context, row: &Row) {
-    disks(context);
-    let prelude = "L=n1/d1/__cluster_metadata-0; chmod -R u+w $L; spoil() { \
+fn assert_rows_refused(context: &Context, rows: &[Row]) {
+    for row in rows {
+        let context = &Context::new(context.form());
+        unpack_cluster(context);
+        let prelude = "L=n1/d1/__cluster_metadata-0; chmod -R u+w $L; spoil() { \
                    printf spoilt | dd of=$1 bs=1 seek=$2 conv=notrunc status=none; }";
-    shell(&format!("{prelude}; {}", row.change), context.dir());
-    let line = node_2("").replacen(row.flags[0], row.flags[1], 1);
-    assert_refused(context, &line, row.code, row.cause);
+        shell(&format!("{prelude}; {}", row.change), context.dir());
+        let line = for_node_2("").replacen(row.flags[0], row.flags[1], 1);
+        assert_refused(context, &line, row.code, row.cause);
+    }
 }
 
 #[track_caller]
@@ -147,34 +165,30 @@ fn assert_refused(context: &Context, line: &str, code: &str, cause: &str) {
     context.assert_unchanged(&before);
 }
 
-fn running(context: &Context) {
-    disks(context);
+fn restore_refuses_a_running_source(context: &Context) {
+    unpack_cluster(context);
     shell("mv n1/d1 n1/d2 .", context.dir());
-    let line = node_2("").replace("n1/d1", "d1");
+    let line = for_node_2("").replace("n1/d1", "d1");
     while_running(context, || {
         assert_refused(context, &line, "source-in-use", "is running");
     });
 }
 
 /// The directory has an unfinished restore, which another run may be writing.
-fn locked(context: &Context) {
-    disks(context);
-    let interrupted = command(context, &node_2("")).failing_after(FIRST_SEGMENT);
+fn restore_refuses_a_locked_directory(context: &Context) {
+    unpack_cluster(context);
+    let interrupted = command(context, &for_node_2("")).failing_after(FIRST_SEGMENT);
     interrupted.run().assert_code(4);
     let other = File::open(context.path("new/d1")).unwrap();
     other.lock().unwrap();
-    assert_refused(
-        context,
-        &node_2(""),
-        "locked",
-        "new/d1 is locked by process",
-    );
+    let line = for_node_2("");
+    assert_refused(context, &line, "locked", "new/d1 is locked by process");
 }
 
-fn krabka(context: &Context) {
-    disks(context);
+fn restore_refuses_the_layout_of_krabka(context: &Context) {
+    unpack_cluster(context);
     let before = context.tree();
-    command(context, &node_2("").replace("--kafka-layout", ""))
+    command(context, &for_node_2("").replace("--kafka-layout", ""))
         .run()
         .assert_code(2)
         .assert_stderr_contains("--restore-from needs --kafka-layout");
@@ -182,7 +196,7 @@ fn krabka(context: &Context) {
 }
 
 /// Node 4 is a registered broker, and no voter.
-fn broker(context: &Context) {
+fn restore_refuses_a_broker_that_is_unaccounted_for_or_ahead(context: &Context) {
     unpack("quorums/static-idle.tar.gz", context.dir());
     let line = "--kafka-layout --restore-from n1 --node-id 2 --log-dir new --lost-nodes 2,3";
     assert_refused(context, line, UNACCOUNTED, "declared lost: 4.");

@@ -1,5 +1,6 @@
-//! What a restore writes and reports, and what `doctor` says of the result.
+//! Tests the files and the report of `--restore-from`, and the verdict of `doctor` on the result.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::codes;
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::schema::assert_valid;
@@ -7,7 +8,7 @@ use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::tree::Tree;
 use serde_json::{Value, json};
 
-use super::{FIRST_SEGMENT, FLAGS, command, disks, node_2, report};
+use super::{FIRST_SEGMENT, FLAGS, command, for_node_2, report, unpack_cluster};
 
 const LOG: &str = "__cluster_metadata-0";
 
@@ -21,29 +22,34 @@ const COPIES: [&str; 4] = [
 const NEW_SEGMENT: &str = "00000000000000000383.log";
 
 pub(super) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("restore_copies_the_log_for_its_owner_only", copies)
-        .case("restore_writes_one_log_on_all_machines", same_log)
-        .case("restore_reports_what_its_dry_run_planned", reports)
-        .case("restore_leaves_out_a_torn_tail", torn)
-        .case("restore_keeps_the_cluster_id_as_it_is_spelled", spelled)
-        .case("doctor_lets_a_restored_node_start", starts)
+    cases!(
+        suite,
+        [
+            restore_copies_the_log_for_its_owner_only,
+            restore_writes_one_log_on_all_machines,
+            restore_reports_what_its_dry_run_planned,
+            restore_leaves_out_a_torn_tail,
+            restore_keeps_the_cluster_id_as_it_is_spelled,
+            doctor_lets_a_restored_node_start
+        ]
+    )
 }
 
 fn log(context: &Context, directory: &str) -> Tree {
     Tree::capture(&context.dir().join(directory).join(LOG))
 }
 
-fn copies(context: &Context) {
-    disks(context);
+fn restore_copies_the_log_for_its_owner_only(context: &Context) {
+    unpack_cluster(context);
     context.tree();
     let survivor = Tree::capture(&context.dir().join("n1"));
-    let run = command(context, &node_2("")).run();
+    let run = command(context, &for_node_2("")).run();
     run.assert_code(0);
     assert!(codes(&run).contains(&"cleanup-not-suspended"), "{run}");
     let after = Tree::capture(&context.dir().join("n1"));
     assert_eq!(survivor.differences(&after), "");
-    let (source, restored) = (log(context, "n1/d1"), log(context, "new/d1"));
+    let source = log(context, "n1/d1");
+    let restored = log(context, "new/d1");
     let mut files = restored.paths();
     files.retain(|name| restored.bytes(name).is_some());
     assert_eq!(files, [&COPIES[..], &[NEW_SEGMENT]].concat());
@@ -64,9 +70,9 @@ fn copies(context: &Context) {
     assert_eq!(id, "ERITFBUWFxgZGhscHR4fIA");
 }
 
-fn same_log(context: &Context) {
-    disks(context);
-    command(context, &node_2("")).at(0).run().assert_code(0);
+fn restore_writes_one_log_on_all_machines(context: &Context) {
+    unpack_cluster(context);
+    command(context, &for_node_2("")).at(0).run().assert_code(0);
     shell("cp -r n1/d1 copy", context.dir());
     let flags = FLAGS.replace("n1/d1", "copy").replace("2,3 ", "3,2 ");
     let other = command(context, &format!("{flags} --node-id 3 --log-dir other"));
@@ -75,13 +81,20 @@ fn same_log(context: &Context) {
     assert_eq!(first, second);
 }
 
-fn reports(context: &Context) {
-    disks(context);
+fn restore_reports_what_its_dry_run_planned(context: &Context) {
+    unpack_cluster(context);
     let before = context.tree();
-    let ask = |flags| report(command(context, &node_2(flags)).at(0).run().assert_code(0));
-    let planned = ask("--json --dry-run");
+    let run_report = |flags| {
+        report(
+            command(context, &for_node_2(flags))
+                .at(0)
+                .run()
+                .assert_code(0),
+        )
+    };
+    let planned = run_report("--json --dry-run");
     context.assert_unchanged(&before);
-    let done = ask("--json");
+    let done = run_report("--json");
     assert_eq!(planned["restored"], done["restored"]);
     let files = &done["directories"][0]["files"];
     assert_eq!(planned["directories"][0]["files"], *files);
@@ -93,25 +106,26 @@ fn reports(context: &Context) {
     let lost =
         json!([{"topic": "dirmove", "partitions": [0], "replicas": [], "cause": "noReplica"}]);
     assert_eq!(restored["losses"], lost);
-    let repeated = ask("--json -g");
+    let repeated = run_report("--json -g");
     assert_eq!(repeated["result"], "unchanged");
     assert_eq!(repeated["restored"], Value::Null);
 }
 
 /// The last segment has eight batches of 72 bytes. A kill may cut the last one.
-fn torn(context: &Context) {
-    disks(context);
+fn restore_leaves_out_a_torn_tail(context: &Context) {
+    unpack_cluster(context);
     let last = COPIES[3];
     shell(&format!("truncate -s -9 n1/d1/{LOG}/{last}"), context.dir());
-    let run = command(context, &node_2("--json")).run();
+    let run = command(context, &for_node_2("--json")).run();
     assert_eq!(report(run.assert_code(0))["restored"]["offset"], 382);
-    let (source, restored) = (log(context, "n1/d1"), log(context, "new/d1"));
+    let source = log(context, "n1/d1");
+    let restored = log(context, "new/d1");
     let whole = &source.bytes(last).unwrap()[..7 * 72];
     assert_eq!(restored.bytes(last), Some(whole));
 }
 
 /// The source is the only broker of a static quorum that has lost all its controllers.
-fn spelled(context: &Context) {
+fn restore_keeps_the_cluster_id_as_it_is_spelled(context: &Context) {
     unpack("quorums/static-idle.tar.gz", context.dir());
     let line = "--kafka-layout --restore-from n4 --node-id 2 --log-dir new --lost-nodes 1,2,3";
     command(context, line).run().assert_code(0);
@@ -126,9 +140,9 @@ fn doctor(context: &Context, directories: &str) -> Value {
     answer
 }
 
-fn starts(context: &Context) {
-    disks(context);
-    command(context, &node_2("")).run().assert_code(0);
+fn doctor_lets_a_restored_node_start(context: &Context) {
+    unpack_cluster(context);
+    command(context, &for_node_2("")).run().assert_code(0);
     let answer = doctor(context, "new/d1 new/d2");
     assert_eq!(answer["verdict"], "starts", "{answer:#}");
     assert_eq!(answer["exitCode"], 0);

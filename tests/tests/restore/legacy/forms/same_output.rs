@@ -6,7 +6,7 @@ use krabka_format_tests::memory::Contents;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::tree::Tree;
 
-use super::{FIRST_SEGMENT, FLAGS, command, disks};
+use super::{FIRST_SEGMENT, FLAGS, command, unpack_cluster};
 
 /// The beginnings and the ends of the lines about the limits of a foreign runtime.
 const LIMITS: [&str; 3] = [
@@ -15,7 +15,7 @@ const LIMITS: [&str; 3] = [
     "Not checked: ",
 ];
 
-/// What a run has printed, and what is then in its directory.
+/// The output of a run, and the contents of its directory afterwards.
 #[derive(Debug, PartialEq, Eq)]
 struct Outcome {
     lines: Vec<String>,
@@ -24,9 +24,9 @@ struct Outcome {
 
 pub(super) fn cases(suite: Suite) -> Suite {
     suite.case_across(&Form::ALL, "each_form_restores_alike", |forms| {
-        let first = story(forms[0]);
+        let first = run_scenario(forms[0]);
         for form in &forms[1..] {
-            for (expected, found) in first.iter().zip(story(*form)) {
+            for (expected, found) in first.iter().zip(run_scenario(*form)) {
                 assert_eq!(expected.lines, found.lines, "{form}");
                 assert!(*expected == found, "{form} writes other bytes: {found:?}");
             }
@@ -35,9 +35,9 @@ pub(super) fn cases(suite: Suite) -> Suite {
 }
 
 /// Interrupts a restore, finishes it, and repeats it when the source is gone.
-fn story(form: Form) -> [Outcome; 5] {
+fn run_scenario(form: Form) -> [Outcome; 5] {
     let context = &Context::new(form);
-    disks(context);
+    unpack_cluster(context);
     let run = |flags: &str, fails_after: &str, code| {
         let line = format!("{FLAGS} --node-id 2 --log-dir new/d1 {flags}");
         let invocation = command(context, &line).at(0).failing_after(fails_after);
@@ -59,7 +59,8 @@ fn story(form: Form) -> [Outcome; 5] {
     let finished = run("", "none", 0);
     shell("rm -r n1", context.dir());
     let before = context.tree();
-    let (repeated, refused) = (run("-g", "none", 0), run("", "none", 3));
+    let repeated = run("-g", "none", 0);
+    let refused = run("", "none", 3);
     context.assert_unchanged(&before);
     [interrupted, planned, finished, repeated, refused]
 }
