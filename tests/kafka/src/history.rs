@@ -20,14 +20,12 @@ const CLUSTER_ID: &str = "--cluster-id=5L6g3nShT-eMCtK--X86sw";
 pub struct History {
     /// The segments of `__cluster_metadata-0`, in the order of their offsets.
     pub logs: Vec<PathBuf>,
-    /// The snapshots, in the order of their offsets. The first snapshot is the
-    /// zero checkpoint.
+    /// The snapshots, in the order of their offsets. The first snapshot is the zero checkpoint.
     pub snapshots: Vec<PathBuf>,
     /// The segment of the topic `codecs`. It has batches of each compression type, in the order of
     /// [`CODECS`].
     pub partition_log: PathBuf,
-    /// The directory with all these files. It is removed when this value is
-    /// dropped.
+    /// The directory with all these files. It is removed when this value is dropped.
     pub context: Context,
 }
 
@@ -199,8 +197,7 @@ impl Workload {
         self.client.succeed(&self.config, call, members)
     }
 
-    /// Creates topics, adds partitions, moves a partition, writes to a topic,
-    /// and deletes a topic.
+    /// Creates topics, adds partitions, moves a partition, writes to a topic, and deletes a topic.
     fn topics(&mut self) {
         let both = json!([[1, 2], [2, 1], [1, 2]]);
         for topic in ["orders", "ledger", "short-lived"] {
@@ -220,8 +217,7 @@ impl Workload {
         self.succeed("deleteTopic", json!({"topic": "short-lived"}));
     }
 
-    /// Writes records with keys and headers to a topic, with each codec in
-    /// turn.
+    /// Writes records with keys and headers to a topic, with each codec in turn.
     fn batches(&mut self) {
         let members = json!({"topic": "codecs", "assignment": [[1]]});
         self.succeed("createTopic", members);
@@ -271,8 +267,7 @@ impl Workload {
         }
     }
 
-    /// Adds users, access control entries and delegation tokens, and removes
-    /// some of them again.
+    /// Adds users, access control entries and delegation tokens, and removes some of them again.
     fn principals(&mut self) {
         let user =
             |name: &str| json!({"user": name, "mechanism": "SCRAM-SHA-256", "password": "p"});
@@ -289,14 +284,12 @@ impl Workload {
         self.succeed("createAcl", entry("PREFIXED"));
         self.succeed("deleteAcl", entry("LITERAL"));
 
-        // Kafka creates a token only for a client that has logged in without a
-        // token.
+        // Kafka creates a token only for a client that has logged in without a token.
         let admin = self.admin.clone();
         for is_expired in [false, true] {
             let hmac = self.client.succeed(&admin, "createToken", json!({}));
             let token = json!({"hmac": hmac});
-            // The broker that gets the call may not have the token yet, so the
-            // call is repeated.
+            // The broker that gets the call may not have the token yet, so the call is repeated.
             let mut change = |call| {
                 let changed = || self.client.call(&admin, call, token.clone()).ok();
                 until(call, changed);
@@ -343,8 +336,7 @@ impl Workload {
     }
 }
 
-/// Returns the files in `directory` with the extension `extension`, sorted by
-/// name.
+/// Returns the files in `directory` with the extension `extension`, sorted by name.
 fn files(directory: &Path, extension: &str) -> Vec<PathBuf> {
     let entries = fs::read_dir(directory).expect("the node has written there");
     let paths = entries.map(|entry| entry.expect("an entry is read").path());

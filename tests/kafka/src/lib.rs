@@ -1,6 +1,5 @@
-//! The test kit for comparisons with Apache Kafka. It runs Kafka's own classes
-//! and processes with the Java of this machine. `scripts/kafka` fetches Kafka's
-//! jars.
+//! The test kit for comparisons with Apache Kafka. It runs Kafka's own classes and processes with
+//! the Java of this machine. `scripts/kafka` fetches Kafka's jars.
 //!
 //! - [`release`] lists the releases of Kafka, and runs Java with the classes of
 //!   a release.

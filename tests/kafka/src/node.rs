@@ -16,8 +16,7 @@ pub enum Quorum {
     NoInitialControllers,
 }
 
-/// A node to format. Both programs get their command lines from this
-/// description.
+/// A node to format. Both programs get their command lines from this description.
 #[derive(Debug, Clone)]
 pub struct Node {
     /// The node id, valid or not.

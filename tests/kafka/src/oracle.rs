@@ -38,8 +38,7 @@ pub struct ToolRun {
     pub exit: i64,
     /// Standard output.
     pub stdout: String,
-    /// Standard error, with Kafka's log, but without the stack trace of
-    /// `uncaught`.
+    /// Standard error, with Kafka's log, but without the stack trace of `uncaught`.
     pub stderr: String,
     /// The exception that ended the tool, if any. Java prints its message after
     /// `Exception in thread "main"`.
@@ -153,8 +152,7 @@ impl Oracle {
                 "-Duser.timezone=UTC",
                 "-Dfile.encoding=UTF-8",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
-                // The process runs for seconds, so a fast start matters more
-                // than fast code.
+                // The process runs for seconds, so a fast start matters more than fast code.
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
             ])

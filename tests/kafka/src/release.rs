@@ -27,8 +27,7 @@ impl Release {
     pub const V3_9_2: Self = Self("3.9.2");
     /// 4.0.0: the first release that ignores `inter.broker.protocol.version`.
     pub const V4_0_0: Self = Self("4.0.0");
-    /// 4.1.1: a release that has no `ZooKeeper` mode, and does not have
-    /// KIP-1170 yet.
+    /// 4.1.1: a release that has no `ZooKeeper` mode, and does not have KIP-1170 yet.
     pub const V4_1_1: Self = Self("4.1.1");
     /// 4.2.0: the first release that refuses empty items in the lists of a configuration.
     pub const V4_2_0: Self = Self("4.2.0");

@@ -11,8 +11,7 @@ use std::process::{Child, Command, Stdio};
 
 use crate::release::{Release, repository};
 
-/// Options for a small JVM that starts fast: no process of a test runs for
-/// long.
+/// Options for a small JVM that starts fast: no process of a test runs for long.
 const OPTIONS: [&str; 7] = [
     "-Xmx256m",
     "-XX:+UseSerialGC",
@@ -23,9 +22,8 @@ const OPTIONS: [&str; 7] = [
     "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS",
 ];
 
-/// Creates a command that runs the program `name` of `tests/kafka/java`. The
-/// program must end when its standard input ends. Java unpacks native libraries
-/// in `directory`, and does not remove them.
+/// Creates a command that runs the program `name` of `tests/kafka/java`. The program must end when
+/// its standard input ends. Java unpacks native libraries in `directory`, and does not remove them.
 pub(super) fn program(release: Release, directory: &Path, name: &str) -> Command {
     let mut command = release.java_with(&[compiled(release, name)]);
     // `scripts/kafka` creates the archive. A different Java version ignores it, and would log that
@@ -122,8 +120,7 @@ pub(crate) fn compiled(release: Release, name: &str) -> PathBuf {
     if !classes.exists() {
         let staged =
             tempfile::tempdir_in(release.jars()).expect("a directory for the classes is created");
-        // Without `-cp` and `CLASSPATH`, the compiler uses the class path of
-        // its JVM.
+        // Without `-cp` and `CLASSPATH`, the compiler uses the class path of its JVM.
         let output = release
             .java()
             .env_remove("CLASSPATH")

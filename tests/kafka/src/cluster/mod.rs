@@ -1,5 +1,4 @@
-//! Nodes of a real cluster on the loopback interface, and the clients and tools
-//! that query them.
+//! Nodes of a real cluster on the loopback interface, and the clients and tools that query them.
 //!
 //! - [`Settings`] is a node's `server.properties`, with ports that are free.
 //! - [`Node`] is a process of Kafka. The process ends when the value is

@@ -18,8 +18,7 @@ const PORT_IN_USE_LINE: &str = "Address already in use";
 /// The maximum number of starts of a node whose port is in use.
 const MAX_START_ATTEMPTS: u32 = 3;
 
-/// The maximum number of warnings, errors and lines of stack traces that are
-/// printed from a log.
+/// The maximum number of warnings, errors and lines of stack traces that are printed from a log.
 const MAX_PROBLEM_LINES: usize = 60;
 
 /// The number of last lines that are printed from a log.
@@ -117,8 +116,7 @@ impl Node {
         assert!(status.is_some(), "{} does not stop", self.name);
     }
 
-    /// Waits until the node fails by itself, for example because it cannot
-    /// start. Returns its log.
+    /// Waits until the node fails by itself, for example because it cannot start. Returns its log.
     #[track_caller]
     pub fn failed(mut self) -> String {
         let status = wait_for_exit(&mut self.process, TIMEOUT);

@@ -19,9 +19,8 @@ pub struct Replica {
     pub status: String,
 }
 
-/// Returns the replicas that `describe --replication` prints, sorted by node
-/// id. `controllers` has the host and port of each controller to ask.
-/// Returns none while no leader answers.
+/// Returns the replicas that `describe --replication` prints, sorted by node id. `controllers` has
+/// the host and port of each controller to ask. Returns none while no leader answers.
 pub fn replication_if_any(
     release: Release,
     directory: &Path,

@@ -8,9 +8,8 @@ use super::ports;
 
 /// The settings of a node, and the directory for its `server.properties`.
 ///
-/// Its listeners are on the loopback interface: `CONTROLLER` for the quorum and
-/// `PLAINTEXT` for clients. By default, a node looks for a dynamic quorum at
-/// its own controller.
+/// Its listeners are on the loopback interface: `CONTROLLER` for the quorum and `PLAINTEXT` for
+/// clients. By default, a node looks for a dynamic quorum at its own controller.
 #[derive(Debug, Clone)]
 pub struct Settings {
     id: u32,

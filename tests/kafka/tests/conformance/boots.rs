@@ -12,8 +12,7 @@ use crate::both::{Fixture, NOW_S};
 use crate::state::{CLUSTER_ID, DirectorySet, PADDED, STATES, State, name};
 use crate::support::Comparison;
 
-/// The result of a start: the directories that get a directory id, or the
-/// message.
+/// The result of a start: the directories that get a directory id, or the message.
 type BootResult = Result<Vec<String>, String>;
 
 fn our_result(fixture: &Fixture, set: &DirectorySet) -> BootResult {

@@ -23,9 +23,8 @@ pub(crate) const NOW_S: i64 = 1_796_021_602;
 pub(crate) const CHECKPOINT: &str =
     "__cluster_metadata-0/00000000000000000000-0000000000.checkpoint";
 
-/// A directory in which both programs run, in turn. The log directories are
-/// created anew for each run, so both programs find the same paths and
-/// contents.
+/// A directory in which both programs run, in turn. The log directories are created anew for each
+/// run, so both programs find the same paths and contents.
 pub(crate) struct Fixture {
     root: PathBuf,
     /// Removes `root` when the fixture is dropped.
@@ -107,8 +106,7 @@ impl Fixture {
         Ok(found.as_str().expect("a text").to_owned())
     }
 
-    /// Formats a node with both programs. Before each run, `build` creates the
-    /// log directories.
+    /// Formats a node with both programs. Before each run, `build` creates the log directories.
     pub(crate) fn both(&self, release: Release, node: &Node, build: impl Fn(&Path)) -> BothRuns {
         self.prepare(&build);
         let kafka = self.run_kafka(release, node);

@@ -114,8 +114,7 @@ fn text(tree: &Tree, path: &str) -> String {
     String::from_utf8(bytes.to_vec()).expect("it is text")
 }
 
-/// Returns the time at which a `meta.properties` was written, in seconds since
-/// the epoch.
+/// Returns the time at which a `meta.properties` was written, in seconds since the epoch.
 fn write_time(file: &str) -> i64 {
     let date = file.lines().nth(1).and_then(|line| line.strip_prefix('#'));
     let question = json!({"question": "seconds", "date": date.expect("a date")});
@@ -130,19 +129,16 @@ fn big_endian(bytes: &[u8]) -> usize {
         .fold(0, |number, byte| number << 8 | usize::from(*byte))
 }
 
-/// Replaces every time stamp in a snapshot: two in each batch, and one in the
-/// `SnapshotHeader`, the first record. Checks each checksum first, and corrects
-/// it afterwards.
+/// Replaces every time stamp in a snapshot: two in each batch, and one in the `SnapshotHeader`, the
+/// first record. Checks each checksum first, and corrects it afterwards.
 ///
-/// A batch header has these fields, with their sizes in bytes: `baseOffset` 8,
-/// `batchLength` 4, `partitionLeaderEpoch` 4, `magic` 1, `crc` 4,
-/// `attributes` 2, `lastOffsetDelta` 4, two time stamps of 8, `producerId` 8,
-/// `producerEpoch` 2, `baseSequence` 4, `count` 4. The checksum covers
+/// A batch header has these fields, with their sizes in bytes: `baseOffset` 8, `batchLength` 4,
+/// `partitionLeaderEpoch` 4, `magic` 1, `crc` 4, `attributes` 2, `lastOffsetDelta` 4, two time
+/// stamps of 8, `producerId` 8, `producerEpoch` 2, `baseSequence` 4, `count` 4. The checksum covers
 /// everything after `crc`.
 ///
-/// The first record follows the header. Its time stamp comes after 12 other
-/// bytes: five bytes, a key of four bytes, one byte with the length of the
-/// value, and two bytes for `version`.
+/// The first record follows the header. Its time stamp comes after 12 other bytes: five bytes, a
+/// key of four bytes, one byte with the length of the value, and two bytes for `version`.
 fn set_timestamps(file: &[u8], now_ms: i64) -> Vec<u8> {
     let mut file = file.to_vec();
     let now = now_ms.to_be_bytes();
@@ -159,8 +155,7 @@ fn set_timestamps(file: &[u8], now_ms: i64) -> Vec<u8> {
         batch[27..35].copy_from_slice(&now);
         batch[35..43].copy_from_slice(&now);
         if start == 0 {
-            // The record has 21 bytes. Its key has the version 0 and the type
-            // 3.
+            // The record has 21 bytes. Its key has the version 0 and the type 3.
             assert_eq!(
                 batch[61..72],
                 [42, 0, 0, 0, 8, 0, 0, 0, 3, 22, 0],
@@ -175,8 +170,7 @@ fn set_timestamps(file: &[u8], now_ms: i64) -> Vec<u8> {
     file
 }
 
-/// Returns what `kafka-dump-log` prints for a file, and asserts that the tool
-/// finds no error.
+/// Returns what `kafka-dump-log` prints for a file, and asserts that the tool finds no error.
 fn assert_kafka_dumps(release: Release, path: &str) -> String {
     let arguments = ["--cluster-metadata-decoder", "--files", path].map(str::to_owned);
     let dump = run_tool(
@@ -243,9 +237,8 @@ fn format_with_ours(fixture: &Fixture, form: Form, node: &Node, kafka: &KafkaFil
     Tree::capture(&fixture.log_root())
 }
 
-/// The zero checkpoint has the same bytes as that of Kafka 4.4.0 in every
-/// dynamic quorum mode. Kafka's own tool can read the file. The sandboxed form
-/// writes the same file.
+/// The zero checkpoint has the same bytes as that of Kafka 4.4.0 in every dynamic quorum mode.
+/// Kafka's own tool can read the file. The sandboxed form writes the same file.
 #[test]
 fn bytes_of_the_zero_checkpoint_match_kafka() {
     let fixture = Fixture::new();
@@ -282,9 +275,8 @@ fn bytes_of_the_zero_checkpoint_match_kafka() {
     }
 }
 
-/// `meta.properties` has the same bytes as Kafka's file if Java sorts the keys,
-/// as it does since Java 18. With an older Java, only the order of the keys
-/// differs.
+/// `meta.properties` has the same bytes as Kafka's file if Java sorts the keys, as it does since
+/// Java 18. With an older Java, only the order of the keys differs.
 #[test]
 fn bytes_of_meta_properties_match_kafka() {
     let fixture = Fixture::new();
@@ -431,9 +423,8 @@ fn bytes_of_the_records_are_those_of_4_3() {
     }
 }
 
-/// `--kafka-layout` writes the same files as 4.3.1 into the metadata log
-/// directory. Listed: it writes no copy of `bootstrap.checkpoint` into the data
-/// directories.
+/// `--kafka-layout` writes the same files as 4.3.1 into the metadata log directory. Listed: it
+/// writes no copy of `bootstrap.checkpoint` into the data directories.
 #[test]
 fn bytes_in_the_layout_of_kafka_are_those_of_4_3() {
     let fixture = Fixture::new();
@@ -514,8 +505,7 @@ fn credential(random: &mut Random) -> String {
     )
 }
 
-/// Returns the records of the only data batch in a snapshot, without the header
-/// of the batch.
+/// Returns the records of the only data batch in a snapshot, without the header of the batch.
 fn data_records(file: &[u8]) -> &[u8] {
     let mut rest = file;
     loop {
@@ -528,8 +518,7 @@ fn data_records(file: &[u8]) -> &[u8] {
     }
 }
 
-/// Neither formatter changes log directories that the other formatter
-/// formatted.
+/// Neither formatter changes log directories that the other formatter formatted.
 #[test]
 fn bytes_stay_when_the_other_formatter_runs_again() {
     let fixture = Fixture::new();

@@ -125,8 +125,7 @@ fn command_lines_with_cluster_ids_write_what_the_table_says() {
     let mut random = comparison.random();
     let fixture = Fixture::new();
     let texts = ids::texts(&mut random).into_iter().filter(|text| {
-        // Other characters would need escapes on a command line or in a
-        // properties file.
+        // Other characters would need escapes on a command line or in a properties file.
         let plain = |c: char| c.is_ascii_graphic();
         text.chars().all(plain) && !text.starts_with('@')
     });

@@ -64,8 +64,7 @@ impl DirectorySet {
 enum Outcome {
     /// Exit 3, with this last line on standard error.
     Refused(String),
-    /// Exit 0, with these lines on standard output. Listed: their order may
-    /// differ.
+    /// Exit 0, with these lines on standard output. Listed: their order may differ.
     Succeeded(BTreeSet<String>),
     Other(i32),
 }
@@ -108,8 +107,7 @@ fn pairs(tree: &Tree, path: &str) -> Option<BTreeSet<String>> {
     )
 }
 
-/// Runs both programs on one set, and compares their output and the files that
-/// they leave.
+/// Runs both programs on one set, and compares their output and the files that they leave.
 fn compare(comparison: &mut Comparison, fixture: &Fixture, release: Release, set: &DirectorySet) {
     let node = set.node(fixture);
     fixture.prepare(|directory| set.build(directory, State::for_kafka));

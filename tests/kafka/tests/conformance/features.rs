@@ -52,8 +52,7 @@ fn release_tables_match_kafka() {
             let version = MetadataVersion::from_feature_level(level);
             let version = version.unwrap_or_else(|| panic!("{release}: {level} is unknown"));
             let mut defaults = row["defaults"].clone();
-            // In both formatters, the quorum mode decides the level of
-            // kraft.version.
+            // In both formatters, the quorum mode decides the level of kraft.version.
             let kraft_default = defaults
                 .as_object_mut()
                 .and_then(|all| all.remove("kraft.version"));
@@ -271,8 +270,7 @@ fn accepts_the_same_feature_levels_as_kafka() {
     comparison.end(300);
 }
 
-/// Each release leads to the same feature levels in both programs, if no other
-/// flag sets a level.
+/// Each release leads to the same feature levels in both programs, if no other flag sets a level.
 #[test]
 fn release_defaults_match_kafka() {
     let mut comparison = Comparison::new();

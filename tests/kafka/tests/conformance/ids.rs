@@ -104,8 +104,7 @@ fn ids_are_read_as_kafka_reads_them() {
     comparison.end(1600);
 }
 
-/// Both programs reserve the same ids. The cases are around both ends of the
-/// reserved range.
+/// Both programs reserve the same ids. The cases are around both ends of the reserved range.
 #[test]
 fn ids_that_are_reserved_match_kafka() {
     let mut comparison = Comparison::new();
@@ -116,8 +115,7 @@ fn ids_that_are_reserved_match_kafka() {
     }
     ids.extend((0..50).map(|_| {
         let value = u128::from_be_bytes(random.bytes());
-        // The high half is zero. The low half is random, and may be negative in
-        // Java.
+        // The high half is zero. The low half is random, and may be negative in Java.
         value & u128::from(u64::MAX)
     }));
     for number in ids {

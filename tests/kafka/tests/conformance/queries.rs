@@ -76,8 +76,7 @@ fn answers_about_features_match_kafka() {
 
 type Change = fn(&std::path::Path);
 
-/// `info` prints every line that Kafka prints about log directories, in the
-/// same order.
+/// `info` prints every line that Kafka prints about log directories, in the same order.
 #[test]
 fn answers_about_log_directories_include_kafkas_lines() {
     let fixture = Fixture::new();

@@ -195,8 +195,7 @@ fn scram_credentials_are_derived_as_kafka_does() {
 #[test]
 fn scram_texts_with_quotes_equal_plain_texts_of_kafka() {
     for release in Release::ALL {
-        // `dropped` is true if Kafka also drops the characters around the
-        // values.
+        // `dropped` is true if Kafka also drops the characters around the values.
         for (given, plain, dropped) in [
             (
                 "SCRAM-SHA-256=[ name = alice , password = secret , salt = MTIz ]",
@@ -223,8 +222,7 @@ fn scram_texts_with_quotes_equal_plain_texts_of_kafka() {
                 "{release}: {given}"
             );
         }
-        // For Kafka, a comma always ends the value. So Kafka cannot accept this
-        // password.
+        // For Kafka, a comma always ends the value. So Kafka cannot accept this password.
         let comma = "SCRAM-SHA-256=[name=alice,password=\"a,b\",salt=MTIz]";
         assert!(our_parse(comma).is_ok());
         assert!(kafka_parse(release, comma).is_err(), "{release}");
@@ -250,8 +248,7 @@ fn scram_credentials_without_a_possible_login_are_refused() {
             assert_eq!(message, "Empty key", "{release}");
             assert_eq!(our_parse(specification), Err(error));
         }
-        // Listed: a random salt has 16 bytes. Kafka's salt is a text of about
-        // 25 bytes.
+        // Listed: a random salt has 16 bytes. Kafka's salt is a text of about 25 bytes.
         let generated =
             kafka_parse(release, "SCRAM-SHA-256=[name=a,password=p]").expect("it is taken");
         let generated = STANDARD.decode(generated["salt"].as_str().expect("a text"));

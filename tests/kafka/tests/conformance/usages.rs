@@ -11,8 +11,7 @@ use crate::support::Comparison;
 
 /// One command line, and its result in each program.
 struct Usage {
-    /// The arguments after those that describe the node. Both programs get the
-    /// same arguments here.
+    /// The arguments after those that describe the node. Both programs get the same arguments here.
     flags: &'static [&'static str],
     /// Kafka's message, or `None` if Kafka formats the node.
     kafka: Option<&'static str>,
@@ -209,8 +208,7 @@ fn command_lines_lack_flags_of_the_other_program() {
                 false,
                 0,
             ),
-            // Kafka's parser accepts a second `--config`, and uses the last one
-            // given.
+            // Kafka's parser accepts a second `--config`, and uses the last one given.
             (&["--config=/dev/null"], true, 2),
         ] {
             let mut node = node.clone();

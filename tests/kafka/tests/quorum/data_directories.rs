@@ -46,8 +46,7 @@ fn directories_that_are_added_later_are_used_after_a_restart() {
     let records = json!({"topic": "after", "values": ["one", "two"]});
     client.succeed(&config, "produce", records);
 
-    // Kafka creates a partition in the log directory with the fewest
-    // partitions.
+    // Kafka creates a partition in the log directory with the fewest partitions.
     let used = client.succeed(&config, "describeLogDirs", json!({"broker": 1}));
     let used: BTreeMap<String, Vec<String>> = serde_json::from_value(used).unwrap();
     let directories: BTreeSet<&String> = used.keys().collect();
@@ -68,10 +67,9 @@ fn directories_that_are_added_later_are_used_after_a_restart() {
     assert_eq!(registered, written.into());
 }
 
-/// Checks with a real node that two messages of krabka-format are right. The
-/// first message refuses a log directory without `meta.properties`, and says
-/// how to restore the file. The second message is a note: a node does not start
-/// if another log directory is inside one of its log directories.
+/// Checks with a real node that two messages of krabka-format are right. The first message refuses
+/// a log directory without `meta.properties`, and says how to restore the file. The second message
+/// is a note: a node does not start if another log directory is inside one of its log directories.
 #[test]
 fn a_lost_meta_properties_is_restored_and_a_nested_directory_prevents_a_start() {
     let context = Context::new(Form::Native);
@@ -136,8 +134,7 @@ fn dumped_directory_ids(context: &Context, log_directory: &str) -> BTreeSet<Stri
     serde_json::from_value(registration["data"]["logDirs"].clone()).unwrap()
 }
 
-/// Returns the directory ids in the broker's last registration, as
-/// `kafka-dump-log` prints them.
+/// Returns the directory ids in the broker's last registration, as `kafka-dump-log` prints them.
 fn registered_directories(context: &Context) -> BTreeSet<String> {
     let log = context.path("first/__cluster_metadata-0/00000000000000000000.log");
     let records = krabka_format_kafka_tests::cluster::dump::records(RELEASE, context.dir(), &log);

@@ -1,5 +1,4 @@
-//! Checks that the files for the tests of `dump` have records of the expected
-//! types.
+//! Checks that the files for the tests of `dump` have records of the expected types.
 
 use krabka_format_kafka_tests::history;
 use std::collections::BTreeSet;
@@ -73,8 +72,7 @@ fn assert_all(expected: &[&str], found: &BTreeSet<String>) {
     assert!(missing.is_empty(), "missing: {missing:?}; found: {found:?}");
 }
 
-/// Returns the types of the records in the file at `path`, including control
-/// records.
+/// Returns the types of the records in the file at `path`, including control records.
 fn types(path: &str) -> BTreeSet<String> {
     let text = kafka_dump::text(path, &[]);
     text.lines().filter_map(name).collect()

@@ -14,9 +14,8 @@ const CLUSTER_ID: &str = "--cluster-id=5L6g3nShT-eMCtK--X86sw";
 const DIRECTORY_ID: &str = "Rida5LSZTc6cU44xMaLsmQ";
 const SCRAM: &str = "--add-scram=SCRAM-SHA-256=[name=alice,salt=\"c2FsdA==\",password=secret]";
 
-/// The metadata log begins with the same records as after Kafka's own
-/// formatter, in the same order. `CONFIG_RECORD` comes after the bootstrap
-/// records.
+/// The metadata log begins with the same records as after Kafka's own formatter, in the same order.
+/// `CONFIG_RECORD` comes after the bootstrap records.
 #[test]
 fn kafka_4_4_0_reads_a_zero_checkpoint_like_its_own() {
     let ours = Case::new(Release::V4_4_0);

@@ -1,5 +1,4 @@
-//! Settings for clients that log in with SCRAM, and for nodes that require such
-//! a login.
+//! Settings for clients that log in with SCRAM, and for nodes that require such a login.
 
 use krabka_format_kafka_tests::cluster::Settings;
 use serde_json::{Value, json};
@@ -31,8 +30,7 @@ pub(super) fn authorize(settings: &mut Settings) {
     let authorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
     settings
         .set("authorizer.class.name", authorizer)
-        // The controller's listener requires no login, so its clients are
-        // anonymous.
+        // The controller's listener requires no login, so its clients are anonymous.
         .set("super.users", "User:admin;User:ANONYMOUS");
 }
 

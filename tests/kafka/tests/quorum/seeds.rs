@@ -13,9 +13,8 @@ const RELEASE: Release = Release::V4_4_0;
 /// A password that Kafka's own grammar cannot express.
 const PASSWORD: &str = r#"a, b] "c" = d"#;
 
-/// The node requires a login from everybody. Without a seeded credential,
-/// nobody could log in to create the first credential, and the broker itself
-/// could not log in.
+/// The node requires a login from everybody. Without a seeded credential, nobody could log in to
+/// create the first credential, and the broker itself could not log in.
 #[test]
 fn seeded_users_can_log_in_and_seeded_entries_are_enforced() {
     let context = Context::new(Form::Native);
@@ -49,8 +48,7 @@ fn seeded_users_can_log_in_and_seeded_entries_are_enforced() {
     let other = login::client(&settings, "SCRAM-SHA-512", "alice", PASSWORD);
     assert_eq!(write(&other, "orders"), expected);
 
-    // An entry that denies an operation takes precedence over an entry that
-    // allows it.
+    // An entry that denies an operation takes precedence over an entry that allows it.
     let read = json!({"topic": "orders", "count": 1});
     let read = client
         .call(&alice, "consume", read)
@@ -66,8 +64,7 @@ fn seeded_users_can_log_in_and_seeded_entries_are_enforced() {
     node.stop();
 }
 
-/// Returns the settings of a node whose clients have to log in with SCRAM, as
-/// the node itself does.
+/// Returns the settings of a node whose clients have to log in with SCRAM, as the node itself does.
 fn secure_settings(context: &Context) -> Settings {
     let mut settings = Settings::combined(1, context.dir());
     login::require(&mut settings);

@@ -55,8 +55,7 @@ fn replace_and_join(release: Release) {
     // The killed controller comes back as a voter.
     nodes[index] = Some(Node::start(release, &cluster.settings[index]).ready_with_retries());
 
-    // A fourth controller joins. Kafka reads its directory id from our
-    // `meta.properties`.
+    // A fourth controller joins. Kafka reads its directory id from our `meta.properties`.
     let fourth = cluster.format_fourth();
     let _fourth_node = Node::start(release, &fourth).ready_with_retries();
     cluster.until_replicas("an observer", |replicas| {
@@ -162,8 +161,7 @@ impl Cluster {
         until("a leader", || self.leader_by(&self.addresses()))
     }
 
-    /// Returns the leader and its epoch, if a controller other than `node`
-    /// knows them.
+    /// Returns the leader and its epoch, if a controller other than `node` knows them.
     fn leader_by_others(&self, node: u32) -> Option<(u32, u32)> {
         let others = self.settings.iter().filter(|other| other.id() != node);
         let others: Vec<String> = others.map(Settings::controller_address).collect();
@@ -177,8 +175,7 @@ impl Cluster {
     }
 }
 
-/// Formats a node. Node 2 is formatted with `--sandbox`, and the other nodes
-/// without it.
+/// Formats a node. Node 2 is formatted with `--sandbox`, and the other nodes without it.
 fn format(context: &Context, node: u32, quorum: &str) {
     let cluster_id = format!("--cluster-id={CLUSTER_ID}");
     let log_directory = format!("--log-dir={}", log_dir(context, node));

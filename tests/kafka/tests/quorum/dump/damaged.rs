@@ -18,8 +18,7 @@ const HEADER_SIZE: usize = 61;
 /// The position of the leader epoch in a header. No checksum covers it.
 const EPOCH: Range<usize> = 12..16;
 
-/// The positions of the magic, and of the byte in the attributes that has the
-/// codec.
+/// The positions of the magic, and of the byte in the attributes that has the codec.
 const MAGIC: usize = 16;
 const ATTRIBUTES: usize = 22;
 
@@ -33,8 +32,7 @@ const MAX_PRINTED: usize = 8;
 /// A real log, and its last two batches.
 struct Log {
     file: HistoryFile,
-    /// The positions at which the last two batches begin, and the end of the
-    /// last batch.
+    /// The positions at which the last two batches begin, and the end of the last batch.
     boundaries: [usize; 3],
     /// The lines that Kafka prints for each of these two batches.
     lines: [Vec<String>; 2],
@@ -46,9 +44,8 @@ struct Damage {
     bytes: Vec<u8>,
     /// The damaged batch: 0 or 1.
     batch: usize,
-    /// The position of the first fault, or `None` if nothing shows the damage.
-    /// This is the case if only whole batches are missing, or if only the epoch
-    /// of the last batch grew.
+    /// The position of the first fault, or `None` if nothing shows the damage. This is the case if
+    /// only whole batches are missing, or if only the epoch of the last batch grew.
     position: Option<usize>,
     known: Option<KnownDifference>,
 }
@@ -147,8 +144,7 @@ impl Log {
             }
             damages.extend((0..HEADER_SIZE).map(|at| self.flip(batch + at, random.below(8))));
         }
-        // Flips bits in the records, beginning with the length of the first
-        // record.
+        // Flips bits in the records, beginning with the length of the first record.
         for batch in self.boundaries.windows(2) {
             let records = batch[0] + HEADER_SIZE..batch[1];
             let step = records.len().div_ceil(120);

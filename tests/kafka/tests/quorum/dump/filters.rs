@@ -12,13 +12,11 @@ use super::kafka_dump::{self, DumpFiles, batches, number, parse_record};
 /// A topic with a changed configuration and a moved partition.
 const TOPIC: &str = "ledger";
 
-/// The number that stands for topics, both in `ConfigResource.Type` and in
-/// `ResourceType`.
+/// The number that stands for topics, both in `ConfigResource.Type` and in `ResourceType`.
 const TOPIC_RESOURCE: i64 = 2;
 
-/// Returns the part of Kafka's text that a filter keeps. The result has the
-/// lines before the first batch, the chosen records, and the lines of the
-/// batches that contain these records.
+/// Returns the part of Kafka's text that a filter keeps. The result has the lines before the first
+/// batch, the chosen records, and the lines of the batches that contain these records.
 fn filter_dump(text: &str, mut is_selected: impl FnMut(&str) -> bool) -> String {
     let (mut lines, batches) = batches(text);
     for batch in &batches {
@@ -40,8 +38,7 @@ fn segments() -> (DumpFiles, Vec<String>) {
     (files, texts)
 }
 
-/// Asserts that `dump` prints `expected` for all segments at once, with these
-/// flags.
+/// Asserts that `dump` prints `expected` for all segments at once, with these flags.
 #[track_caller]
 fn assert_dumps(files: &DumpFiles, flags: &[&str], expected: &str) {
     let paths = files.paths().iter().map(String::as_str);

@@ -1,5 +1,4 @@
-//! Writes the files of a cluster into a directory, and returns Kafka's output
-//! for them.
+//! Writes the files of a cluster into a directory, and returns Kafka's output for them.
 
 use krabka_format_kafka_tests::cluster::tool::DUMP_LOG;
 use krabka_format_kafka_tests::history::HistoryFile;
@@ -67,8 +66,7 @@ pub(crate) fn shallow(path: &str) -> String {
     run.stdout
 }
 
-/// Returns what `kafka-dump-log --cluster-metadata-decoder` prints for an
-/// intact file.
+/// Returns what `kafka-dump-log --cluster-metadata-decoder` prints for an intact file.
 #[track_caller]
 pub(crate) fn text(path: &str, flags: &[&str]) -> String {
     let run = run(path, flags);

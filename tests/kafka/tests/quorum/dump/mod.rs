@@ -1,6 +1,5 @@
-//! Checks that `krabka-format dump` and
-//! `kafka-dump-log --cluster-metadata-decoder` print the same for the files of
-//! a cluster.
+//! Checks that `krabka-format dump` and `kafka-dump-log --cluster-metadata-decoder` print the same
+//! for the files of a cluster.
 
 mod damaged;
 mod filters;

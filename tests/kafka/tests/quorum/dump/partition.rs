@@ -22,8 +22,7 @@ fn dumps_batches_of_each_codec_as_kafka_does() {
         text.contains("headerKeys: [trace,span] payload: "),
         "{text}"
     );
-    // Without `--cluster-metadata-decoder`, Kafka's tool prints only the
-    // batches.
+    // Without `--cluster-metadata-decoder`, Kafka's tool prints only the batches.
     let shallow: Vec<&str> = head
         .into_iter()
         .chain(batches.iter().map(|batch| batch.line))

@@ -1,7 +1,6 @@
-//! Starts nodes of each release on log directories that `--kafka-layout`
-//! formatted. The metadata log must begin with the same records as after
-//! Kafka's own formatter. The nodes must enforce the seeded credentials and
-//! access control entries.
+//! Starts nodes of each release on log directories that `--kafka-layout` formatted. The metadata
+//! log must begin with the same records as after Kafka's own formatter. The nodes must enforce the
+//! seeded credentials and access control entries.
 //!
 //! `make test-kafka` runs some of the cases. `make test-nodes SUITE=releases` runs
 //! every release in every quorum mode.
@@ -14,8 +13,7 @@ use krabka_format_kafka_tests::release::Release;
 
 use node::Quorum;
 
-/// The upgrade has the same order as in production: first the process, then the
-/// feature level.
+/// The upgrade has the same order as in production: first the process, then the feature level.
 #[test]
 fn a_node_of_4_3_1_starts_as_after_kafkas_formatter_and_is_upgraded_to_4_4_0() {
     node::assert_starts(Release::V4_3_1, "4.3", Quorum::Standalone).assert_is_upgraded();

@@ -49,8 +49,7 @@ pub(super) fn assert_starts(
     fixture.format_by_kafka(&mut settings, &["kafkas"], &mode);
     fixture.start(&settings).stop();
 
-    // In a dynamic quorum, the records have the directory id, so both runs need
-    // the same id.
+    // In a dynamic quorum, the records have the directory id, so both runs need the same id.
     let directory_id = format!("--directory-id={}", fixture.directory_id("kafkas"));
     let listener = format!("--controller-listener={address}");
     mode.push(&directory_id);
@@ -83,8 +82,7 @@ fn assert_all_used(fixture: &mut Fixture, settings: &Settings) {
 }
 
 impl StoppedNode {
-    /// Starts the node with 4.4.0, and raises metadata.version to the level of
-    /// that release.
+    /// Starts the node with 4.4.0, and raises metadata.version to the level of that release.
     #[track_caller]
     pub(super) fn assert_is_upgraded(mut self) {
         let node = Node::start(Release::V4_4_0, &self.settings).ready_with_retries();
