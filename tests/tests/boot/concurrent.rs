@@ -8,7 +8,7 @@ use krabka_format_core::log_directories::{Journal, Progress};
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::Counting;
 
-use crate::broker::{self, DRAWN_1, NOW_MS, formatted, old_meta, only_metadata};
+use crate::broker::{self, NEW_ID_1, NOW_MS, formatted_disk, legacy_properties, only_metadata};
 
 /// Returns the reason why the metadata log directory cannot be used.
 fn cause(error: &BootError) -> String {
@@ -19,13 +19,13 @@ fn cause(error: &BootError) -> String {
 /// broker uses this id. So the second boot must not replace the id.
 #[test]
 fn keeps_the_directory_id_that_another_boot_added() {
-    let disk = formatted().file("/m/meta.properties", old_meta());
+    let disk = formatted_disk().file("/m/meta.properties", legacy_properties());
     let findings = broker::observe(&disk);
-    let late = boot::check(&broker::settings(), &findings, &mut Counting(7), NOW_MS).unwrap();
+    let stale_plan = boot::check(&broker::settings(), &findings, &mut Counting(7), NOW_MS).unwrap();
     let (node, _) = broker::boot(&disk).unwrap();
-    assert_eq!(broker::ids(&node)[0], ("/m", DRAWN_1.to_owned()));
+    assert_eq!(broker::ids(&node)[0], ("/m", NEW_ID_1.to_owned()));
     let before = disk.snapshot();
-    let error = boot::apply(&late, &findings, &mut |_: &Progress| {}).unwrap_err();
+    let error = boot::apply(&stale_plan, &findings, &mut |_: &Progress| {}).unwrap_err();
     assert_eq!(
         cause(&error),
         "Log directory /m was formatted or changed by another process during this run."
@@ -33,10 +33,10 @@ fn keeps_the_directory_id_that_another_boot_added() {
     assert_eq!(disk.snapshot(), before);
 }
 
-/// A listener that replaces the temporary file of a directory right after the boot has written it.
-struct Replacing(SimulatedFilesystem, &'static str);
+/// A journal that replaces the temporary file of a directory right after the boot has written it.
+struct ReplacingJournal(SimulatedFilesystem, &'static str);
 
-impl Journal for Replacing {
+impl Journal for ReplacingJournal {
     fn begins(&mut self, _progress: &Progress) {}
 
     fn fails_after(&self, name: &str) -> bool {
@@ -54,28 +54,28 @@ impl Journal for Replacing {
 /// On some file systems, directories cannot be locked.
 #[test]
 fn never_publishes_the_file_of_another_boot() {
-    let disk = formatted()
-        .file("/m/meta.properties", old_meta())
+    let disk = formatted_disk()
+        .file("/m/meta.properties", legacy_properties())
         .without_directory_locks();
     let findings = broker::observe(&disk);
     let boot = boot::check(&broker::settings(), &findings, &mut Counting(0), NOW_MS).unwrap();
-    let mut other = Replacing(disk.clone(), "/m");
+    let mut other = ReplacingJournal(disk.clone(), "/m");
     let error = boot::apply(&boot, &findings, &mut other).unwrap_err();
     assert_eq!(
         cause(&error),
         "/m/meta.properties.tmp no longer has the content that this run wrote. Another process \
          changed the log directories during this run."
     );
-    assert_eq!(disk.bytes("/m/meta.properties"), Some(old_meta()));
+    assert_eq!(disk.bytes("/m/meta.properties"), Some(legacy_properties()));
 }
 
-/// If a write fails in a data directory, the node starts without that directory. A lock is no fault
-/// of the disk, so the boot fails instead.
+/// If a write fails in a data directory, the node starts without that directory. A lock is not a
+/// disk failure, so the boot fails instead.
 #[test]
 fn stops_if_another_process_has_locked_a_directory() {
     for disk in [
         only_metadata().directory("/a"),
-        formatted().file("/a/meta.properties", old_meta()),
+        formatted_disk().file("/a/meta.properties", legacy_properties()),
     ] {
         let other = disk.for_process(7).open("/a").unwrap().directory;
         other.lock().unwrap();
@@ -95,15 +95,16 @@ fn stops_if_another_boot_has_changed_a_data_directory() {
     let builds: [fn() -> SimulatedFilesystem; 3] = [
         only_metadata,
         || only_metadata().directory("/a"),
-        || formatted().file("/a/meta.properties", old_meta()),
+        || formatted_disk().file("/a/meta.properties", legacy_properties()),
     ];
     for build in builds {
         for disk in [build(), build().without_directory_locks()] {
             let findings = broker::observe(&disk);
-            let late = boot::check(&broker::settings(), &findings, &mut Counting(7), NOW_MS);
+            let stale_plan = boot::check(&broker::settings(), &findings, &mut Counting(7), NOW_MS);
             let (node, _) = broker::boot(&disk).unwrap();
             let before = disk.snapshot();
-            let error = boot::apply(&late.unwrap(), &findings, &mut |_: &Progress| {}).unwrap_err();
+            let error =
+                boot::apply(&stale_plan.unwrap(), &findings, &mut |_: &Progress| {}).unwrap_err();
             assert!(matches!(error, BootError::ConcurrentChange(_)), "{error:?}");
             assert_eq!(disk.snapshot(), before);
             drop(findings);
@@ -115,24 +116,24 @@ fn stops_if_another_boot_has_changed_a_data_directory() {
 /// Another boot writes to a data directory at the same time as this boot.
 #[test]
 fn stops_if_another_boot_writes_to_a_data_directory() {
-    let disk = formatted()
-        .file("/a/meta.properties", old_meta())
+    let disk = formatted_disk()
+        .file("/a/meta.properties", legacy_properties())
         .without_directory_locks();
     let findings = broker::observe(&disk);
     let boot = boot::check(&broker::settings(), &findings, &mut Counting(0), NOW_MS).unwrap();
-    let mut other = Replacing(disk.clone(), "/a");
+    let mut other = ReplacingJournal(disk.clone(), "/a");
     let error = boot::apply(&boot, &findings, &mut other).unwrap_err();
     assert_eq!(
         error.to_string(),
         "/a/meta.properties.tmp no longer has the content that this run wrote. Another process \
          changed the log directories during this run."
     );
-    assert_eq!(disk.bytes("/a/meta.properties"), Some(old_meta()));
+    assert_eq!(disk.bytes("/a/meta.properties"), Some(legacy_properties()));
 }
 
 #[test]
 fn needs_no_lock_if_nothing_is_written() {
-    let disk = formatted();
+    let disk = formatted_disk();
     let other = disk.for_process(7).open("/a").unwrap().directory;
     other.lock().unwrap();
     assert_eq!(broker::boot(&disk).unwrap().0.unusable, []);

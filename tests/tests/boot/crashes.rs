@@ -1,4 +1,4 @@
-//! Interrupted boots, which the next boot finishes.
+//! Tests that the next boot finishes a boot that a crash or an I/O error interrupted.
 
 use std::collections::BTreeSet;
 
@@ -7,7 +7,7 @@ use krabka_format_core::filesystem::ErrorKind;
 use krabka_format_core::meta_properties::MetaProperties;
 use krabka_format_tests::memory::SimulatedFilesystem;
 
-use crate::broker::{self, CLUSTER, ID_B, meta, old_meta, only_metadata};
+use crate::broker::{self, CLUSTER, ID_B, legacy_properties, only_metadata, properties};
 
 /// Returns disks on which a boot has something to write.
 fn disks() -> [(&'static str, SimulatedFilesystem); 4] {
@@ -20,16 +20,16 @@ fn disks() -> [(&'static str, SimulatedFilesystem); 4] {
         (
             "ids are missing",
             SimulatedFilesystem::new()
-                .file("/m/meta.properties", old_meta())
-                .file("/a/meta.properties", old_meta())
-                .file("/b/meta.properties", meta(CLUSTER, ID_B, 1)),
+                .file("/m/meta.properties", legacy_properties())
+                .file("/a/meta.properties", legacy_properties())
+                .file("/b/meta.properties", properties(CLUSTER, ID_B, 1)),
         ),
         (
             "a format and a boot are unfinished",
             only_metadata()
                 .file("/a/meta.properties.tmp", "#\n#Mon")
                 .file("/a/bootstrap.json", "{")
-                .file("/b/meta.properties", old_meta())
+                .file("/b/meta.properties", legacy_properties())
                 .file("/b/meta.properties.tmp", "#\n#Mon"),
         ),
     ]
@@ -40,22 +40,22 @@ fn disk(index: usize) -> SimulatedFilesystem {
 }
 
 /// Boots a node on the disk of an interrupted boot.
-fn boot_again(context: &str, left: &SimulatedFilesystem) -> Node {
+fn boot_again(context: &str, disk: &SimulatedFilesystem) -> Node {
     // INV-1: a file with its final name is complete.
     for path in ["/m", "/a", "/b"] {
-        if let Some(bytes) = left.bytes(&format!("{path}/meta.properties")) {
+        if let Some(bytes) = disk.bytes(&format!("{path}/meta.properties")) {
             let properties = MetaProperties::parse(&bytes).expect(context);
             assert_eq!(properties.cluster_id().to_string(), CLUSTER, "{context}");
             assert_eq!(properties.node_id(), 1, "{context}");
         }
     }
-    let (node, _) = broker::boot(left).expect(context);
+    let (node, _) = broker::boot(disk).expect(context);
     assert_eq!(node.unusable, [], "{context}");
     node
 }
 
 /// Checks that each directory has its own id (INV-6), and holds only its `meta.properties` (INV-2).
-fn check_ready(context: &str, disk: &SimulatedFilesystem, node: &Node) {
+fn assert_ready(context: &str, disk: &SimulatedFilesystem, node: &Node) {
     let ids: BTreeSet<_> = ["/m", "/a", "/b"]
         .iter()
         .map(|path| {
@@ -64,23 +64,22 @@ fn check_ready(context: &str, disk: &SimulatedFilesystem, node: &Node) {
             properties.directory_id().expect(context)
         })
         .collect();
-    let given: BTreeSet<_> = node
+    let reported_ids: BTreeSet<_> = node
         .directories
         .iter()
         .map(|directory| directory.directory_id)
         .collect();
-    assert_eq!((ids.len(), &ids), (3, &given), "{context}");
-    let mut others: Vec<String> = disk.contents().into_keys().collect();
-    others.retain(|path| path.matches('/').count() > 1 && !path.ends_with("/meta.properties"));
-    others.retain(|path| path != "/a/lost+found");
-    assert_eq!(others, [""; 0], "{context}");
+    assert_eq!((ids.len(), &ids), (3, &reported_ids), "{context}");
+    let mut paths = broker::extra_paths(disk);
+    paths.retain(|path| path != "/a/lost+found");
+    assert_eq!(paths, [""; 0], "{context}");
 }
 
 #[test]
 fn finishes_a_boot_after_a_crash_at_any_step() {
-    for (index, (name, whole)) in disks().into_iter().enumerate() {
-        broker::boot(&whole).unwrap();
-        let steps = whole.steps();
+    for (index, (name, baseline)) in disks().into_iter().enumerate() {
+        broker::boot(&baseline).unwrap();
+        let steps = baseline.steps();
         assert!(steps.len() > 10, "{name}");
         for (step, label) in steps.iter().enumerate() {
             let crashed = disk(index);
@@ -93,7 +92,7 @@ fn finishes_a_boot_after_a_crash_at_any_step() {
                 let node = boot_again(&context, &state.disk);
                 // The returned node is still right after a power failure.
                 for after in state.disk.crash_states() {
-                    check_ready(&context, &after.disk, &node);
+                    assert_ready(&context, &after.disk, &node);
                 }
             }
         }
@@ -102,9 +101,9 @@ fn finishes_a_boot_after_a_crash_at_any_step() {
 
 #[test]
 fn finishes_a_boot_after_a_fault_at_any_step() {
-    for (index, (name, whole)) in disks().into_iter().enumerate() {
-        broker::boot(&whole).unwrap();
-        for (step, label) in whole.steps().iter().enumerate() {
+    for (index, (name, baseline)) in disks().into_iter().enumerate() {
+        broker::boot(&baseline).unwrap();
+        for (step, label) in baseline.steps().iter().enumerate() {
             let faulty = disk(index);
             faulty.fail_halfway_at(step, ErrorKind::NoSpace);
             match broker::boot(&faulty) {
@@ -117,7 +116,7 @@ fn finishes_a_boot_after_a_fault_at_any_step() {
             }
             let context = format!("{name}, fault at {label}");
             let node = boot_again(&context, &faulty);
-            check_ready(&context, &faulty, &node);
+            assert_ready(&context, &faulty, &node);
         }
     }
 }

@@ -1,6 +1,5 @@
-//! The boot of a broker (`krabka_format_core::boot`). A boot checks the log
-//! directories, and writes missing files. These tests use the file system in
-//! memory.
+//! Tests a broker's boot (`krabka_format_core::boot`) on a simulated file system. A boot checks the
+//! log directories, and writes missing files.
 
 mod broker;
 mod changes;

@@ -13,7 +13,7 @@ use krabka_format_tests::memory::SimulatedFilesystem;
 
 use crate::broken_filesystem::{BrokenFilesystem, Defect};
 
-fn with_scratch() -> MemoryFilesystem {
+fn scratch_filesystem() -> MemoryFilesystem {
     let filesystem = MemoryFilesystem::new();
     filesystem.add_directory("/scratch").unwrap();
     filesystem
@@ -24,21 +24,21 @@ fn methods(outcomes: &[RuleOutcome]) -> BTreeSet<&str> {
 }
 
 fn check_native(create_link: fn(&str, &str)) -> Report {
-    let folder = tempfile::tempdir().unwrap();
+    let temp_dir = tempfile::tempdir().unwrap();
     let create_link = |target: &str, path: &str| {
         create_link(target, path);
         Ok(())
     };
     check_with_links(
         &NativeFilesystem,
-        folder.path().to_str().unwrap(),
+        temp_dir.path().to_str().unwrap(),
         &create_link,
     )
     .unwrap()
 }
 
 #[test]
-fn the_native_file_system_keeps_every_rule() {
+fn the_native_file_system_passes_every_rule() {
     let report = check_native(|target, path| symlink(target, path).unwrap());
     assert!(
         report.violations.is_empty() && report.skipped.is_empty(),
@@ -48,8 +48,8 @@ fn the_native_file_system_keeps_every_rule() {
 }
 
 #[test]
-fn the_file_system_in_memory_keeps_every_rule_but_has_no_links() {
-    let report = check(&with_scratch(), "/scratch").unwrap();
+fn the_file_system_in_memory_passes_every_rule_but_has_no_links() {
+    let report = check(&scratch_filesystem(), "/scratch").unwrap();
     assert!(report.violations.is_empty(), "{report}");
     let is_about_links = |rule: &RuleOutcome| rule.requirement.contains("symbolic link");
     assert!(
@@ -59,7 +59,7 @@ fn the_file_system_in_memory_keeps_every_rule_but_has_no_links() {
 }
 
 #[test]
-fn the_crash_simulator_keeps_every_rule_for_one_process() {
+fn the_crash_simulator_passes_every_rule_for_one_process() {
     let report = check(
         &SimulatedFilesystem::new().directory("/scratch"),
         "/scratch",
@@ -94,7 +94,7 @@ fn names_the_method_of_each_defect_and_no_other() {
         (Defect::SyncFails, &["Directory::sync"]),
     ];
     for (defect, expected) in table {
-        let inner = with_scratch();
+        let inner = scratch_filesystem();
         let report = check(&BrokenFilesystem { inner, defect }, "/scratch").unwrap();
         assert_eq!(
             Vec::from_iter(methods(&report.violations)),
@@ -123,7 +123,7 @@ fn finds_a_file_system_that_follows_links() {
 
 #[test]
 fn writes_only_into_an_empty_directory() {
-    let filesystem = with_scratch();
+    let filesystem = scratch_filesystem();
     filesystem.add_file("/scratch/data", "kept", 0o644).unwrap();
     let before = filesystem.entries();
     for (path, kind) in [

@@ -60,9 +60,10 @@ fn a_failed_run_ends_with_its_cause() {
     ] {
         let request = kafka_node("/d/data").check().unwrap();
         let mut platform = platform(&disk_with(path, text));
-        let failed = run(&request, &RunOptions::default(), &mut platform, &mut |_| {}).unwrap_err();
-        assert_chain(&failed, cause);
-        assert_chain(&Error::from(failed), cause);
+        let failure =
+            run(&request, &RunOptions::default(), &mut platform, &mut |_| {}).unwrap_err();
+        assert_chain(&failure, cause);
+        assert_chain(&Error::from(failure), cause);
     }
 }
 
@@ -108,7 +109,7 @@ fn a_refused_boot_has_a_code_and_ends_with_its_cause() {
     let formatted = format!("version=1\nnode.id=1\ncluster.id={}\n", IDS[0]);
     disk.add_file("/data/meta.properties", formatted, 0o644)
         .unwrap();
-    let refused = boot(disk);
-    assert_eq!(refused.code(), Some(Code::MetadataLogDirectoryUnreadable));
-    assert_chain(&refused, "not a directory");
+    let refusal = boot(disk);
+    assert_eq!(refusal.code(), Some(Code::MetadataLogDirectoryUnreadable));
+    assert_chain(&refusal, "not a directory");
 }

@@ -23,14 +23,14 @@ const IDS: [&str; 2] = ["AQIDBAUGBwgJCgsMDQ4PEA", "ERITFBUWFxgZGhscHR4fIA"];
 
 #[test]
 fn reads_only_the_variables_that_the_caller_gives() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().to_str().unwrap();
-    // As a node id, the value of this process would be refused.
+    let temp_dir = tempfile::tempdir().unwrap();
+    let path = temp_dir.path().to_str().unwrap();
+    // The file takes a node id from `PATH`. This process's value would be refused if it were read.
     assert!(env::var("PATH").is_ok());
     let compose = golden::text("compose/compose.yaml").replace("SECOND", "PATH");
-    fs::write(folder.path().join("compose.yaml"), compose).unwrap();
+    fs::write(temp_dir.path().join("compose.yaml"), compose).unwrap();
     fs::write(
-        folder.path().join("kafka.env"),
+        temp_dir.path().join("kafka.env"),
         golden::text("compose/kafka.env"),
     )
     .unwrap();
@@ -58,8 +58,8 @@ fn stores_a_directory_id_and_changes_no_other_id() {
     let old = format!("version=1\nnode.id=1\ncluster.id={cluster}==\n");
     let own = format!("version=1\nnode.id=1\ncluster.id={cluster}\ndirectory.id={directory}\n");
     let properties = MetaProperties::parse(own.as_bytes()).unwrap();
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("meta.properties");
+    let temp_dir = tempfile::tempdir().unwrap();
+    let file = temp_dir.path().join("meta.properties");
     for (stored, comparison) in [
         (old.replace(cluster, directory), Comparison::OtherCluster),
         (old.replace("id=1", "id=2"), Comparison::OtherNode),
@@ -67,31 +67,31 @@ fn stores_a_directory_id_and_changes_no_other_id() {
     ] {
         fs::write(&file, &stored).unwrap();
         assert_eq!(
-            properties.store(folder.path()),
+            properties.store(temp_dir.path()),
             Err(StoreError::Conflict(comparison))
         );
         assert_eq!(fs::read_to_string(&file).unwrap(), stored);
     }
     fs::write(&file, "node.id=").unwrap();
     assert!(matches!(
-        properties.store(folder.path()),
+        properties.store(temp_dir.path()),
         Err(StoreError::Read(_))
     ));
 
     // An earlier call has crashed.
     fs::write(&file, old).unwrap();
-    fs::write(folder.path().join("meta.properties.tmp"), "vers").unwrap();
+    fs::write(temp_dir.path().join("meta.properties.tmp"), "vers").unwrap();
     assert_eq!(
-        properties.compare(folder.path()),
+        properties.compare(temp_dir.path()),
         Ok(Comparison::LacksDirectoryId)
     );
-    properties.store(folder.path()).unwrap();
-    let loaded = MetaProperties::load(folder.path()).unwrap().unwrap();
+    properties.store(temp_dir.path()).unwrap();
+    let loaded = MetaProperties::load(temp_dir.path()).unwrap().unwrap();
     assert_eq!(loaded.directory_id(), properties.directory_id());
     assert_eq!(loaded.cluster_id_text(), format!("{cluster}=="));
-    assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1);
+    assert_eq!(fs::read_dir(temp_dir.path()).unwrap().count(), 1);
 
-    let absent = folder.path().join("absent");
+    let absent = temp_dir.path().join("absent");
     assert_eq!(MetaProperties::load(&absent), Ok(None));
     assert!(matches!(
         properties.store(&absent),
@@ -101,7 +101,7 @@ fn stores_a_directory_id_and_changes_no_other_id() {
 
 #[test]
 fn takes_the_initial_controllers_in_several_flags() {
-    let folder = tempfile::tempdir().unwrap();
+    let temp_dir = tempfile::tempdir().unwrap();
     let [one, two] = [1, 2].map(|id| format!("{id}@c{id}:9093:{}", IDS[id - 1]));
     let voters = |flags: &[&str]| {
         let node = [
@@ -109,7 +109,7 @@ fn takes_the_initial_controllers_in_several_flags() {
             "--dry-run",
             "--node-id=1",
             "--log-dir",
-            folder.path().to_str().unwrap(),
+            temp_dir.path().to_str().unwrap(),
         ];
         run_from_args([&node, flags].concat())
             .report

@@ -87,9 +87,9 @@ fn a_dry_run_and_a_failed_source_of_entropy_write_nothing() {
     assert_eq!(report.result, RunResult::Planned);
 
     let mut platform = MemoryPlatform::new(&disk, 0, |_| Err("no device"));
-    let failed = run(&request, &RunOptions::default(), &mut platform, &mut |_| {}).unwrap_err();
-    assert_eq!(failed.error.code(), Code::NoEntropy);
-    assert!(failed.to_string().ends_with("no device"));
+    let failure = run(&request, &RunOptions::default(), &mut platform, &mut |_| {}).unwrap_err();
+    assert_eq!(failure.error.code(), Code::NoEntropy);
+    assert!(failure.to_string().ends_with("no device"));
     assert_eq!(disk.entries(), []);
 }
 
@@ -113,14 +113,14 @@ fn refuses_a_path_that_no_disk_accepts_and_creates_nothing() {
         );
     }
     for directory in ["/", "/d"] {
-        let refused = disk.add_file(directory, "", 0o644).unwrap_err();
-        assert_eq!(refused.fault.kind, ErrorKind::IsADirectory);
+        let refusal = disk.add_file(directory, "", 0o644).unwrap_err();
+        assert_eq!(refusal.fault.kind, ErrorKind::IsADirectory);
     }
     assert_eq!(disk.entries(), before);
 }
 
 #[test]
-fn each_step_takes_a_closure_without_types() {
+fn progress_closures_need_no_type_annotations() {
     let disk = MemoryFilesystem::new();
     let mut platform = platform(&disk);
     let request = kafka_node("/data").check().unwrap();

@@ -194,8 +194,8 @@ fn generated_ids(tree: &Tree) -> Vec<Uuid> {
     ids
 }
 
-/// Returns whether both have formatted, rather than both refused.
-fn compare(case: Case) -> bool {
+/// Asserts that the library and the program agree. Returns whether both formatted the node.
+fn assert_same_outcome(case: Case) -> bool {
     let context = Context::new(Form::Native);
     let flags = case.flags.clone();
     let may_be_rerun = case.settings.ignore_formatted;
@@ -203,7 +203,7 @@ fn compare(case: Case) -> bool {
     let tree = context.tree();
     let disk = match case.format(generated_ids(&tree)) {
         Ok(disk) => disk,
-        // The program refuses this before it reads a directory, as an error of usage.
+        // The program refuses this before it reads a directory, as a usage error.
         Err(Error::Run(run)) if matches!(run.error, FormatError::NewerKafka) && !may_be_rerun => {
             program
                 .assert_code(2)
@@ -236,7 +236,7 @@ fn compare(case: Case) -> bool {
 }
 
 #[test]
-fn for_krabka_and_every_known_kafka() {
+fn library_matches_program_for_krabka_and_every_known_kafka() {
     let releases = KafkaRelease::all().map(KafkaRelease::name);
     let versions = releases
         .chain(["3.9.1", "4.1.1", "7.9.0", "99.0"])
@@ -246,7 +246,7 @@ fn for_krabka_and_every_known_kafka() {
     for version in versions.chain([None]) {
         let cases = (0..CASES_PER_VERSION).map(|_| Case::generate(version, &mut random));
         let formatted = cases
-            .map(compare)
+            .map(assert_same_outcome)
             .filter(|is_formatted| *is_formatted)
             .count();
         assert!(formatted > 0, "no case was formatted for {version:?}");

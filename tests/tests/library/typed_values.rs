@@ -1,4 +1,4 @@
-//! Tests the constructors of values, above all with what the text syntax cannot express.
+//! Tests the constructors of values, especially with inputs that the text syntax cannot express.
 
 use krabka_format::features::InvalidKafkaVersion;
 use krabka_format::memory::MemoryFilesystem;
@@ -19,7 +19,7 @@ const SHA_256: ScramMechanism = ScramMechanism::Sha256;
 
 /// The inputs are those of RFC 7677, section 3. Python's `hashlib` computed the two keys.
 #[test]
-fn derives_the_keys_of_the_standard() {
+fn derives_the_stored_key_of_rfc_7677() {
     let salt = BASE64_STANDARD.decode("W22ZaJ0SNY7soEsUEjb6gQ==").unwrap();
     let salted = BASE64_STANDARD
         .decode("xKSVEDI6tPlSysH6mUQZOeeOp01r6B3fcJbodRPcYV0=")
@@ -87,7 +87,7 @@ fn a_strict_format_accepts_an_x500_principal_and_a_name_with_colons() {
 }
 
 #[test]
-fn refuses_voters_that_are_no_voter_set() {
+fn refuses_an_empty_voter_set_and_a_repeated_voter() {
     let voter =
         |id: &str| InitialController::new(NodeId::new(1).unwrap(), "c", 9093, id.parse().unwrap());
     for (voters, code) in [
@@ -100,7 +100,7 @@ fn refuses_voters_that_are_no_voter_set() {
 }
 
 #[test]
-fn a_listener_needs_no_brackets_and_hides_no_port_in_its_host() {
+fn a_listener_accepts_bare_ipv6_and_refuses_an_invalid_host_or_port() {
     for host in ["::1", "[::1]"] {
         assert_eq!(ControllerListener::new(host, 9093).unwrap().host(), "::1");
     }

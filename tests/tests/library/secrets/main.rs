@@ -1,6 +1,5 @@
-//! Passwords, which must not stay in the memory of the process after a format.
-//! The test uses the library, because a program that uses the library keeps
-//! running.
+//! Tests that no password stays in the memory of the process after a format. The test uses the
+//! library, because a program that uses the library keeps running.
 #![cfg(target_os = "linux")]
 #![expect(
     clippy::disallowed_methods,
@@ -15,8 +14,7 @@ use std::process::Command;
 use krabka_format::run_from_args;
 use krabka_format_core::ExitCode;
 
-/// The masked password. Because of the mask, a search does not find the needle
-/// itself.
+/// The masked password. Because of the mask, a search does not find the needle itself.
 struct Needle(Vec<u8>);
 
 /// The mask of each byte of the needle.
@@ -43,8 +41,8 @@ impl Needle {
         let mut chunk = vec![0; CHUNK + self.0.len()];
         let own = chunk.as_ptr_range();
         let own = own.start.addr()..own.end.addr();
-        let memory = File::open("/proc/self/mem").expect("it is ours");
-        let maps = fs::read_to_string("/proc/self/maps").expect("it is ours");
+        let memory = File::open("/proc/self/mem").unwrap();
+        let maps = fs::read_to_string("/proc/self/maps").unwrap();
         let mut found = Vec::new();
         for line in maps.lines().filter(|line| line.contains(" rw")) {
             let (from, to) = line
@@ -78,8 +76,7 @@ fn leaves_no_password_in_memory() {
     let directory = tempfile::tempdir().expect("a directory");
     let path = |name: &str| format!("{}/{name}", directory.path().display());
     let users = path("users");
-    // Another process writes the password, so that this process makes no copy
-    // of it.
+    // Another process writes the password, so that this process makes no copy of it.
     let script = "p=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n'); printf %s $p >$0.plain; \
                   echo \"SCRAM-SHA-512=[name=a,password=$p]\" >$0";
     let written = Command::new("sh").args(["-c", script, &users]).status();
@@ -103,7 +100,7 @@ fn leaves_no_password_in_memory() {
     }
 
     // The search works: it finds this copy.
-    let copy = fs::read(&users).expect("it is there");
+    let copy = fs::read(&users).unwrap();
     assert_eq!(needle.in_memory().len(), 1);
     drop(copy);
 }
