@@ -1,11 +1,11 @@
-//! Whole runs whose files are equal to those of krabka 1.x and Java, byte for
-//! byte.
+//! Whole runs whose files are equal to those of krabka 1.x and Java, byte for byte.
 
 use std::collections::BTreeMap;
 
 use krabka_format_core::features::{Feature, MetadataVersion, bootstrap_levels};
 use krabka_format_core::records::krabka::{manifest, read_records_file, records_file};
 use krabka_format_core::records::{FeatureLevel, MetadataRecord};
+use krabka_format_tests::cases;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
@@ -14,8 +14,7 @@ use krabka_format_tests::suite::{Context, Suite};
 const CLUSTER_ID: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
 const DIRECTORY_ID: &str = "MDAwMDAwMDAwMDAwMDAwMA";
 
-/// The golden pairs of bootstrap files that a command line can produce, each
-/// with its arguments.
+/// The golden pairs of bootstrap files that a command line can produce, each with its arguments.
 const RUNS: [(&str, &[&str]); 8] = [
     ("mv07", &["--release-version", "3.3"]),
     ("mv07", &["--feature", "metadata.version=7"]),
@@ -42,20 +41,24 @@ const SECONDS: [&str; 6] = [
 ];
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    let mut suite = suite
-        .case(
-            "writes_krabkas_bootstrap_files_in_every_quorum_mode",
-            every_quorum_mode,
-        )
-        .case("keeps_the_position_of_a_changed_level", set_levels)
-        .case("writes_krabkas_own_feature_last", own_feature)
-        .case_in(
-            &[Form::Native, Form::Sandboxed, Form::Node],
-            "a long table: the .wasm is run in one foreign runtime, not in two",
-            "writes_the_default_features_of_every_level",
-            every_level,
-        )
-        .plain("encodes_the_golden_file_with_overrides", overrides);
+    let mut suite = cases!(
+        suite,
+        [
+            writes_krabkas_bootstrap_files_in_every_quorum_mode,
+            keeps_the_position_of_a_changed_level,
+            writes_krabkas_own_feature_last,
+        ]
+    )
+    .case_in(
+        &[Form::Native, Form::Sandboxed, Form::Node],
+        "a long table: the .wasm is run in one foreign runtime, not in two",
+        "writes_the_default_features_of_every_level",
+        writes_the_default_features_of_every_level,
+    )
+    .plain(
+        "encodes_the_golden_file_with_overrides",
+        encodes_the_golden_file_with_overrides,
+    );
     for (number, (name, arguments)) in RUNS.into_iter().enumerate() {
         suite = suite.case(
             &format!("writes_krabkas_bootstrap_{name}_{number}"),
@@ -94,7 +97,7 @@ fn format(context: &Context, arguments: &[&str], seconds: &str) {
     run.assert_code(0);
 }
 
-fn bytes(context: &Context, name: &str) -> Vec<u8> {
+fn written_bytes(context: &Context, name: &str) -> Vec<u8> {
     let tree = context.tree();
     let bytes = tree.bytes(&format!("d/{name}"));
     bytes
@@ -114,7 +117,7 @@ fn assert_bootstrap(context: &Context, name: &str) {
     }
 }
 
-fn every_quorum_mode(context: &Context) {
+fn writes_krabkas_bootstrap_files_in_every_quorum_mode(context: &Context) {
     let voters = format!("7@localhost:9093:{DIRECTORY_ID}");
     for mode in [
         &["--standalone", "--controller-listener", "localhost:9093"][..],
@@ -128,12 +131,11 @@ fn every_quorum_mode(context: &Context) {
     }
 }
 
-/// Compares with krabka's records for the default level, with one record
-/// changed and one left out. An override never changes the position of a
-/// record, and a level of 0 is not recorded.
-fn set_levels(context: &Context) {
-    let set = ["-f", "transaction.version=1", "-f", "group.version=0"];
-    format(context, &set, "0");
+/// Compares with krabka's records for the default level, with one record changed and one left out.
+/// An override never changes the position of a record, and a level of 0 is not recorded.
+fn keeps_the_position_of_a_changed_level(context: &Context) {
+    let flags = ["-f", "transaction.version=1", "-f", "group.version=0"];
+    format(context, &flags, "0");
     let expected: Vec<MetadataRecord> = golden_records("mv30")
         .into_iter()
         .filter(|record| *record != feature("group.version", 1))
@@ -146,35 +148,35 @@ fn set_levels(context: &Context) {
         })
         .collect();
     assert_eq!(expected.len(), 5);
-    let written = bytes(context, "bootstrap.records.bin");
+    let written = written_bytes(context, "bootstrap.records.bin");
     assert_eq!(read_records_file(&written), Ok(expected));
 }
 
 /// Compares with the records of the default level, followed by the last record
 /// of the golden file with overrides. Both parts are krabka's own bytes.
-fn own_feature(context: &Context) {
+fn writes_krabkas_own_feature_last(context: &Context) {
     format(context, &["--feature", "krabka.version=1"], "0");
     let overrides = golden::bytes("krabka-1.x/bootstrap-mv30-overrides.records.bin");
     let name = b"krabka.version";
-    let at = overrides
+    let name_offset = overrides
         .windows(name.len())
         .position(|window| window == name)
         .expect("the golden sets krabka.version");
     // Three fields come before the name: the length of the record, its variant
     // and the length of the name.
-    let last = &overrides[at - (4 + 4 + 8)..];
+    let last = &overrides[name_offset - (4 + 4 + 8)..];
     let expected = [
         &golden::bytes("krabka-1.x/bootstrap-mv30.records.bin"),
         last,
     ]
     .concat();
-    assert_eq!(bytes(context, "bootstrap.records.bin"), expected);
+    assert_eq!(written_bytes(context, "bootstrap.records.bin"), expected);
 }
 
 /// Checks a golden file that no command line can produce. The file combines an override of
 /// metadata.version with the default levels of 4.3-IV0. A command line takes the defaults of the
 /// given level.
-fn overrides() {
+fn encodes_the_golden_file_with_overrides() {
     let metadata_version = MetadataVersion::from_feature_level(30).expect("a level");
     let levels = BTreeMap::from([
         (Feature::MetadataVersion, 21),
@@ -191,8 +193,8 @@ fn overrides() {
     assert_eq!(manifest(CLUSTER_ID, &records), Ok(golden("json")));
 }
 
-fn every_level(context: &Context) {
-    let matrix = matrix();
+fn writes_the_default_features_of_every_level(context: &Context) {
+    let matrix = default_records();
     assert!(matrix.keys().copied().eq(7..=34), "not every level");
     for (level, expected) in matrix {
         let context = Context::new(context.form());
@@ -201,13 +203,13 @@ fn every_level(context: &Context) {
         // Only the unstable levels, from 31 on, need the flag.
         let arguments = if level > 30 { &all[..] } else { &all[..2] };
         format(&context, arguments, "0");
-        let written = bytes(&context, "bootstrap.records.bin");
+        let written = written_bytes(&context, "bootstrap.records.bin");
         assert_eq!(read_records_file(&written), Ok(expected), "level {level}");
     }
 }
 
 /// Returns the default records of each metadata.version, by its level.
-fn matrix() -> BTreeMap<i16, Vec<MetadataRecord>> {
+fn default_records() -> BTreeMap<i16, Vec<MetadataRecord>> {
     golden::text("feature-defaults.tsv")
         .lines()
         .map(|line| {
@@ -249,6 +251,6 @@ fn assert_meta_properties(context: &Context, seconds: &str) {
     let expected = format!(
         "#\n#{date}\ncluster.id={CLUSTER_ID}\ndirectory.id={DIRECTORY_ID}\nnode.id=7\nversion=1\n"
     );
-    let written = String::from_utf8(bytes(context, "meta.properties"));
+    let written = String::from_utf8(written_bytes(context, "meta.properties"));
     assert_eq!(written.as_deref(), Ok(&*expected));
 }

@@ -1,10 +1,12 @@
 //! Tests the commands on disks and arguments from a Kafka that is newer than the known versions.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{codes, run_typed};
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::golden::{self, shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 
+/// Archives in `tests/data/newer-kafka`, each named after its unknown file version or record type.
 const DISKS: [&str; 3] = ["meta-properties-2", "quorum-state-2", "record-type-30"];
 const RERUN: &str = "--strict -g --log-dir @/d";
 const IDS: &str = "--node-id 1 -t 4L6g3nShT-eMCtK--X86sw";
@@ -15,40 +17,38 @@ const NEWER_OR_UNNAMED: [&str; 3] = [
 ];
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("newer_kafka_features_stop_only_a_first_format", features)
-        .case(
-            "newer_kafka_meta_properties_need_matching_ids",
-            meta_properties,
-        )
-        .case("newer_kafka_passes_the_gate_of_the_manifest", gate_passes)
-        .case(
-            "newer_kafka_hides_no_damage_from_the_gate",
-            gate_finds_damage,
-        )
-        .case("newer_kafka_files_stop_a_known_kafka", known_kafka)
-        .case("newer_kafka_files_are_not_damaged", not_damaged)
-        .case_in(
-            &[Form::Native],
-            "only the native binary restores",
-            "newer_kafka_is_not_restored",
-            not_restored,
-        )
-        .case_in(
-            &[Form::Native],
-            "the sandbox does not run kafka-storage",
-            "newer_kafka_restarts_with_kafka_storage",
-            kafka_storage,
-        )
+    cases!(
+        suite,
+        [
+            newer_kafka_features_stop_only_a_first_format,
+            newer_kafka_meta_properties_need_matching_ids,
+            newer_kafka_passes_the_doctor_init_container,
+            doctor_init_container_still_finds_damage,
+            newer_kafka_files_stop_a_known_kafka,
+            newer_kafka_files_are_not_reported_as_damaged,
+        ]
+    )
+    .case_in(
+        &[Form::Native],
+        "only the native binary restores",
+        "newer_kafka_is_not_restored",
+        newer_kafka_is_not_restored,
+    )
+    .case_in(
+        &[Form::Native],
+        "the sandbox does not run kafka-storage",
+        "newer_kafka_restarts_with_kafka_storage",
+        newer_kafka_restarts_with_kafka_storage,
+    )
 }
 
-fn disk(context: &Context, name: &str) {
+fn unpack_disk(context: &Context, name: &str) {
     shell("rm -rf d", context.dir());
     unpack(&format!("newer-kafka/{name}.tar.gz"), context.dir());
 }
 
-fn features(context: &Context) {
-    disk(context, "record-type-30");
+fn newer_kafka_features_stop_only_a_first_format(context: &Context) {
+    unpack_disk(context, "record-type-30");
     let before = context.tree();
     for feature in ["mirror.version=1", "group.version=9", "metadata.version=35"] {
         for kafka in [
@@ -68,8 +68,8 @@ fn features(context: &Context) {
     context.assert_unchanged(&before);
 }
 
-fn meta_properties(context: &Context) {
-    disk(context, "meta-properties-2");
+fn newer_kafka_meta_properties_need_matching_ids(context: &Context) {
+    unpack_disk(context, "meta-properties-2");
     let before = context.tree();
     for kafka in NEWER_OR_UNNAMED {
         let run = |ids: &str| run_typed(context, &format!("{RERUN} {kafka} {ids}"));
@@ -92,19 +92,21 @@ fn meta_properties(context: &Context) {
     run_typed(context, &format!("{RERUN} {IDS} --kafka-layout -r 4.3")).assert_code(3);
 }
 
-/// Runs the optional `doctor` init container of the example.
-fn gate(context: &Context) -> Run {
+/// Runs the optional `doctor` init container of `deploy/kafka-statefulset.yaml`.
+fn run_init_container(context: &Context) -> Run {
     let manifest = include_str!("../../../deploy/kafka-statefulset.yaml");
-    let (_, rest) = manifest.split_once("args: [doctor, ").expect("the gate");
+    let (_, rest) = manifest
+        .split_once("args: [doctor, ")
+        .expect("the init container");
     let (flags, _) = rest.split_once("/data/node]").expect("its directory");
     let flags = flags.replace(", ", " ").replace('"', "");
     run_typed(context, &format!("doctor {flags} --log-dir @/d"))
 }
 
-fn gate_passes(context: &Context) {
+fn newer_kafka_passes_the_doctor_init_container(context: &Context) {
     for name in DISKS {
-        disk(context, name);
-        gate(context).assert_code(0);
+        unpack_disk(context, name);
+        run_init_container(context).assert_code(0);
         run_typed(context, "doctor --log-dir @/d").assert_code(4);
         run_typed(
             context,
@@ -112,26 +114,26 @@ fn gate_passes(context: &Context) {
         )
         .assert_code(3);
     }
-    // A gate that was written for 0.4.0 accepts unknown records with this code.
+    // An init container that was written for 0.4.0 accepts unknown records with this code.
     run_typed(context, "doctor --ignore files-not-read --log-dir @/d").assert_code(0);
 }
 
-fn gate_finds_damage(context: &Context) {
+fn doctor_init_container_still_finds_damage(context: &Context) {
     for name in DISKS {
         for damage in [
             "rm d/users-0/partition.metadata",
             "touch d/__cluster_metadata-0/00000000000000099999.log",
         ] {
-            disk(context, name);
+            unpack_disk(context, name);
             shell(damage, context.dir());
-            gate(context).assert_code(3);
+            run_init_container(context).assert_code(3);
         }
     }
 }
 
-fn not_damaged(context: &Context) {
+fn newer_kafka_files_are_not_reported_as_damaged(context: &Context) {
     for name in DISKS {
-        disk(context, name);
+        unpack_disk(context, name);
         shell(
             "sed -i 1s/0/1/ d/recovery-point-offset-checkpoint d/*-0/leader-epoch-checkpoint",
             context.dir(),
@@ -160,8 +162,8 @@ fn not_damaged(context: &Context) {
     }
 }
 
-/// The verdicts are what real nodes of 4.3.1 did.
-fn known_kafka(context: &Context) {
+/// The expected verdicts were recorded from real nodes of Kafka 4.3.1.
+fn newer_kafka_files_stop_a_known_kafka(context: &Context) {
     let table = golden::text("node-states/more.tsv");
     for state in ["checkpoint-other-version", "quorum-state-later-version"] {
         let row = table.lines().find(|row| row.starts_with(state)).unwrap();
@@ -175,7 +177,7 @@ fn known_kafka(context: &Context) {
     }
 }
 
-fn kafka_storage(context: &Context) {
+fn newer_kafka_restarts_with_kafka_storage(context: &Context) {
     context.write(
         "server.properties",
         "process.roles=broker,controller\nnode.id=1\nlog.dirs=d\ncontroller.listener.names=C\n\
@@ -183,7 +185,7 @@ fn kafka_storage(context: &Context) {
     );
     let format = "kafka-storage format -c server.properties -g --strict -t";
     for name in DISKS {
-        disk(context, name);
+        unpack_disk(context, name);
         let before = context.tree();
         for flags in [
             "",
@@ -198,9 +200,9 @@ fn kafka_storage(context: &Context) {
     }
 }
 
-fn not_restored(context: &Context) {
+fn newer_kafka_is_not_restored(context: &Context) {
     for name in DISKS {
-        disk(context, name);
+        unpack_disk(context, name);
         run_typed(context, "restore collect @/kit @/d")
             .assert_code(3)
             .assert_stderr_contains("[node-unfit]");

@@ -8,64 +8,62 @@ use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
-pub(crate) fn cases(suite: Suite) -> Suite {
+/// Each archive in `tests/data/released`, with the number of formats in its `runs.tsv`.
+const ARCHIVES: [(&str, usize); 7] = [
+    ("directories", 13),
+    ("838b5b4f", 8),
+    ("e6c78285", 8),
+    ("c13163f3", 8),
+    ("e69b76dc", 9),
+    ("bb833c8b", 11),
+    ("37354a14", 12),
+];
+
+pub(crate) fn cases(mut suite: Suite) -> Suite {
+    for (archive, run_count) in ARCHIVES {
+        suite = suite.case(&format!("accepts_released_{archive}"), move |context| {
+            assert_archive_is_accepted(context, &format!("released/{archive}.tar.gz"), run_count);
+        });
+    }
     suite
-        .case("released_directories_open_whole", |context| {
-            all_open_whole(context, "released/directories.tar.gz", 13);
-        })
-        .case("released_directories_of_838b5b4f_open_whole", |context| {
-            all_open_whole(context, "released/838b5b4f.tar.gz", 8);
-        })
-        .case("released_directories_of_e6c78285_open_whole", |context| {
-            all_open_whole(context, "released/e6c78285.tar.gz", 8);
-        })
-        .case("released_directories_of_c13163f3_open_whole", |context| {
-            all_open_whole(context, "released/c13163f3.tar.gz", 8);
-        })
-        .case("released_directories_of_e69b76dc_open_whole", |context| {
-            all_open_whole(context, "released/e69b76dc.tar.gz", 9);
-        })
-        .case("released_directories_of_bb833c8b_open_whole", |context| {
-            all_open_whole(context, "released/bb833c8b.tar.gz", 11);
-        })
-        .case("released_directories_of_37354a14_open_whole", |context| {
-            all_open_whole(context, "released/37354a14.tar.gz", 12);
-        })
         .case_in(
             &[Form::Native],
             "only this form repairs",
             "released_repair_of_c13163f3_is_finished",
-            |context| repair_of_c13163f3(context, "interrupted", &["repaired", "done-before"]),
+            |context| assert_stray_repair(context, "interrupted", &["repaired", "done-before"]),
         )
         .case_in(
             &[Form::Native],
             "only this form repairs",
             "released_repair_of_c13163f3_was_done_before",
-            |context| repair_of_c13163f3(context, "finished", &["done-before"]),
+            |context| assert_stray_repair(context, "finished", &["done-before"]),
         )
         .case_in(
             &[Form::Native],
             "only this form repairs",
             "released_repairs_of_partitions_are_finished",
-            |context| repairs_of_partitions(context, "interrupted", &["repaired", "done-before"]),
+            |context| {
+                assert_partition_repairs(context, "interrupted", &["repaired", "done-before"]);
+            },
         )
         .case_in(
             &[Form::Native],
             "only this form repairs",
             "released_repairs_of_partitions_were_done_before",
-            |context| repairs_of_partitions(context, "finished", &["done-before"]),
+            |context| assert_partition_repairs(context, "finished", &["done-before"]),
         )
 }
 
-fn repairs_of_partitions(context: &Context, state: &str, results: &[&str]) {
+fn assert_partition_repairs(context: &Context, state: &str, results: &[&str]) {
     for release in ["e69b76dc", "bb833c8b", "37354a14"] {
-        repair_of_partitions(context, release, state, results);
+        assert_partition_repair(context, release, state, results);
         shell("rm -rf ./*", context.dir());
     }
 }
 
-/// Runs the saved command once for each result. It moves a folder `notes` out of two log directories.
-fn repair_of_c13163f3(context: &Context, state: &str, results: &[&str]) {
+/// Runs the saved command once for each result. It moves a directory `notes` out of two log
+/// directories.
+fn assert_stray_repair(context: &Context, state: &str, results: &[&str]) {
     unpack("released/c13163f3.tar.gz", context.dir());
     shell(&format!("mv c13163f3-repair/{state}/* ."), context.dir());
     let read = |path: &str| std::fs::read_to_string(context.path(path)).expect(path);
@@ -79,9 +77,9 @@ fn repair_of_c13163f3(context: &Context, state: &str, results: &[&str]) {
     }
 }
 
-/// Runs the saved command once for each result. It renames two partition directories, and must leave
-/// the same files as the release did, apart from the undo script.
-fn repair_of_partitions(context: &Context, release: &str, state: &str, results: &[&str]) {
+/// Runs the saved command once for each result. It renames two partition directories, and must
+/// leave the same files as the release did, apart from the undo script.
+fn assert_partition_repair(context: &Context, release: &str, state: &str, results: &[&str]) {
     unpack(&format!("released/{release}.tar.gz"), context.dir());
     shell(
         &format!("cp -a {release}-repair/{state}/* ."),
@@ -98,7 +96,7 @@ fn repair_of_partitions(context: &Context, release: &str, state: &str, results: 
 }
 
 fn run_saved_repair(context: &Context, expected_result: &str) {
-    let command = std::fs::read_to_string(context.path("command")).expect("it was packed");
+    let command = std::fs::read_to_string(context.path("command")).unwrap();
     let words: Vec<&str> = command
         .split_whitespace()
         .skip(1)
@@ -113,20 +111,22 @@ fn run_saved_repair(context: &Context, expected_result: &str) {
     assert_eq!(report["result"], expected_result);
 }
 
-fn all_open_whole(context: &Context, archive: &str, run_count: usize) {
+fn assert_archive_is_accepted(context: &Context, archive: &str, run_count: usize) {
     unpack(archive, context.dir());
-    // These have their own tests, and their preallocated indexes are too large for `Context::tree`.
+    // Kits and repairs have their own tests, and their preallocated indexes are too large for
+    // `Context::tree`.
     shell("rm -rf ./*-kit ./*-repair", context.dir());
-    let runs = std::fs::read_to_string(context.path("runs.tsv")).expect("it was packed");
+    let runs = std::fs::read_to_string(context.path("runs.tsv")).unwrap();
     assert_eq!(runs.lines().count(), run_count);
     for row in runs.lines() {
         let (name, line) = row.split_once('\t').expect("two columns");
-        opens_whole(context, name, &line.replace(name, &format!("@/{name}")));
+        assert_node_is_accepted(context, name, &line.replace(name, &format!("@/{name}")));
     }
 }
 
-fn opens_whole(context: &Context, name: &str, line: &str) {
-    let answer = |schema, line: &str, exit| {
+/// Asserts that a rerun of the command `line`, `info` and `dump` read the node and change nothing.
+fn assert_node_is_accepted(context: &Context, name: &str, line: &str) {
+    let run_json = |schema, line: &str, exit| {
         let run = run_typed(context, &format!("{line} --json"));
         let value: Value = serde_json::from_str(&run.assert_code(exit).stdout).expect("JSON");
         assert_valid(schema, &value);
@@ -134,13 +134,13 @@ fn opens_whole(context: &Context, name: &str, line: &str) {
     };
     let directories = format!("@/{name}/a @/{name}/b");
     if name.ends_with("interrupted") {
-        answer("info", &format!("info {directories}"), 1);
-        assert_eq!(answer("report", line, 0)["result"], "formatted");
+        run_json("info", &format!("info {directories}"), 1);
+        assert_eq!(run_json("report", line, 0)["result"], "formatted");
     }
     let before = context.tree();
 
-    // A lost user, password or voter would be another note.
-    let report = answer("report", &format!("{line} -g"), 0);
+    // A lost user, password or voter would cause an additional note.
+    let report = run_json("report", &format!("{line} -g"), 0);
     assert_eq!(report["result"], "unchanged", "{name}");
     let notes = report["notes"]
         .as_array()
@@ -158,13 +158,13 @@ fn opens_whole(context: &Context, name: &str, line: &str) {
         "{name}"
     );
 
-    let info = answer("info", &format!("info {directories}"), 0);
+    let info = run_json("info", &format!("info {directories}"), 0);
     assert_eq!(info["directories"][1]["clusterId"], CLUSTER, "{name}");
     assert_eq!(info["metadata"]["users"], json!(["ops (SCRAM-SHA-256)"]));
     let host = &info["metadata"]["voters"][0]["endpoint"]["host"];
     assert_eq!(host == "c1", line.contains("c1:9093"), "{name}");
 
-    answer("verify", &format!("dump --verify {directories}"), 0);
+    run_json("verify", &format!("dump --verify {directories}"), 0);
     run_typed(context, &format!("dump @/{name}/a"))
         .assert_code(0)
         .assert_stdout_contains("\"ops\"");

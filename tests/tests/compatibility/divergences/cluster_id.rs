@@ -1,10 +1,11 @@
-//! The rows of docs/reference/kafka-compatibility.md about cluster ids.
+//! Tests the rows of docs/reference/kafka-compatibility.md about cluster ids.
 
 use krabka_format_tests::suite::{Context, Suite};
 
 use super::support::{
-    ALL_FORMATTED, CLUSTER, ID, ID_HYPHENATED, TABLE_FORMS, TABLE_REASON, assert_random, done,
-    done_with, formatted, formatting, misused, refused,
+    ALL_FORMATTED, CLUSTER, ID, ID_HYPHENATED, TABLE_FORMS, TABLE_REASON, assert_random,
+    assert_refused, assert_succeeds, assert_succeeds_with_stderr, assert_usage_error, node_1,
+    progress_line, summary_line,
 };
 
 /// Other spellings of [`ID`]: with padding, with unused bits set, with padding
@@ -20,7 +21,7 @@ const OTHER_SPELLINGS: [&str; 6] = [
 ];
 
 /// Invalid ids, with the errors of Kafka's `Uuid.fromString` on Java 17.
-pub(crate) const REFUSED: [(&str, &str); 13] = [
+pub(crate) const INVALID_IDS: [(&str, &str); 13] = [
     (
         "",
         "Input string `` decoded as 0 bytes, which is not equal to the expected 16 bytes of a base64-encoded UUID",
@@ -90,32 +91,39 @@ const ADVICE: [(&str, &str); 8] = [
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite
         .case("cluster_id_form_of_kafka_is_written_as_given", |context| {
-            format_one(context, "d", ID, ID);
+            assert_formats(context, "d", ID, ID);
             assert_eq!(context.meta_properties("d")["cluster.id"], ID);
         })
         .case(
             "cluster_id_form_in_other_spellings_is_normalised",
-            other_spellings,
+            cluster_id_form_in_other_spellings_is_normalised,
         )
         .case(
             "cluster_id_form_in_another_spelling_is_the_same_cluster",
-            same_cluster,
+            cluster_id_form_in_another_spelling_is_the_same_cluster,
         )
         .case_in(
             &TABLE_FORMS,
             TABLE_REASON,
             "cluster_id_form_that_is_invalid_is_refused",
             |context| {
-                for (text, cause) in REFUSED {
-                    let arguments = ["--log-dir", "d", "--node-id", "1", "--cluster-id", text];
-                    misused(context, &arguments, &refusal("cluster", text, cause));
+                for (text, cause) in INVALID_IDS {
+                    let arguments = node_1("d", &["--cluster-id", text]);
+                    assert_usage_error(
+                        context,
+                        &arguments,
+                        &invalid_id_message("cluster", text, cause),
+                    );
                 }
             },
         )
-        .case("cluster_id_form_that_is_printed_is_accepted", round_trip)
+        .case(
+            "cluster_id_form_that_is_printed_is_accepted",
+            cluster_id_form_that_is_printed_is_accepted,
+        )
         .case(
             "cluster_id_form_with_a_leading_hyphen_needs_no_equals_sign",
-            leading_hyphen,
+            cluster_id_form_with_a_leading_hyphen_needs_no_equals_sign,
         )
         .case(
             "cluster_id_form_hyphenated_is_not_read_from_disk",
@@ -127,12 +135,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 krabka requires: Input string with prefix `01020304-0506-0708-090a-` is too long \
                 to be decoded as a base64 UUID";
                 let end = "Encountered I/O error in metadata log directory d. Cannot continue.";
-                refused(
-                    context,
-                    &["--log-dir", "d", "--node-id", "1", "-g"],
-                    3,
-                    &[cause, end],
-                );
+                assert_refused(context, &node_1("d", &["-g"]), 3, &[cause, end]);
             },
         )
         .case("reserved_cluster_ids_are_accepted", |context| {
@@ -141,34 +144,28 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 ("one", "AAAAAAAAAAAAAAAAAAAAAQ"),
                 ("high", "AAAAAAAAAACAAAAAAAAAAA"),
             ] {
-                format_one(context, name, id, id);
+                assert_formats(context, name, id, id);
                 assert_eq!(context.meta_properties(name)["cluster.id"], id);
             }
         })
         .case("cluster_id_is_optional_and_generated", |context| {
-            let run = context.run(&["--log-dir", "d1,d2", "--node-id", "1"]);
+            let run = context.run(&node_1("d1,d2", &[]));
             run.assert_code(0);
             let id = &context.meta_properties("d1")["cluster.id"];
             assert_random(id);
             assert_eq!(context.meta_properties("d2")["cluster.id"], *id);
-            run.assert_stdout_contains(&formatted(2, id));
+            run.assert_stdout_contains(&summary_line(2, id));
         })
         .case("cluster_id_is_optional_and_kept", |context| {
-            format_one(context, "d2", CLUSTER, CLUSTER);
-            done(
+            assert_formats(context, "d2", CLUSTER, CLUSTER);
+            assert_succeeds(
                 context,
-                &[
-                    "--log-dir",
-                    "d1,d2,d3",
-                    "--node-id",
-                    "1",
-                    "--ignore-formatted",
-                ],
+                &node_1("d1,d2,d3", &["--ignore-formatted"]),
                 &[
                     "Log directory d2 is already formatted. Leaving it as it is.",
-                    &formatting("metadata directory", "d1"),
-                    &formatting("data directory", "d3"),
-                    &formatted(2, CLUSTER),
+                    &progress_line("metadata directory", "d1"),
+                    &progress_line("data directory", "d3"),
+                    &summary_line(2, CLUSTER),
                 ],
             );
             for name in ["d1", "d2", "d3"] {
@@ -178,15 +175,14 @@ pub(crate) fn cases(suite: Suite) -> Suite {
 }
 
 /// Returns the message about a text that is not a `kind` id.
-pub(crate) fn refusal(kind: &str, text: &str, cause: &str) -> String {
+pub(crate) fn invalid_id_message(kind: &str, text: &str, cause: &str) -> String {
     if text.is_empty() {
         return format!(
             "invalid value '' for '--{kind}-id <ID>': invalid {kind} id: the value is empty. Is the \
              variable set? Generate a new id with krabka-format random-uuid"
         );
     }
-    let mut advice = ADVICE.iter();
-    let advice = advice.find(|(slip, _)| *slip == text);
+    let advice = ADVICE.iter().find(|(input, _)| *input == text);
     let advice = advice.map_or(String::new(), |(_, advice)| format!(": {advice}"));
     format!(
         "invalid value '{text}' for '--{kind}-id <ID>': invalid {kind} id: `{text}` is neither a \
@@ -195,18 +191,18 @@ pub(crate) fn refusal(kind: &str, text: &str, cause: &str) -> String {
 }
 
 #[track_caller]
-fn format_one(context: &Context, name: &str, given: &str, written: &str) {
-    done(
+fn assert_formats(context: &Context, name: &str, given: &str, written: &str) {
+    assert_succeeds(
         context,
-        &["--log-dir", name, "--node-id", "1", "--cluster-id", given],
+        &node_1(name, &["--cluster-id", given]),
         &[
-            formatting("metadata directory", name),
-            formatted(1, written),
+            progress_line("metadata directory", name),
+            summary_line(1, written),
         ],
     );
 }
 
-fn note(given: &str) -> String {
+fn respelling_note(given: &str) -> String {
     format!(
         "Note: cluster id {given} is written as {ID}. Kafka compares cluster ids as text: format \
          all Kafka nodes with {ID}. This node will not join nodes that kafka-storage formatted \
@@ -214,66 +210,57 @@ fn note(given: &str) -> String {
     )
 }
 
-fn other_spellings(context: &Context) {
+fn cluster_id_form_in_other_spellings_is_normalised(context: &Context) {
     for given in OTHER_SPELLINGS {
-        done_with(
+        assert_succeeds_with_stderr(
             context,
-            &["--log-dir", given, "--node-id", "1", "--cluster-id", given],
-            &[formatting("metadata directory", given), formatted(1, ID)],
-            &[note(given)],
+            &node_1(given, &["--cluster-id", given]),
+            &[
+                progress_line("metadata directory", given),
+                summary_line(1, ID),
+            ],
+            &[respelling_note(given)],
         );
         assert_eq!(context.meta_properties(given)["cluster.id"], ID, "{given}");
     }
 }
 
-fn same_cluster(context: &Context) {
+fn cluster_id_form_in_another_spelling_is_the_same_cluster(context: &Context) {
     // A Kafka node keeps the spelling with which it was formatted.
     let text = "node.id=1\nversion=1\ncluster.id=AQIDBAUGBwgJCgsMDQ4PEB\n";
     context.write("d/meta.properties", text);
     let before = context.tree();
     for given in OTHER_SPELLINGS {
-        done_with(
+        assert_succeeds_with_stderr(
             context,
-            &["--log-dir", "d", "--node-id", "1", "-g", "-t", given],
+            &node_1("d", &["-g", "-t", given]),
             &[
                 "Log directory d is already formatted. Leaving it as it is.",
                 ALL_FORMATTED,
             ],
-            &[note(given)],
+            &[respelling_note(given)],
         );
     }
     context.assert_unchanged(&before);
 }
 
-fn round_trip(context: &Context) {
-    let run = context.run(&["--log-dir", "one", "--node-id", "1"]);
+fn cluster_id_form_that_is_printed_is_accepted(context: &Context) {
+    let run = context.run(&node_1("one", &[]));
     run.assert_code(0);
     let printed = run
         .stdout
         .split_once("with cluster id ")
         .and_then(|(_, rest)| rest.split_once(' '))
         .map_or_else(|| panic!("no cluster id\n{run}"), |(id, _)| id);
-    format_one(context, "two", printed, printed);
+    assert_formats(context, "two", printed, printed);
     let directory_id = &context.meta_properties("one")["directory.id"];
-    let arguments = [
-        "--log-dir",
-        "three",
-        "--node-id",
-        "1",
-        "-t",
-        printed,
-        "--directory-id",
-        directory_id,
-    ];
+    let arguments = node_1("three", &["-t", printed, "--directory-id", directory_id]);
     context.run(&arguments).assert_code(0);
-    let (one, three) = (
-        context.meta_properties("one"),
-        context.meta_properties("three"),
-    );
-    assert_eq!(one, three);
+    let expected = context.meta_properties("one");
+    assert_eq!(context.meta_properties("three"), expected);
 }
 
-fn leading_hyphen(context: &Context) {
+fn cluster_id_form_with_a_leading_hyphen_needs_no_equals_sign(context: &Context) {
     let id = "-QIDBAUGBwgJCgsMDQ4PEA";
     let joined = format!("--cluster-id={id}");
     let short = format!("-t{id}");
@@ -283,7 +270,7 @@ fn leading_hyphen(context: &Context) {
         ("short", &["-t", id]),
         ("short-joined", &[&short]),
     ] {
-        let arguments = [&["--log-dir", name, "--node-id", "1"], spelling].concat();
+        let arguments = node_1(name, spelling);
         context.run(&arguments).assert_code(0);
         assert_eq!(context.meta_properties(name)["cluster.id"], id, "{name}");
     }

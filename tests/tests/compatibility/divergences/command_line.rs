@@ -1,9 +1,12 @@
-//! The rows of docs/reference/kafka-compatibility.md about the node id, `--config` and refused
-//! command lines.
+//! Tests the rows of docs/reference/kafka-compatibility.md about the node id, `--config` and
+//! refused command lines.
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::support::{CLUSTER, TABLE_FORMS, TABLE_REASON, done, formatted, formatting, misused};
+use super::support::{
+    CLUSTER, TABLE_FORMS, TABLE_REASON, assert_succeeds, assert_usage_error, node_1, progress_line,
+    summary_line,
+};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite
@@ -13,12 +16,12 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 ("dmax", "2147483647", "2147483647"),
                 ("dplus", "+7", "7"),
             ] {
-                done(
+                assert_succeeds(
                     context,
                     &["--log-dir", name, "--node-id", given, "-t", CLUSTER],
                     &[
-                        formatting("metadata directory", name),
-                        formatted(1, CLUSTER),
+                        progress_line("metadata directory", name),
+                        summary_line(1, CLUSTER),
                     ],
                 );
                 assert_eq!(context.meta_properties(name)["node.id"], written);
@@ -34,7 +37,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                         "invalid value '{given}' for '--node-id <ID>': You must specify a valid \
                          non-negative node ID."
                     );
-                    node_id_refused(context, given, &message);
+                    assert_node_id_refused(context, given, &message);
                 }
             },
         )
@@ -58,7 +61,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                         "invalid value '{given}' for '--node-id <ID>': it must be a whole number \
                          from 0 to 2147483647"
                     );
-                    node_id_refused(context, given, &message);
+                    assert_node_id_refused(context, given, &message);
                 }
             },
         )
@@ -75,14 +78,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("config_is_not_supported_and_help_says_so", |context| {
             let before = context.tree();
             for flag in ["--config", "-c"] {
-                let run = context.run(&[
-                    "--log-dir",
-                    "d",
-                    "--node-id",
-                    "1",
-                    flag,
-                    "server.properties",
-                ]);
+                let run = context.run(&node_1("d", &[flag, "server.properties"]));
                 let message = format!("error: unexpected argument '{flag}' found\n");
                 run.assert_code(2)
                     .assert_stdout("")
@@ -104,28 +100,27 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 "--unstable-feature-versions-enable",
             ] {
                 assert!(
-                    help.stdout.lines().any(|line| is_about(line, flag)),
+                    help.stdout.lines().any(|line| describes_flag(line, flag)),
                     "{flag}\n{help}"
                 );
             }
             context.assert_unchanged(&before);
         })
         .case("short_flags_of_kafka_are_accepted", |context| {
-            let arguments = [
-                "--log-dir",
+            let arguments = node_1(
                 "d",
-                "--node-id",
-                "1",
-                "-t",
-                CLUSTER,
-                "-r",
-                "4.0",
-                "-f",
-                "group.version=0",
-                "-N",
-                "-g",
-            ];
-            done(
+                &[
+                    "-t",
+                    CLUSTER,
+                    "-r",
+                    "4.0",
+                    "-f",
+                    "group.version=0",
+                    "-N",
+                    "-g",
+                ],
+            );
+            assert_succeeds(
                 context,
                 &arguments,
                 &[
@@ -142,7 +137,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 context.write("flags", "--ignore-formatted");
                 let before = context.tree();
                 for typed in ["--ignore", "@flags"] {
-                    let run = context.run(&["--log-dir", "d", "--node-id", "1", typed]);
+                    let run = context.run(&node_1("d", &[typed]));
                     run.assert_code(2).assert_stderr_contains(typed);
                     context.assert_unchanged(&before);
                 }
@@ -164,16 +159,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 ] {
                     let name = flag.split(' ').next().unwrap_or(flag);
                     let before = context.tree();
-                    let run = context.run(&[
-                        "--log-dir",
-                        "d",
-                        "--node-id",
-                        "1",
-                        name,
-                        value,
-                        name,
-                        value,
-                    ]);
+                    let run = context.run(&node_1("d", &[name, value, name, value]));
                     let message =
                         format!("error: the argument '{flag}' cannot be used multiple times\n");
                     run.assert_code(2)
@@ -208,7 +194,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         )
         .case("standalone_needs_a_controller_listener", |context| {
             let before = context.tree();
-            let run = context.run(&["--log-dir", "d", "--node-id", "1", "--standalone"]);
+            let run = context.run(&node_1("d", &["--standalone"]));
             run.assert_code(2)
                 .assert_stdout("")
                 .assert_stderr_contains("  --controller-listener <HOST:PORT>\n");
@@ -217,15 +203,15 @@ pub(crate) fn cases(suite: Suite) -> Suite {
 }
 
 #[track_caller]
-fn node_id_refused(context: &Context, given: &str, message: &str) {
+fn assert_node_id_refused(context: &Context, given: &str, message: &str) {
     let joined = format!("--node-id={given}");
     for spelling in [&["--node-id", given] as &[&str], &[&joined]] {
         let arguments = [&["--log-dir", "d"], spelling].concat();
-        misused(context, &arguments, message);
+        assert_usage_error(context, &arguments, message);
     }
 }
 
 /// Returns whether a line of the help text describes this flag.
-fn is_about(line: &str, flag: &str) -> bool {
+fn describes_flag(line: &str, flag: &str) -> bool {
     line.starts_with("  ") && line.split([' ', ',']).any(|word| word == flag)
 }

@@ -1,13 +1,14 @@
-//! The rows of docs/reference/kafka-compatibility.md about directory ids.
+//! Tests the rows of docs/reference/kafka-compatibility.md about directory ids.
 
 use std::collections::BTreeSet;
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::cluster_id::{REFUSED, refusal};
+use super::cluster_id::{INVALID_IDS, invalid_id_message};
 use super::support::{
-    CLUSTER, ID, ID_HYPHENATED, TABLE_FORMS, TABLE_REASON, assert_random, done, done_with,
-    formatted, formatting, misused, refused,
+    CLUSTER, ID, ID_HYPHENATED, TABLE_FORMS, TABLE_REASON, assert_random, assert_refused,
+    assert_succeeds, assert_succeeds_with_stderr, assert_usage_error, node_1, progress_line,
+    summary_line,
 };
 
 const OTHER_ID: &str = "Rida5LSZTc6cU44xMaLsmQ";
@@ -17,10 +18,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case(
             "directory_ids_are_generated_for_each_directory",
             |context| {
-                context
-                    .run(&["--log-dir", "d1,d2,d3", "--node-id", "1"])
-                    .assert_code(0);
-                let ids = ["d1", "d2", "d3"].map(|name| read(context, name));
+                context.run(&node_1("d1,d2,d3", &[])).assert_code(0);
+                let ids = ["d1", "d2", "d3"].map(|name| directory_id(context, name));
                 for id in &ids {
                     assert_random(id);
                 }
@@ -29,22 +28,22 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         )
         .case(
             "directory_ids_of_a_voter_come_from_initial_controllers",
-            of_a_voter,
+            directory_ids_of_a_voter_come_from_initial_controllers,
         )
         .case(
             "directory_ids_of_another_voter_are_not_used",
-            of_another_voter,
+            directory_ids_of_another_voter_are_not_used,
         )
         .case_in(
             &TABLE_FORMS,
             TABLE_REASON,
             "directory_ids_that_are_invalid_have_kafkas_message",
             |context| {
-                for (text, _) in REFUSED {
+                for (text, _) in INVALID_IDS {
                     let voters = format!("1@h:9093:{text}");
-                    let arguments = ["--log-dir", "d", "--node-id", "1", "-I", &voters];
+                    let arguments = node_1("d", &["-I", &voters]);
                     let message = "Failed to parse directory ID in dynamic voter string.";
-                    refused(context, &arguments, 4, &[message]);
+                    assert_refused(context, &arguments, 4, &[message]);
                 }
             },
         )
@@ -53,26 +52,31 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             context.write("without/meta.properties", &text);
             context.write("with/meta.properties", text + "directory.id=" + ID + "\n");
             let before = context.tree();
-            let arguments = ["--log-dir", "without,with", "--node-id", "1", "-g"];
+            let arguments = node_1("without,with", &["-g"]);
             context.run(&arguments).assert_code(0);
             context.assert_unchanged(&before);
         })
         .case(
             "directory_id_flag_sets_the_metadata_log_directory",
-            sets_the_metadata_directory,
+            directory_id_flag_sets_the_metadata_log_directory,
         )
         .case_in(
             &TABLE_FORMS,
             TABLE_REASON,
             "directory_id_flag_refuses_an_invalid_id",
             |context| {
-                for (text, cause) in REFUSED {
-                    let arguments = ["--log-dir", "d", "--node-id", "1", "--directory-id", text];
-                    misused(context, &arguments, &refusal("directory", text, cause));
+                for (text, cause) in INVALID_IDS {
+                    let arguments = node_1("d", &["--directory-id", text]);
+                    assert_usage_error(
+                        context,
+                        &arguments,
+                        &invalid_id_message("directory", text, cause),
+                    );
                 }
             },
         )
         .case("directory_id_flag_refuses_a_reserved_id", |context| {
+            // Kafka reserves the ids below 100, compared as signed numbers: here 0, 99 and 2^63.
             for (given, id) in [
                 ("AAAAAAAAAAAAAAAAAAAAAA", "AAAAAAAAAAAAAAAAAAAAAA"),
                 ("AAAAAAAAAAAAAAAAAAAAYw", "AAAAAAAAAAAAAAAAAAAAYw"),
@@ -81,22 +85,22 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                     "AAAAAAAAAACAAAAAAAAAAA",
                 ),
             ] {
-                let arguments = ["--log-dir", "d", "--node-id", "1", "--directory-id", given];
+                let arguments = node_1("d", &["--directory-id", given]);
                 let message = format!(
                     "invalid value '{given}' for '--directory-id <ID>': directory id {id} is \
                      reserved: no broker starts with it. Pass another id, or omit the flag to \
                      generate one"
                 );
-                misused(context, &arguments, &message);
+                assert_usage_error(context, &arguments, &message);
             }
             // The first id that is not reserved is accepted.
-            let arguments = ["--log-dir", "d", "--node-id", "1", "--directory-id"];
+            let arguments = node_1("d", &["--directory-id"]);
             let arguments = [&arguments[..], &["AAAAAAAAAAAAAAAAAAAAZA"]].concat();
             context.run(&arguments).assert_code(0);
         })
         .case(
             "directory_id_flag_that_contradicts_another_id_is_refused",
-            mismatch,
+            directory_id_flag_that_contradicts_another_id_is_refused,
         )
         .case(
             "directory_id_flag_of_another_directory_is_refused",
@@ -104,44 +108,36 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 let text =
                     format!("node.id=1\nversion=1\ncluster.id={CLUSTER}\ndirectory.id={ID}\n");
                 context.write("d2/meta.properties", text);
-                let arguments = [
-                    "--log-dir",
-                    "d1,d2",
-                    "--node-id",
-                    "1",
-                    "-g",
-                    "--directory-id",
-                    ID,
-                ];
+                let arguments = node_1("d1,d2", &["-g", "--directory-id", ID]);
                 let message = format!(
                     "Directory ID {ID} is already used by d2. Give the metadata log directory \
                  another ID."
                 );
-                refused(context, &arguments, 3, &[message]);
+                assert_refused(context, &arguments, 3, &[message]);
             },
         )
         .case(
             "reserved_directory_ids_in_initial_controllers_are_refused",
             |context| {
                 let voters = "1@h:9093:AAAAAAAAAAAAAAAAAAAAYw";
-                let arguments = ["--log-dir", "d", "--node-id", "1", "-I", voters];
+                let arguments = node_1("d", &["-I", voters]);
                 let message = "Voter 1 has the reserved directory ID AAAAAAAAAAAAAAAAAAAAYw, with \
                 which no node can start. Generate one with krabka-format random-uuid.";
-                refused(context, &arguments, 4, &[message]);
+                assert_refused(context, &arguments, 4, &[message]);
             },
         )
         .case(
             "reserved_and_duplicate_directory_ids_on_disk_have_kafkas_messages",
-            on_disk,
+            reserved_and_duplicate_directory_ids_on_disk_have_kafkas_messages,
         )
 }
 
-fn read(context: &Context, name: &str) -> String {
+fn directory_id(context: &Context, name: &str) -> String {
     context.meta_properties(name)["directory.id"].clone()
 }
 
 /// Checks that each accepted spelling is written in Kafka's form.
-fn of_a_voter(context: &Context) {
+fn directory_ids_of_a_voter_come_from_initial_controllers(context: &Context) {
     for (name, text) in [
         ("canonical", ID),
         ("padded", "AQIDBAUGBwgJCgsMDQ4PEA=="),
@@ -150,59 +146,41 @@ fn of_a_voter(context: &Context) {
     ] {
         let voters = format!("1@h1:9093:{text},2@h2:9093:{OTHER_ID}");
         let data = format!("{name}-data");
-        let set = format!("{name},{data}");
-        done(
+        let log_dirs = format!("{name},{data}");
+        assert_succeeds(
             context,
+            &node_1(&log_dirs, &["-t", CLUSTER, "-I", &voters]),
             &[
-                "--log-dir",
-                &set,
-                "--node-id",
-                "1",
-                "-t",
-                CLUSTER,
-                "-I",
-                &voters,
-            ],
-            &[
-                formatting("dynamic metadata voter directory", name),
-                formatting("data directory", &data),
-                formatted(2, CLUSTER),
+                progress_line("dynamic metadata voter directory", name),
+                progress_line("data directory", &data),
+                summary_line(2, CLUSTER),
             ],
         );
-        assert_eq!(read(context, name), ID, "{text}");
-        assert_random(&read(context, &data));
+        assert_eq!(directory_id(context, name), ID, "{text}");
+        assert_random(&directory_id(context, &data));
     }
 }
 
-fn of_another_voter(context: &Context) {
+fn directory_ids_of_another_voter_are_not_used(context: &Context) {
     let voters = format!("2@h:9093:{ID}");
-    done_with(
+    assert_succeeds_with_stderr(
         context,
+        &node_1("d", &["-t", CLUSTER, "-I", &voters]),
         &[
-            "--log-dir",
-            "d",
-            "--node-id",
-            "1",
-            "-t",
-            CLUSTER,
-            "-I",
-            &voters,
-        ],
-        &[
-            formatting("dynamic metadata directory", "d"),
-            formatted(1, CLUSTER),
+            progress_line("dynamic metadata directory", "d"),
+            summary_line(1, CLUSTER),
         ],
         &[
             "Note: node 1 is not in --initial-controllers. Add it, or pass \
              --no-initial-controllers if it is a broker or joins the quorum later.",
         ],
     );
-    let id = read(context, "d");
+    let id = directory_id(context, "d");
     assert_random(&id);
     assert_ne!(id, ID);
 }
 
-fn sets_the_metadata_directory(context: &Context) {
+fn directory_id_flag_sets_the_metadata_log_directory(context: &Context) {
     let hyphen = "-QIDBAUGBwgJCgsMDQ4PEA";
     let joined = format!("--directory-id={hyphen}");
     for (name, flag, id) in [
@@ -212,7 +190,7 @@ fn sets_the_metadata_directory(context: &Context) {
         ("leading-hyphen-joined", &[&joined], hyphen),
     ] {
         let data = format!("{name}-data");
-        let set = [
+        let arguments = [
             "--log-dir",
             &data,
             "--metadata-log-dir",
@@ -220,29 +198,20 @@ fn sets_the_metadata_directory(context: &Context) {
             "--node-id",
             "1",
         ];
-        context.run(&[&set, flag].concat()).assert_code(0);
-        assert_eq!(read(context, name), id, "{name}");
-        assert_random(&read(context, &data));
+        context.run(&[&arguments, flag].concat()).assert_code(0);
+        assert_eq!(directory_id(context, name), id, "{name}");
+        assert_random(&directory_id(context, &data));
     }
 }
 
-fn mismatch(context: &Context) {
+fn directory_id_flag_that_contradicts_another_id_is_refused(context: &Context) {
     let voters = format!("1@h:9093:{ID}");
-    let arguments = [
-        "--log-dir",
-        "d",
-        "--node-id",
-        "1",
-        "-I",
-        &voters,
-        "--directory-id",
-        OTHER_ID,
-    ];
+    let arguments = node_1("d", &["-I", &voters, "--directory-id", OTHER_ID]);
     let message = format!(
         "--directory-id is {OTHER_ID}, but --initial-controllers has {ID} for node 1. Use the \
          same id in both."
     );
-    refused(context, &arguments, 4, &[message]);
+    assert_refused(context, &arguments, 4, &[message]);
 
     let text = format!("node.id=1\nversion=1\ncluster.id={CLUSTER}\n");
     context.write("old/meta.properties", &text);
@@ -251,29 +220,21 @@ fn mismatch(context: &Context) {
         ("d", format!("read {ID}")),
         ("old", "found none".to_owned()),
     ] {
-        let arguments = [
-            "--log-dir",
-            name,
-            "--node-id",
-            "1",
-            "-g",
-            "--directory-id",
-            OTHER_ID,
-        ];
+        let arguments = node_1(name, &["-g", "--directory-id", OTHER_ID]);
         let message = format!(
             "Invalid directory.id in: {name}/meta.properties. Expected {OTHER_ID} \
              (--directory-id), but {found}"
         );
-        refused(context, &arguments, 3, &[message]);
+        assert_refused(context, &arguments, 3, &[message]);
     }
 }
 
-fn on_disk(context: &Context) {
+fn reserved_and_duplicate_directory_ids_on_disk_have_kafkas_messages(context: &Context) {
     let text = |id| format!("node.id=1\nversion=1\ncluster.id={CLUSTER}\ndirectory.id={id}\n");
     context.write("reserved/meta.properties", text("AAAAAAAAAAAAAAAAAAAAYw"));
     context.write("d1/meta.properties", text(ID));
     context.write("d2/meta.properties", text(ID));
-    for (set, message) in [
+    for (log_dirs, message) in [
         (
             "reserved",
             "Invalid reserved directory ID AAAAAAAAAAAAAAAAAAAAYw found in reserved",
@@ -284,11 +245,6 @@ fn on_disk(context: &Context) {
              but also of d2",
         ),
     ] {
-        refused(
-            context,
-            &["--log-dir", set, "--node-id", "1", "-g"],
-            3,
-            &[message],
-        );
+        assert_refused(context, &node_1(log_dirs, &["-g"]), 3, &[message]);
     }
 }

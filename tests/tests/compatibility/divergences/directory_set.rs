@@ -1,8 +1,10 @@
-//! The rows of docs/reference/kafka-compatibility.md about the list of log directories.
+//! Tests the rows of docs/reference/kafka-compatibility.md about the list of log directories.
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::support::{CLUSTER, done, formatted, formatting, misused, refused};
+use super::support::{
+    CLUSTER, assert_refused, assert_succeeds, assert_usage_error, progress_line, summary_line,
+};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite
@@ -39,7 +41,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 let arguments = ["--node-id", "1", "--log-dir", blank];
                 let message =
                     format!("invalid value '{blank}' for '--log-dir <DIR>': it names no directory");
-                misused(context, &arguments, &message);
+                assert_usage_error(context, &arguments, &message);
             }
             let arguments = [
                 "--node-id",
@@ -50,10 +52,9 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 " ",
             ];
             let message = "invalid value ' ' for '--metadata-log-dir <DIR>': it names no directory";
-            misused(context, &arguments, message);
+            assert_usage_error(context, &arguments, message);
         })
-        // Kafka compares paths as text, and formats a directory with two
-        // spellings twice.
+        // Kafka compares paths as text, and formats a directory with two spellings twice.
         .case(
             "log_directories_in_two_spellings_are_formatted_once",
             |context| {
@@ -63,7 +64,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             },
         )
         .case("log_directories_inside_each_other_are_refused", |context| {
-            for (set, outer, inner) in [
+            for (log_dirs, outer, inner) in [
                 ("a,a/b", "a", "a/b"),
                 ("a/b,a", "a", "a/b"),
                 ("a,a/b/c", "a", "a/b/c"),
@@ -77,9 +78,9 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                     "Log directory {inner} is inside log directory {outer}. No broker starts with \
                      both: do not nest log directories."
                 );
-                refused(
+                assert_refused(
                     context,
-                    &["--node-id", "1", "--log-dir", set],
+                    &["--node-id", "1", "--log-dir", log_dirs],
                     3,
                     &[message],
                 );
@@ -88,13 +89,16 @@ pub(crate) fn cases(suite: Suite) -> Suite {
 }
 
 #[track_caller]
-fn assert_formatted(context: &Context, set: &[&str], metadata: &str, data: &[&str]) {
-    let mut lines = vec![formatting("metadata directory", metadata)];
-    lines.extend(data.iter().map(|path| formatting("data directory", path)));
-    lines.push(formatted(1 + data.len(), CLUSTER));
-    done(
+fn assert_formatted(context: &Context, log_dirs: &[&str], metadata: &str, data: &[&str]) {
+    let mut lines = vec![progress_line("metadata directory", metadata)];
+    lines.extend(
+        data.iter()
+            .map(|path| progress_line("data directory", path)),
+    );
+    lines.push(summary_line(1 + data.len(), CLUSTER));
+    assert_succeeds(
         context,
-        &[&["--node-id", "1", "-t", CLUSTER], set].concat(),
+        &[&["--node-id", "1", "-t", CLUSTER], log_dirs].concat(),
         &lines,
     );
     let tree = context.tree();

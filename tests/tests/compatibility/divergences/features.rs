@@ -1,11 +1,11 @@
-//! The rows of docs/reference/kafka-compatibility.md about features: the messages, and the order of
-//! the checks.
+//! Tests the rows of docs/reference/kafka-compatibility.md about features: the messages, and the
+//! order of the checks.
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::support::{ID, TABLE_FORMS, TABLE_REASON, misused, refused};
+use super::support::{ID, TABLE_FORMS, TABLE_REASON, assert_refused, assert_usage_error};
 
-const COMMON: &[&str] = &["--log-dir", "d", "--node-id", "1"];
+const NODE_FLAGS: &[&str] = &["--log-dir", "d", "--node-id", "1"];
 
 const UNSTABLE: &str = "--unstable-feature-versions-enable";
 
@@ -18,12 +18,12 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     suite
         .case_in(&TABLE_FORMS, TABLE_REASON, "feature_that_is_unknown_has_kafkas_message", |context| {
             for name in ["foo.version", "", "Group.version", "test.feature.version", "kraft.versio"] {
-                let message = unsupported(name);
-                assert_refused(context, &["-f", &format!("{name}=1")], &message);
+                let message = unsupported_message(name);
+                assert_invalid(context, &["-f", &format!("{name}=1")], &message);
             }
             // Like Kafka, the formatter checks the names in sorted order, not in the order of the
             // command line.
-            assert_refused(context, &["-f", "b=1", "-f", "a=1"], &unsupported("a"));
+            assert_invalid(context, &["-f", "b=1", "-f", "a=1"], &unsupported_message("a"));
         })
         .case_in(&TABLE_FORMS, TABLE_REASON, "feature_level_that_is_not_defined_has_kafkas_message", |context| {
             for (name, level) in [
@@ -36,43 +36,54 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 ("transaction.version", 32767),
             ] {
                 let message = format!("No feature:{name} with feature level {level}");
-                assert_refused(context, &["-f", &format!("{name}={level}")], &message);
+                assert_invalid(context, &["-f", &format!("{name}={level}")], &message);
             }
             let no_share = "No feature:share.version with feature level 3";
-            assert_refused(context, &[UNSTABLE, "-f", "share.version=3"], no_share);
+            assert_invalid(context, &[UNSTABLE, "-f", "share.version=3"], no_share);
             // In a dynamic quorum, kraft.version is a feature like the others.
             let message = "No feature:kraft.version with feature level 2";
-            assert_refused(context, &["-N", "-f", "kraft.version=2"], message);
+            assert_invalid(context, &["-N", "-f", "kraft.version=2"], message);
         })
-        .case_in(&TABLE_FORMS, TABLE_REASON, "feature_levels_that_are_defined_are_accepted", taken)
+        .case_in(
+            &TABLE_FORMS,
+            TABLE_REASON,
+            "feature_levels_that_are_defined_are_accepted",
+            feature_levels_that_are_defined_are_accepted,
+        )
         .case("feature_that_depends_on_another_has_kafkas_message", |context| {
             let message = "eligible.leader.replicas.version could not be set to 1 because it \
                 depends on metadata.version level 23";
             for release in ["3.3", "4.0-IV0"] {
                 let flags = ["-r", release, "-f", "eligible.leader.replicas.version=1"];
-                assert_refused(context, &flags, message);
+                assert_invalid(context, &flags, message);
             }
         })
         .case("feature_below_its_own_release_is_accepted_as_in_kafka", |context| {
             let flags = ["-r", "3.3", "-f", "share.version=1", "-f", "transaction.version=2"];
-            let run = context.run(&[COMMON, &["--dry-run"], &flags[..]].concat());
+            let run = context.run(&[NODE_FLAGS, &["--dry-run"], &flags[..]].concat());
             run.assert_code(0)
                 .assert_stdout_contains("  share.version=1\n")
                 .assert_stdout_contains("  transaction.version=2\n");
         })
         .case_in(&TABLE_FORMS, TABLE_REASON, "feature_that_is_repeated_is_refused", |context| {
             for (first, second) in [("1", "1"), ("0", "1"), ("1", "0")] {
-                let (first, second) = (format!("group.version={first}"), format!("group.version={second}"));
+                let first = format!("group.version={first}");
+                let second = format!("group.version={second}");
                 let message = "feature group.version specified more than once";
-                assert_refused(context, &["-f", &first, "-f", &second], message);
+                assert_invalid(context, &["-f", &first, "-f", &second], message);
             }
             let flags = ["-f", "metadata.version=29", "-f", "metadata.version=30"];
-            assert_refused(context, &flags, "feature metadata.version specified more than once");
+            assert_invalid(context, &flags, "feature metadata.version specified more than once");
         })
-        .case_in(&TABLE_FORMS, TABLE_REASON, "feature_kraft_version_that_contradicts_the_quorum_names_the_flags", kraft_version)
+        .case_in(
+            &TABLE_FORMS,
+            TABLE_REASON,
+            "feature_kraft_version_that_contradicts_the_quorum_names_the_flags",
+            feature_kraft_version_that_contradicts_the_quorum_names_the_flags,
+        )
         .case("feature_and_release_version_of_metadata_version_are_ambiguous", |context| {
             let flags = ["-r", "4.3", "-f", "metadata.version=30"];
-            assert_refused(context, &flags, AMBIGUOUS);
+            assert_invalid(context, &flags, AMBIGUOUS);
         })
         .case_in(&TABLE_FORMS, TABLE_REASON, "feature_text_that_does_not_parse_has_kafkas_message", |context| {
             for (text, message) in [
@@ -84,19 +95,19 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 ("group.version=\u{661}", "Can't parse feature=level string group.version=\u{661}: unable to parse \u{661} as a short."),
             ] {
                 let message = format!("invalid value '{text}' for '--feature <NAME=LEVEL>': {message}");
-                misused(context, &[COMMON, &["-f", text]].concat(), &message);
+                assert_usage_error(context, &[NODE_FLAGS, &["-f", text]].concat(), &message);
             }
         })
-        .case("feature_checks_are_in_kafkas_order", in_order)
+        .case("feature_checks_are_in_kafkas_order", feature_checks_are_in_kafkas_order)
         .case("krabka_version_is_accepted_and_not_listed", |context| {
-            let run = context.run(&[COMMON, &["--dry-run", "-f", "krabka.version=3"]].concat());
+            let run = context.run(&[NODE_FLAGS, &["--dry-run", "-f", "krabka.version=3"]].concat());
             run.assert_code(0).assert_stdout_contains("  krabka.version=3\n");
             let message = "No feature:krabka.version with feature level 4";
-            assert_refused(context, &["-f", "krabka.version=4"], message);
+            assert_invalid(context, &["-f", "krabka.version=4"], message);
         })
 }
 
-fn unsupported(name: &str) -> String {
+fn unsupported_message(name: &str) -> String {
     format!(
         "Unsupported feature: {name}. Supported features are: eligible.leader.replicas.version, \
          group.version, kraft.version, share.version, streams.version, transaction.version"
@@ -104,11 +115,11 @@ fn unsupported(name: &str) -> String {
 }
 
 #[track_caller]
-fn assert_refused(context: &Context, flags: &[&str], message: &str) {
-    refused(context, &[COMMON, flags].concat(), 5, &[message]);
+fn assert_invalid(context: &Context, flags: &[&str], message: &str) {
+    assert_refused(context, &[NODE_FLAGS, flags].concat(), 5, &[message]);
 }
 
-fn taken(context: &Context) {
+fn feature_levels_that_are_defined_are_accepted(context: &Context) {
     // A level of 0 is not written, so a dry run has no line for it.
     for (flags, feature, line) in [
         (&["-f", "group.version=0"] as &[&str], "group.version", None),
@@ -150,7 +161,7 @@ fn taken(context: &Context) {
             Some("metadata.version=7 (3.3-IV3)"),
         ),
     ] {
-        let run = context.run(&[COMMON, &["--dry-run"], flags].concat());
+        let run = context.run(&[NODE_FLAGS, &["--dry-run"], flags].concat());
         run.assert_code(0).assert_stderr("");
         let mut lines = run
             .stdout
@@ -163,12 +174,12 @@ fn taken(context: &Context) {
 
 /// Checks krabka's own messages. Kafka's messages mention `controller.quorum.voters`, which krabka
 /// doesn't have.
-fn kraft_version(context: &Context) {
+fn feature_kraft_version_that_contradicts_the_quorum_names_the_flags(context: &Context) {
     let voters = format!("1@h:9093:{ID}");
     let dynamic = "--standalone, --initial-controllers, and --no-initial-controllers require \
         kraft.version=1";
     for mode in [STANDALONE, &["-I", &voters], &["-N"]] {
-        assert_refused(
+        assert_invalid(
             context,
             &[mode, &["-f", "kraft.version=0"]].concat(),
             dynamic,
@@ -180,7 +191,7 @@ fn kraft_version(context: &Context) {
             "kraft.version={level} requires --standalone, --initial-controllers, or \
              --no-initial-controllers"
         );
-        assert_refused(
+        assert_invalid(
             context,
             &["-f", &format!("kraft.version={level}")],
             &message,
@@ -190,14 +201,18 @@ fn kraft_version(context: &Context) {
 
 /// Checks the order of the checks. Each command line fixes the first fault of the previous command
 /// line, and keeps all later faults. So the message shows which check comes first.
-fn in_order(context: &Context) {
-    let listed = "No MetadataVersion with feature level 6. Valid feature levels are from 7 to 31.";
+fn feature_checks_are_in_kafkas_order(context: &Context) {
+    let unknown_level =
+        "No MetadataVersion with feature level 6. Valid feature levels are from 7 to 31.";
     let unmet = "eligible.leader.replicas.version could not be set to 1 because it depends on \
         metadata.version level 23";
-    let (release, metadata) = ("--release-version=4.3", "--feature=metadata.version=6");
-    let (name, level) = ("--feature=unknown.version=1", "--feature=group.version=9");
+    let release = "--release-version=4.3";
+    let metadata = "--feature=metadata.version=6";
+    let name = "--feature=unknown.version=1";
+    let level = "--feature=group.version=9";
     let repeated = "--feature=group.version=0";
-    let (kraft, old) = ("--feature=kraft.version=0", "--feature=metadata.version=7");
+    let kraft = "--feature=kraft.version=0";
+    let old = "--feature=metadata.version=7";
     let dependent = "--feature=eligible.leader.replicas.version=1";
     let voters = "--initial-controllers=x";
     let steps: [(&[&str], i32, &str); 8] = [
@@ -211,12 +226,12 @@ fn in_order(context: &Context) {
         (
             &[metadata, name, level, repeated, kraft, dependent, voters],
             5,
-            listed,
+            unknown_level,
         ),
         (
             &[old, name, level, repeated, kraft, dependent, voters],
             5,
-            &unsupported("unknown.version"),
+            &unsupported_message("unknown.version"),
         ),
         (
             &[old, level, repeated, kraft, dependent, voters],
@@ -239,13 +254,13 @@ fn in_order(context: &Context) {
     // The log directory is refused too, by the last check of all.
     context.write("d/foreign", "");
     for (flags, code, message) in steps {
-        refused(context, &[COMMON, flags].concat(), code, &[message]);
+        assert_refused(context, &[NODE_FLAGS, flags].concat(), code, &[message]);
     }
-    let unknown = context.run(&[COMMON, &["-r", "4.4", metadata, name][..]].concat());
+    let unknown = context.run(&[NODE_FLAGS, &["-r", "4.4", metadata, name][..]].concat());
     unknown
         .assert_code(5)
         .assert_stderr_contains("Unknown metadata.version '4.4'. Supported");
     let foreign = "Log directory d is not empty, and has no meta.properties: it holds foreign, \
         which krabka-format did not write. Check the path. A new node needs an empty directory.";
-    refused(context, COMMON, 3, &[foreign]);
+    assert_refused(context, NODE_FLAGS, 3, &[foreign]);
 }

@@ -1,120 +1,113 @@
-//! The rows of docs/reference/kafka-compatibility.md about `meta.properties`.
+//! Tests the rows of docs/reference/kafka-compatibility.md about `meta.properties`.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::support::{ALL_FORMATTED, CLUSTER, ID, done, notes};
+use super::support::{ALL_FORMATTED, CLUSTER, ID, assert_succeeds, node_1, platform_notes};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case(
-            "meta_properties_has_the_bytes_of_kafka_on_java_18",
-            bytes_of_java_18,
-        )
-        .case("meta_properties_has_the_pairs_of_kafka_4_4", |context| {
-            for name in ["standalone/d1", "standalone/d2", "initial/d1", "static/d1"] {
-                let kafka = golden::text(&format!("kafka-4.4-trunk/{name}/meta.properties"));
-                let value = |key: &str| {
-                    let found = kafka
-                        .lines()
-                        .find_map(|line| line.strip_prefix(key)?.strip_prefix('='));
-                    found
-                        .unwrap_or_else(|| panic!("no {key} in {kafka}"))
-                        .to_owned()
-                };
-                let arguments = [
-                    "--log-dir",
-                    name,
-                    "--node-id",
-                    &value("node.id"),
-                    "--cluster-id",
-                    &value("cluster.id"),
-                    "--directory-id",
-                    &value("directory.id"),
-                ];
-                context.run(&arguments).assert_code(0);
-                let mut ours: Vec<String> = context
-                    .meta_properties(name)
-                    .into_iter()
-                    .map(|(key, value)| format!("{key}={value}"))
-                    .collect();
-                let mut theirs: Vec<&str> = kafka
+    cases!(
+        suite,
+        [
+            meta_properties_has_the_bytes_of_kafka_on_java_18,
+            meta_properties_that_kafka_reads_is_read,
+            meta_properties_that_kafka_refuses_has_its_message,
+            meta_properties_that_only_krabka_refuses_says_why,
+        ]
+    )
+    .case("meta_properties_has_the_pairs_of_kafka_4_4", |context| {
+        for name in ["standalone/d1", "standalone/d2", "initial/d1", "static/d1"] {
+            let kafka = golden::text(&format!("kafka-4.4-trunk/{name}/meta.properties"));
+            let value = |key: &str| {
+                let found = kafka
                     .lines()
-                    .filter(|line| !line.starts_with('#'))
-                    .collect();
-                ours.sort();
-                theirs.sort_unstable();
-                assert_eq!(ours, theirs, "{name}");
-            }
-        })
-        .case("meta_properties_has_the_date_in_utc", |context| {
-            // Each time in seconds, and the date that Java 17 prints for it
-            // with `TZ=UTC`.
-            for (seconds, date) in [
-                (0, "Thu Jan 01 00:00:00 UTC 1970"),
-                (951_782_400, "Tue Feb 29 00:00:00 UTC 2000"),
-                (1_796_021_602, "Mon Nov 30 06:53:22 UTC 2026"),
-                (253_402_300_799, "Fri Dec 31 23:59:59 UTC 9999"),
-            ] {
-                let name = format!("d{seconds}");
-                let arguments = [
-                    "--log-dir",
-                    &name,
-                    "--node-id",
-                    "1",
-                    "-t",
-                    CLUSTER,
-                    "--directory-id",
-                    ID,
-                ];
-                // The time zone of the environment must have no effect.
-                let run = context
-                    .invocation(&arguments)
-                    .at(seconds)
-                    .variable("TZ", "Asia/Bangkok")
-                    .run();
-                run.assert_code(0);
-                assert_eq!(text(context, &name), expected(date, ID, 1), "{seconds}");
-            }
-        })
-        .case("meta_properties_is_written_in_every_directory", |context| {
+                    .find_map(|line| line.strip_prefix(key)?.strip_prefix('='));
+                found
+                    .unwrap_or_else(|| panic!("no {key} in {kafka}"))
+                    .to_owned()
+            };
             let arguments = [
                 "--log-dir",
-                "d1,d2,d3",
+                name,
                 "--node-id",
-                "2147483647",
-                "-t",
-                CLUSTER,
+                &value("node.id"),
+                "--cluster-id",
+                &value("cluster.id"),
+                "--directory-id",
+                &value("directory.id"),
             ];
-            context
+            context.run(&arguments).assert_code(0);
+            let mut actual: Vec<String> = context
+                .meta_properties(name)
+                .into_iter()
+                .map(|(key, value)| format!("{key}={value}"))
+                .collect();
+            let mut expected_pairs: Vec<&str> = kafka
+                .lines()
+                .filter(|line| !line.starts_with('#'))
+                .collect();
+            actual.sort();
+            expected_pairs.sort_unstable();
+            assert_eq!(actual, expected_pairs, "{name}");
+        }
+    })
+    .case("meta_properties_has_the_date_in_utc", |context| {
+        // Each time in seconds, and the date that Java 17 prints for it with `TZ=UTC`.
+        for (seconds, date) in [
+            (0, "Thu Jan 01 00:00:00 UTC 1970"),
+            (951_782_400, "Tue Feb 29 00:00:00 UTC 2000"),
+            (1_796_021_602, "Mon Nov 30 06:53:22 UTC 2026"),
+            (253_402_300_799, "Fri Dec 31 23:59:59 UTC 9999"),
+        ] {
+            let name = format!("d{seconds}");
+            let arguments = node_1(&name, &["-t", CLUSTER, "--directory-id", ID]);
+            // The time zone of the environment must have no effect.
+            let run = context
                 .invocation(&arguments)
-                .at(1_796_021_602)
-                .run()
-                .assert_code(0);
-            for name in ["d1", "d2", "d3"] {
-                let id = &context.meta_properties(name)["directory.id"];
-                let date = "Mon Nov 30 06:53:22 UTC 2026";
-                assert_eq!(text(context, name), expected(date, id, i32::MAX));
-            }
-        })
-        .case("meta_properties_that_kafka_reads_is_read", read)
-        .case(
-            "meta_properties_that_kafka_refuses_has_its_message",
-            refused_by_kafka,
-        )
-        .case(
-            "meta_properties_that_only_krabka_refuses_says_why",
-            refused_by_krabka,
-        )
+                .at(seconds)
+                .variable("TZ", "Asia/Bangkok")
+                .run();
+            run.assert_code(0);
+            assert_eq!(
+                written_text(context, &name),
+                expected_text(date, ID, 1),
+                "{seconds}"
+            );
+        }
+    })
+    .case("meta_properties_is_written_in_every_directory", |context| {
+        let arguments = [
+            "--log-dir",
+            "d1,d2,d3",
+            "--node-id",
+            "2147483647",
+            "-t",
+            CLUSTER,
+        ];
+        context
+            .invocation(&arguments)
+            .at(1_796_021_602)
+            .run()
+            .assert_code(0);
+        for name in ["d1", "d2", "d3"] {
+            let id = &context.meta_properties(name)["directory.id"];
+            let date = "Mon Nov 30 06:53:22 UTC 2026";
+            assert_eq!(
+                written_text(context, name),
+                expected_text(date, id, i32::MAX)
+            );
+        }
+    })
 }
 
-fn text(context: &Context, name: &str) -> String {
+fn written_text(context: &Context, name: &str) -> String {
     let path = format!("{name}/meta.properties");
     let bytes = context.tree().bytes(&path).map(<[u8]>::to_vec);
     String::from_utf8(bytes.unwrap_or_else(|| panic!("no {path}"))).expect("it is ASCII")
 }
 
-fn expected(date: &str, directory_id: &str, node_id: i32) -> String {
+fn expected_text(date: &str, directory_id: &str, node_id: i32) -> String {
     format!(
         "#\n#{date}\ncluster.id={CLUSTER}\ndirectory.id={directory_id}\nnode.id={node_id}\nversion=1\n"
     )
@@ -122,30 +115,29 @@ fn expected(date: &str, directory_id: &str, node_id: i32) -> String {
 
 /// Compares with a file of a Kafka node in the time zone GMT, which differs
 /// from UTC only in its name.
-fn bytes_of_java_18(context: &Context) {
-    let arguments = [
-        "--log-dir",
+fn meta_properties_has_the_bytes_of_kafka_on_java_18(context: &Context) {
+    let arguments = node_1(
         "d",
-        "--node-id",
-        "1",
-        "--cluster-id",
-        "gTBb85_WRXu6oQgq-brTQw",
-        "--directory-id",
-        "ApbGM78q7uK-2lSHPNyFDw",
-    ];
+        &[
+            "--cluster-id",
+            "gTBb85_WRXu6oQgq-brTQw",
+            "--directory-id",
+            "ApbGM78q7uK-2lSHPNyFDw",
+        ],
+    );
     context
         .invocation(&arguments)
-        .at(1_761_560_336)
+        .at(1_761_560_336) // The date in Kafka's file.
         .run()
         .assert_code(0);
     let kafka = golden::text("meta-properties/real-01-v1-sorted-keys-java18.properties");
-    assert_eq!(text(context, "d"), kafka.replace(" GMT ", " UTC "));
+    assert_eq!(written_text(context, "d"), kafka.replace(" GMT ", " UTC "));
 }
 
 /// Checks files that are valid in version 1, with a cluster id of 16 bytes. They have comments, a
 /// continued line, a repeated key, all three separators of Java properties, and line ends of LF or
 /// CR.
-fn read(context: &Context) {
+fn meta_properties_that_kafka_reads_is_read(context: &Context) {
     for (name, node_id) in [
         ("real-01-v1-sorted-keys-java18", "1"),
         ("real-02-v1-hash-order-java17", "1"),
@@ -162,7 +154,7 @@ fn read(context: &Context) {
         let bytes = golden::bytes(&format!("meta-properties/{name}.properties"));
         context.write(&format!("{name}/meta.properties"), bytes);
         let skipped = format!("Log directory {name} is already formatted. Leaving it as it is.");
-        done(
+        assert_succeeds(
             context,
             &[
                 "--log-dir",
@@ -176,7 +168,7 @@ fn read(context: &Context) {
     }
 }
 
-fn refused_by_kafka(context: &Context) {
+fn meta_properties_that_kafka_refuses_has_its_message(context: &Context) {
     assert_unreadable(
         context,
         &[
@@ -213,8 +205,8 @@ const VERSION_0: &str = "the file is version 0, which only ZooKeeper brokers wri
 
 /// Checks files that Kafka reads, but krabka refuses: version 0, and cluster ids that are not 16
 /// bytes in base64url.
-fn refused_by_krabka(context: &Context) {
-    let no_id = |text: &str, cause: &str| {
+fn meta_properties_that_only_krabka_refuses_says_why(context: &Context) {
+    let invalid_id = |text: &str, cause: &str| {
         format!(
             "cluster.id `{text}` is not a 22-character base64url id, as krabka requires: {cause}"
         )
@@ -229,7 +221,7 @@ fn refused_by_krabka(context: &Context) {
             (&golden("real-05-v0-no-cluster-id"), VERSION_0),
             (
                 &golden("real-08-v1-crlf-24char-cluster"),
-                &no_id(
+                &invalid_id(
                     "Mk3OEYBSD34fcwNTJENDM2Qk",
                     "Input string `Mk3OEYBSD34fcwNTJENDM2Qk` decoded as 18 bytes, which is not \
                      equal to the expected 16 bytes of a base64-encoded UUID",
@@ -237,7 +229,7 @@ fn refused_by_krabka(context: &Context) {
             ),
             (
                 &golden("real-10-v1-cluster-Some-wrapper"),
-                &no_id(
+                &invalid_id(
                     "Some(5L6g3nShT-eMCtK--X86sw)",
                     "Input string with prefix `Some(5L6g3nShT-eMCtK--X8` is too long to be decoded \
                      as a base64 UUID",
@@ -245,7 +237,7 @@ fn refused_by_krabka(context: &Context) {
             ),
             (
                 &golden("real-12-v1-cluster-hyphenated-uuid-36"),
-                &no_id(
+                &invalid_id(
                     "a0b4a9d1-f9c8-4d1d-b895-2ff236b4f942",
                     "Input string with prefix `a0b4a9d1-f9c8-4d1d-b895-` is too long to be decoded \
                      as a base64 UUID",
@@ -253,11 +245,11 @@ fn refused_by_krabka(context: &Context) {
             ),
             (
                 &golden("made-35-trailing-space-cluster"),
-                &no_id("gTBb85_WRXu6oQgq-brTQw ", "Illegal base64 character 20"),
+                &invalid_id("gTBb85_WRXu6oQgq-brTQw ", "Illegal base64 character 20"),
             ),
             (
                 &golden("made-38-escaped-padding"),
-                &no_id("nZ0J7Qx3+kq/0sYt8m2l1A==", "Illegal base64 character 2b"),
+                &invalid_id("nZ0J7Qx3+kq/0sYt8m2l1A==", "Illegal base64 character 2b"),
             ),
         ],
     );
@@ -270,7 +262,8 @@ fn assert_unreadable(context: &Context, files: &[(&str, &str)]) {
     let names: Vec<String> = (0..files.len())
         .map(|number| format!("d{number}"))
         .collect();
-    let (mut stdout, mut stderr) = (Vec::new(), Vec::new());
+    let mut stdout = Vec::new();
+    let mut stderr = Vec::new();
     for (name, (text, cause)) in names.iter().zip(files) {
         context.write(&format!("{name}/meta.properties"), text);
         stdout.push(format!(
@@ -282,13 +275,13 @@ fn assert_unreadable(context: &Context, files: &[(&str, &str)]) {
     stdout.push(format!(
         "Formatted 1 log directory with cluster id {CLUSTER} (6 seed records)."
     ));
-    stderr.extend(notes(context.form()));
-    let set = names.join(",");
+    stderr.extend(platform_notes(context.form()));
+    let log_dirs = names.join(",");
     let arguments = [
         "--metadata-log-dir",
         "m",
         "--log-dir",
-        &set,
+        &log_dirs,
         "--node-id",
         "1",
         "-t",

@@ -1,19 +1,18 @@
-//! The rows of docs/reference/kafka-compatibility.md about the first records of the metadata log.
-//! The cases check the files of each quorum mode, and compare the zero checkpoint with that of
-//! Kafka 4.4.
+//! Tests the rows of docs/reference/kafka-compatibility.md about the bootstrap records of the
+//! metadata log. The cases check the files of each quorum mode, and compare the zero checkpoint
+//! with that of Kafka 4.4.
 
 use krabka_format_core::records::ControlRecord;
 use krabka_format_core::records::kafka::snapshot::{Snapshot, SnapshotRecords};
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::support::{CHECKPOINT, CLUSTER, ID};
+use super::support::{CHECKPOINT, CLUSTER, ID, node_1};
 
 /// The time of the runs whose zero checkpoint is compared with Kafka's, in seconds.
 const NOW_S: i64 = 1_796_021_602;
 
-/// The flags for the features that Kafka's trunk had when the golden
-/// directories were made.
+/// The flags for the features that Kafka's trunk had when the golden directories were made.
 const AS_KAFKA_4_4: [&str; 3] = [
     "--unstable-feature-versions-enable",
     "--release-version",
@@ -29,7 +28,7 @@ const VOTERS: &str = "5@[::1]:9095:07R5amHmR32VDA6jHkGbTA,3@localhost:9093:4znU-
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite
         .case("bootstrap_files_have_krabkas_bytes", |context| {
-            let arguments = ["--log-dir", "d", "--node-id", "1", "--cluster-id", ID];
+            let arguments = node_1("d", &["--cluster-id", ID]);
             context.run(&arguments).assert_code(0);
             let tree = context.tree();
             for (written, krabka) in [
@@ -48,11 +47,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         })
         .case(
             "bootstrap_files_are_in_the_metadata_log_directory_only",
-            files,
-        )
-        .case(
-            "future_directories_and_clean_shutdown_markers_are_not_written",
-            files,
+            bootstrap_files_are_in_the_metadata_log_directory_only,
         )
         .case(
             "dynamic_quorum_snapshot_of_standalone_is_kafkas",
@@ -66,42 +61,30 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                     "--controller-listener",
                     "localhost:9093",
                 ];
-                let kafka = kafkas("standalone/d1");
-                assert_eq!(
-                    checkpoint(context, &flags),
-                    at_one_time(kafka).encode().expect("it was decoded")
-                );
+                assert_matches_kafka(context, &flags, "standalone/d1");
             },
         )
         .case(
             "dynamic_quorum_snapshot_of_initial_controllers_is_kafkas",
             |context| {
                 let flags = ["--node-id", "3", "--initial-controllers", VOTERS];
-                let kafka = kafkas("initial/meta");
-                assert_eq!(
-                    checkpoint(context, &flags),
-                    at_one_time(kafka).encode().expect("it was decoded")
-                );
+                assert_matches_kafka(context, &flags, "initial/meta");
             },
         )
         .case(
             "dynamic_quorum_snapshot_of_a_node_without_a_vote_is_the_same",
             |context| {
                 let flags = ["--node-id", "9", "--initial-controllers", VOTERS];
-                let kafka = kafkas("initial/meta");
-                assert_eq!(
-                    checkpoint(context, &flags),
-                    at_one_time(kafka).encode().expect("it was decoded")
-                );
+                assert_matches_kafka(context, &flags, "initial/meta");
             },
         )
         .case(
             "dynamic_quorum_snapshot_without_initial_controllers_has_no_voters",
             |context| {
-                let kafka = without_voters(at_one_time(kafkas("standalone/d1")));
+                let kafka = without_voters(with_fixed_time(kafka_snapshot("standalone/d1")));
                 let flags = ["--node-id", "1", "--no-initial-controllers"];
                 assert_eq!(
-                    checkpoint(context, &flags),
+                    written_checkpoint(context, &flags),
                     golden::with_empty_voters(&kafka.encode().expect("it was decoded"))
                 );
             },
@@ -109,24 +92,23 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case(
             "dynamic_quorum_snapshot_holds_the_bootstrap_records_of_4_3",
             |context| {
-                let arguments = ["--log-dir", "d", "--node-id", "1", "-N", "-t", CLUSTER];
+                let arguments = node_1("d", &["-N", "-t", CLUSTER]);
                 context.run(&arguments).assert_code(0);
                 let tree = context.tree();
-                let ours = tree
+                let actual = tree
                     .bytes(&format!("d/{CHECKPOINT}"))
                     .expect("it is written");
-                let ours = Snapshot::decode(ours).expect("it is a snapshot");
-                // Kafka 4.3.1 keeps its bootstrap records in
-                // `bootstrap.checkpoint`.
+                let actual = Snapshot::decode(actual).expect("it is a snapshot");
+                // Kafka 4.3.1 keeps its bootstrap records in `bootstrap.checkpoint`.
                 let kafka = golden::bytes("kafka-4.3.1/standalone/d1/bootstrap.checkpoint");
                 let kafka = Snapshot::decode(&kafka).expect("it is a snapshot");
-                assert_eq!(ours.batches[1].records, kafka.batches[1].records);
+                assert_eq!(actual.batches[1].records, kafka.batches[1].records);
             },
         )
         .case(
             "dynamic_quorum_snapshot_is_not_written_for_a_static_quorum",
             |context| {
-                let arguments = ["--log-dir", "d", "--node-id", "1"];
+                let arguments = node_1("d", &[]);
                 context.run(&arguments).assert_code(0);
                 let files = [
                     "d",
@@ -138,29 +120,22 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             },
         )
         .case("files_have_mode_0644_and_directories_0755", |context| {
-            let arguments = ["--log-dir", "d", "--node-id", "1", "-N"];
+            let arguments = node_1("d", &["-N"]);
             context.run(&arguments).assert_code(0);
             // The umask of this process applies, so the expected modes come from entries that the
             // test creates.
             context.create("by-hand");
             context.write("by-hand/file", "");
             let tree = context.tree();
-            let (file, directory) = (tree.mode("by-hand/file"), tree.mode("by-hand"));
-            for (path, expected) in tree
+            let file_mode = tree.mode("by-hand/file");
+            let directory_mode = tree.mode("by-hand");
+            for path in tree
                 .paths()
                 .into_iter()
                 .filter(|path| path.starts_with('d'))
-                .map(|path| {
-                    (
-                        path,
-                        if tree.bytes(path).is_some() {
-                            file
-                        } else {
-                            directory
-                        },
-                    )
-                })
             {
+                let is_file = tree.bytes(path).is_some();
+                let expected = if is_file { file_mode } else { directory_mode };
                 assert_eq!(
                     tree.mode(path).map(|mode| mode & 0o755),
                     expected.map(|mode| mode & 0o755),
@@ -170,8 +145,9 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         })
 }
 
-/// Checks the exact set of files of each quorum mode.
-fn files(context: &Context) {
+/// Checks the exact set of files of each quorum mode, which has no future directory and no clean
+/// shutdown marker.
+fn bootstrap_files_are_in_the_metadata_log_directory_only(context: &Context) {
     let voters = format!("1@h:9093:{ID}");
     for (name, mode, has_checkpoint) in [
         ("static", &[] as &[&str], false),
@@ -184,9 +160,10 @@ fn files(context: &Context) {
         ("none", &["-N"], true),
     ] {
         context.create(name);
-        let (d1, d2) = (format!("{name}/d1"), format!("{name}/d2"));
-        let set = format!("{d1},{d2}");
-        let arguments = [&["--log-dir", &set, "--node-id", "1"], mode].concat();
+        let d1 = format!("{name}/d1");
+        let d2 = format!("{name}/d2");
+        let log_dirs = format!("{d1},{d2}");
+        let arguments = node_1(&log_dirs, mode);
         context.run(&arguments).assert_code(0);
         let mut expected = vec![
             d1.clone(),
@@ -200,19 +177,19 @@ fn files(context: &Context) {
             expected.insert(1, format!("{d1}/__cluster_metadata-0"));
             expected.insert(2, format!("{d1}/{CHECKPOINT}"));
         }
-        let below = format!("{name}/");
+        let prefix = format!("{name}/");
         let tree = context.tree();
         let found: Vec<&str> = tree
             .paths()
             .into_iter()
-            .filter(|path| path.starts_with(&below))
+            .filter(|path| path.starts_with(&prefix))
             .collect();
         assert_eq!(found, expected);
     }
 }
 
 /// Returns the zero checkpoint of a run with the features of Kafka 4.4.
-fn checkpoint(context: &Context, flags: &[&str]) -> Vec<u8> {
+fn written_checkpoint(context: &Context, flags: &[&str]) -> Vec<u8> {
     let common = ["--log-dir", "d", "--cluster-id", CLUSTER];
     let arguments = [&common, &AS_KAFKA_4_4[..], flags].concat();
     context
@@ -226,14 +203,20 @@ fn checkpoint(context: &Context, flags: &[&str]) -> Vec<u8> {
         .to_vec()
 }
 
-fn kafkas(directory: &str) -> Snapshot {
+#[track_caller]
+fn assert_matches_kafka(context: &Context, flags: &[&str], golden_directory: &str) {
+    let expected = with_fixed_time(kafka_snapshot(golden_directory)).encode();
+    assert_eq!(written_checkpoint(context, flags), expected.unwrap());
+}
+
+fn kafka_snapshot(directory: &str) -> Snapshot {
     let bytes = golden::bytes(&format!("kafka-4.4-trunk/{directory}/{CHECKPOINT}"));
     Snapshot::decode(&bytes).expect("Kafka's snapshot is read")
 }
 
 /// Sets all time stamps to the time of the runs. Kafka's time stamps differ, because it reads the
 /// clock for each batch, and once more for the header.
-fn at_one_time(mut snapshot: Snapshot) -> Snapshot {
+fn with_fixed_time(mut snapshot: Snapshot) -> Snapshot {
     let now_ms = NOW_S * 1000;
     for batch in &mut snapshot.batches {
         batch.timestamp_ms = now_ms;

@@ -1,6 +1,5 @@
-//! The rows of docs/reference/kafka-compatibility.md that no other suite has. The cases check
-//! both the intended differences from `kafka-storage format` and the required
-//! matches.
+//! Tests the rows of docs/reference/kafka-compatibility.md that no other suite has. The cases check
+//! both the intended differences from `kafka-storage format` and the required matches.
 //!
 //! Kafka's messages are those of 4.3.1, or of 4.4 if the row says so.
 #![expect(

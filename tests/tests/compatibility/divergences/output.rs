@@ -1,49 +1,53 @@
-//! The rows of docs/reference/kafka-compatibility.md about the order of writing, the progress
+//! Tests the rows of docs/reference/kafka-compatibility.md about the order of writing, the progress
 //! output and the exit codes.
 
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 
 use super::support::{
-    CHECKPOINT, CLUSTER, ID, NO_RETRY_AFTER_THE_SEAM, TABLE_FORMS, TABLE_REASON, done, done_with,
-    formatted, formatting, misused, refused,
+    CHECKPOINT, CLUSTER, ID, NO_RETRY_AFTER_INJECTION, TABLE_FORMS, TABLE_REASON, assert_refused,
+    assert_succeeds, assert_succeeds_with_stderr, assert_usage_error, node_1, progress_line,
+    summary_line,
 };
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite
-        .case("write_order_is_checkpoint_bootstrap_files_meta_properties", write_order)
+        .case(
+            "write_order_is_checkpoint_bootstrap_files_meta_properties",
+            write_order_is_checkpoint_bootstrap_files_meta_properties,
+        )
         .case("write_order_publishes_the_metadata_log_directory_last", |context| {
-            let arguments = ["--log-dir", "d1,d2", "--node-id", "1", "-t", CLUSTER];
+            let arguments = node_1("d1,d2", &["-t", CLUSTER]);
             let run = context.invocation(&arguments).failing_after("meta.properties").run();
             run.assert_code(4).assert_stdout_lines(&[
-                formatting("metadata directory", "d1"),
-                formatting("data directory", "d2"),
+                progress_line("metadata directory", "d1"),
+                progress_line("data directory", "d2"),
             ]);
             let message = "injected failure after d2/meta.properties (KRABKA_FORMAT_FAIL_AFTER)";
-            run.assert_stderr_lines(&[message, NO_RETRY_AFTER_THE_SEAM]);
-            let left = [
+            run.assert_stderr_lines(&[message, NO_RETRY_AFTER_INJECTION]);
+            let expected_paths = [
                 "d1", "d1/bootstrap.json", "d1/bootstrap.records.bin", "d1/meta.properties.tmp",
                 "d2", "d2/meta.properties",
             ];
-            assert_eq!(context.tree().paths(), left);
+            assert_eq!(context.tree().paths(), expected_paths);
         })
         .case("progress_output_is_in_the_order_of_the_command_line", |context| {
-            done(
+            assert_succeeds(
                 context,
                 &["--log-dir", "z,a", "--log-dir", "m,b", "--metadata-log-dir", "m", "--node-id", "1", "-t", CLUSTER],
                 &[
-                    formatting("metadata directory", "m"),
-                    formatting("data directory", "z"),
-                    formatting("data directory", "a"),
-                    formatting("data directory", "b"),
-                    formatted(4, CLUSTER),
+                    progress_line("metadata directory", "m"),
+                    progress_line("data directory", "z"),
+                    progress_line("data directory", "a"),
+                    progress_line("data directory", "b"),
+                    summary_line(4, CLUSTER),
                 ],
             );
         })
         .case("progress_output_has_the_lines_of_kafka_4_4", |context| {
             let voters = "3@localhost:9093:4znU-ou9Taa06bmEJxsjnw,\
                 4@h4.example:9094:MvDxzVmcRsaTz33bUuRU6A,5@[::1]:9095:07R5amHmR32VDA6jHkGbTA";
-            for (mode, set, flags) in [
+            for (mode, log_dirs, flags) in [
                 ("static", &["--log-dir", "static/d1,static/d2", "--node-id", "1"] as &[&str], &[] as &[&str]),
                 (
                     "standalone", &["--log-dir", "standalone/d1,standalone/d2", "--node-id", "1"],
@@ -56,31 +60,31 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 ),
             ] {
                 let release = ["--unstable-feature-versions-enable", "-r", "4.4", "-t", CLUSTER];
-                let run = context.run(&[set, flags, &release].concat());
+                let run = context.run(&[log_dirs, flags, &release].concat());
                 run.assert_code(0);
                 let kafka = golden::text(&format!("kafka-4.4-trunk/{mode}.format.txt"));
-                assert_eq!(progress(&run.stdout), progress(&kafka), "{mode}");
+                assert_eq!(sorted_progress(&run.stdout), sorted_progress(&kafka), "{mode}");
             }
         })
         .case("exit_code_0_is_success", |context| {
             context.run(&["--help"]).assert_code(0).assert_stderr("");
             context.run(&["--version"]).assert_code(0).assert_stderr("");
-            done(
+            assert_succeeds(
                 context,
-                &["--log-dir", "d", "--node-id", "1", "-t", CLUSTER],
-                &[formatting("metadata directory", "d"), formatted(1, CLUSTER)],
+                &node_1("d", &["-t", CLUSTER]),
+                &[progress_line("metadata directory", "d"), summary_line(1, CLUSTER)],
             );
         })
         .case("exit_code_2_is_a_command_line_that_does_not_parse", |context| {
-            let listener = ["--log-dir", "d", "--node-id", "1", "-s", "--controller-listener", "h"];
-            misused(
+            let listener = node_1("d", &["-s", "--controller-listener", "h"]);
+            assert_usage_error(
                 context, &listener,
                 "invalid value 'h' for '--controller-listener <HOST:PORT>': Controller listener \
                  'h' has no port: use HOST:PORT or [IPv6]:PORT.",
             );
             for text in ["", "x", "-1", "1.5", "253402300800", "99999999999999999999"] {
                 let before = context.tree();
-                let invocation = context.invocation(&["--log-dir", "d", "--node-id", "1"]);
+                let invocation = context.invocation(&node_1("d", &[]));
                 let run = invocation.variable("SOURCE_DATE_EPOCH", text).run();
                 let message = format!(
                     "error: SOURCE_DATE_EPOCH={text} is not a whole number of seconds from 0 to \
@@ -91,20 +95,25 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 context.assert_unchanged(&before);
             }
         })
-        .case("exit_code_3_is_a_directory_that_is_in_the_way", |context| {
+        .case("exit_code_3_is_a_directory_with_foreign_files", |context| {
             context.write("d/x", "");
             let message = "Log directory d is not empty, and has no meta.properties: it holds x, \
                 which krabka-format did not write. Check the path. A new node needs an empty directory.";
-            refused(context, &["--log-dir", "d", "--node-id", "1"], 3, &[message]);
+            assert_refused(context, &node_1("d", &[]), 3, &[message]);
         })
         .case("exit_code_4_is_a_write_that_failed", |context| {
-            let arguments = ["--log-dir", "d", "--node-id", "1"];
+            let arguments = node_1("d", &[]);
             let run = context.invocation(&arguments).failing_after("bootstrap.json").run();
             let message = "injected failure after d/bootstrap.json (KRABKA_FORMAT_FAIL_AFTER)";
             run.assert_code(4)
-                .assert_stderr_lines(&[message, NO_RETRY_AFTER_THE_SEAM]);
+                .assert_stderr_lines(&[message, NO_RETRY_AFTER_INJECTION]);
         })
-        .case_in(&TABLE_FORMS, TABLE_REASON, "exit_code_4_is_an_invalid_voter_set", invalid_voters)
+        .case_in(
+            &TABLE_FORMS,
+            TABLE_REASON,
+            "exit_code_4_is_an_invalid_voter_set",
+            exit_code_4_is_an_invalid_voter_set,
+        )
         .case("exit_code_5_is_an_invalid_feature_or_quorum_mode", |context| {
             for (flags, message) in [
                 (["-f", "group.version=2"], "No feature:group.version with feature level 2"),
@@ -115,7 +124,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 ),
             ] {
                 let arguments = [&["--log-dir", "d", "--node-id", "1"], &flags[..]].concat();
-                refused(context, &arguments, 5, &[message]);
+                assert_refused(context, &arguments, 5, &[message]);
             }
         })
         .case("voters_are_accepted_as_kafka_accepts_them", |context| {
@@ -123,10 +132,10 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             // empty item, and a padded id.
             let voters = format!(" ,+3@:09093:{ID}==,04@h:0:4L6g3nShT-eMCtK--X86sw, ");
             let voters = voters.trim_start_matches(" ,");
-            done_with(
+            assert_succeeds_with_stderr(
                 context,
                 &["--log-dir", "d", "--node-id", "3", "-t", CLUSTER, "-I", voters],
-                &[formatting("dynamic metadata voter directory", "d"), formatted(1, CLUSTER)],
+                &[progress_line("dynamic metadata voter directory", "d"), summary_line(1, CLUSTER)],
                 &[
                     "Note: --initial-controllers has voter 3 at localhost. Other machines cannot \
                      reach such an address. Unless all nodes run on one machine, use hosts that \
@@ -139,7 +148,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         })
 }
 
-fn progress(text: &str) -> Vec<&str> {
+fn sorted_progress(text: &str) -> Vec<&str> {
     let mut lines: Vec<&str> = text
         .lines()
         .filter(|line| line.starts_with("Formatting "))
@@ -148,12 +157,11 @@ fn progress(text: &str) -> Vec<&str> {
     lines
 }
 
-/// Interrupts a run after each file that it writes, and checks which files
-/// exist then.
-fn write_order(context: &Context) {
+/// Interrupts a run after each file that it writes, and checks which files exist then.
+fn write_order_is_checkpoint_bootstrap_files_meta_properties(context: &Context) {
     let checkpoint = CHECKPOINT.rsplit('/').next().unwrap_or(CHECKPOINT);
     // The directories are created before anything is written.
-    let mut left = vec!["d1", "d1/__cluster_metadata-0", "d2"];
+    let mut expected_paths = vec!["d1", "d1/__cluster_metadata-0", "d2"];
     let checkpoint_path = format!("d1/{CHECKPOINT}");
     for (name, path) in [
         (checkpoint, checkpoint_path.as_str()),
@@ -161,22 +169,21 @@ fn write_order(context: &Context) {
         ("bootstrap.json", "d1/bootstrap.json"),
         ("meta.properties.tmp", "d1/meta.properties.tmp"),
     ] {
-        left.push(path);
-        left.sort_unstable();
+        expected_paths.push(path);
+        expected_paths.sort_unstable();
         // Each run clears the leftovers of the previous one.
-        let arguments = ["--log-dir", "d1,d2", "--node-id", "1", "-N", "-t", CLUSTER];
+        let arguments = node_1("d1,d2", &["-N", "-t", CLUSTER]);
         let run = context.invocation(&arguments).failing_after(name).run();
         let message = format!("injected failure after {path} (KRABKA_FORMAT_FAIL_AFTER)");
         run.assert_code(4)
-            .assert_stdout_lines(&[formatting("metadata directory", "d1")])
-            .assert_stderr_lines(&[message.as_str(), NO_RETRY_AFTER_THE_SEAM]);
-        assert_eq!(context.tree().paths(), left, "after {name}");
+            .assert_stdout_lines(&[progress_line("metadata directory", "d1")])
+            .assert_stderr_lines(&[message.as_str(), NO_RETRY_AFTER_INJECTION]);
+        assert_eq!(context.tree().paths(), expected_paths, "after {name}");
     }
 }
 
-/// Checks Kafka's messages about invalid voter sets, in the order of Kafka's
-/// checks.
-fn invalid_voters(context: &Context) {
+/// Checks Kafka's messages about invalid voter sets, in the order of Kafka's checks.
+fn exit_code_4_is_an_invalid_voter_set(context: &Context) {
     for (voters, message) in [
         ("", "No voters given."),
         (",", "No voters given."),
@@ -216,8 +223,8 @@ fn invalid_voters(context: &Context) {
     ] {
         let joined = format!("--initial-controllers={voters}");
         for spelling in [&["-I", voters] as &[&str], &[&joined]] {
-            let arguments = [&["--log-dir", "d", "--node-id", "1"], spelling].concat();
-            refused(context, &arguments, 4, &[message]);
+            let arguments = node_1("d", spelling);
+            assert_refused(context, &arguments, 4, &[message]);
         }
     }
 }

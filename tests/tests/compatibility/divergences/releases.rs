@@ -1,9 +1,10 @@
-//! The rows of docs/reference/kafka-compatibility.md about releases and unstable feature versions.
+//! Tests the rows of docs/reference/kafka-compatibility.md about releases and unstable feature
+//! versions.
 
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::support::{CLUSTER, TABLE_FORMS, TABLE_REASON, done, refused};
+use super::support::{CLUSTER, TABLE_FORMS, TABLE_REASON, assert_refused, assert_succeeds, node_1};
 
 /// The last stable level of metadata.version, 4.3-IV0.
 const LAST_STABLE: i16 = 30;
@@ -11,26 +12,26 @@ const LAST_STABLE: i16 = 30;
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite
         .case_in(&TABLE_FORMS, TABLE_REASON, "release_version_of_every_level_is_known_with_unstable_versions", |context| {
-            for row in table() {
+            for row in feature_defaults() {
                 row.assert_resolved(context, &["-r", &row.name, UNSTABLE]);
             }
         })
         .case_in(&TABLE_FORMS, TABLE_REASON, "release_version_past_4_3_is_unknown_without_unstable_versions", |context| {
-            for row in table() {
+            for row in feature_defaults() {
                 if row.level <= LAST_STABLE {
                     row.assert_resolved(context, &["-r", &row.name]);
                 } else {
-                    unknown(context, &row.name, false);
+                    assert_unknown(context, &row.name, false);
                 }
             }
         })
         .case_in(&TABLE_FORMS, TABLE_REASON, "release_version_names_the_highest_level_of_a_release", |context| {
-            for row in table().iter().filter(|row| row.is_last_of_its_release()) {
+            for row in feature_defaults().iter().filter(|row| row.is_last_of_its_release()) {
                 row.assert_resolved(context, &["-r", row.release(), UNSTABLE]);
                 if row.level <= LAST_STABLE {
                     row.assert_resolved(context, &["-r", row.release()]);
                 } else {
-                    unknown(context, row.release(), false);
+                    assert_unknown(context, row.release(), false);
                 }
             }
         })
@@ -46,36 +47,36 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 // Java's `split` drops trailing empty segments. So `3.3..` has only two segments,
                 // and is not shortened to `3.3`.
                 if given.ends_with('.') {
-                    unknown(context, given, false);
+                    assert_unknown(context, given, false);
                 } else {
-                    named(name).assert_resolved(context, &["-r", given]);
+                    row_named(name).assert_resolved(context, &["-r", given]);
                 }
             }
         })
         .case_in(&TABLE_FORMS, TABLE_REASON, "release_version_is_neither_trimmed_nor_guessed", |context| {
             for given in ["", " 4.3", "4.3 ", "4", "4.", "4.3-iv0", "4.3-IV1", "3.2", "3.3-IV2", "-4.3", "v4.3", "30", "\u{664}.3"] {
-                unknown(context, given, false);
+                assert_unknown(context, given, false);
             }
-            unknown(context, "4.6", true);
+            assert_unknown(context, "4.6", true);
         })
         .case("release_version_defaults_to_the_last_stable_level", |context| {
-            named("4.3-IV0").assert_resolved(context, &[]);
+            row_named("4.3-IV0").assert_resolved(context, &[]);
         })
         .case("unstable_versions_default_to_the_newest_level", |context| {
-            named("4.5-IV0").assert_resolved(context, &[UNSTABLE]);
+            row_named("4.5-IV0").assert_resolved(context, &[UNSTABLE]);
         })
         .case_in(&TABLE_FORMS, TABLE_REASON, "unstable_versions_allow_levels_up_to_34", |context| {
-            for row in table().iter().filter(|row| row.level > LAST_STABLE) {
+            for row in feature_defaults().iter().filter(|row| row.level > LAST_STABLE) {
                 let feature = format!("metadata.version={}", row.level);
                 row.assert_resolved(context, &["-f", &feature, UNSTABLE]);
             }
-            metadata_version_refused(
+            assert_level_refused(
                 context, 35, &[UNSTABLE],
                 "No MetadataVersion with feature level 35. Valid feature levels are from 7 to 34.",
             );
         })
         .case_in(&TABLE_FORMS, TABLE_REASON, "unstable_versions_are_refused_without_the_flag", |context| {
-            metadata_version_refused(
+            assert_level_refused(
                 context, 31, &[], "metadata.version 4.4-IV0 is not yet stable.",
             );
             for level in [-32768, -1, 0, 6, 32, 33, 34, 35, 32767] {
@@ -83,18 +84,20 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                     "No MetadataVersion with feature level {level}. Valid feature levels are from \
                      7 to 31."
                 );
-                metadata_version_refused(context, level, &[], &message);
+                assert_level_refused(context, level, &[], &message);
             }
         })
-        .case("release_version_determines_the_written_records", written)
+        .case(
+            "release_version_determines_the_written_records",
+            release_version_determines_the_written_records,
+        )
 }
 
 const UNSTABLE: &str = "--unstable-feature-versions-enable";
 
-const COMMON: &[&str] = &["--log-dir", "d", "--node-id", "1"];
+const NODE_FLAGS: &[&str] = &["--log-dir", "d", "--node-id", "1"];
 
-/// One metadata.version with its default feature levels, as Kafka's classes
-/// print them.
+/// One metadata.version with its default feature levels, as Kafka's classes print them.
 struct Row {
     level: i16,
     name: String,
@@ -102,7 +105,7 @@ struct Row {
     features: String,
 }
 
-fn table() -> Vec<Row> {
+fn feature_defaults() -> Vec<Row> {
     let rows: Vec<Row> = golden::text("feature-defaults.tsv")
         .lines()
         .map(|line| {
@@ -121,8 +124,8 @@ fn table() -> Vec<Row> {
     rows
 }
 
-fn named(name: &str) -> Row {
-    let row = table().into_iter().find(|row| row.name == name);
+fn row_named(name: &str) -> Row {
+    let row = feature_defaults().into_iter().find(|row| row.name == name);
     row.unwrap_or_else(|| panic!("{name} is not in the table"))
 }
 
@@ -132,17 +135,17 @@ impl Row {
     }
 
     fn is_last_of_its_release(&self) -> bool {
-        let of_it = |row: &Row| row.release() == self.release();
-        table()
+        let is_same_release = |row: &Row| row.release() == self.release();
+        feature_defaults()
             .into_iter()
-            .rfind(of_it)
+            .rfind(is_same_release)
             .is_some_and(|row| row.name == self.name)
     }
 
     /// Asserts with a dry run that `flags` select the levels of this row.
     #[track_caller]
     fn assert_resolved(&self, context: &Context, flags: &[&str]) {
-        let run = context.run(&[COMMON, &["--dry-run"], flags].concat());
+        let run = context.run(&[NODE_FLAGS, &["--dry-run"], flags].concat());
         run.assert_code(0).assert_stderr("");
         let metadata_version = format!("  metadata.version={} ({})\n", self.level, self.name);
         run.assert_stdout_contains(&metadata_version);
@@ -160,9 +163,9 @@ impl Row {
 }
 
 #[track_caller]
-fn unknown(context: &Context, given: &str, unstable: bool) {
+fn assert_unknown(context: &Context, given: &str, unstable: bool) {
     let last = if unstable { 34 } else { LAST_STABLE };
-    let names: Vec<String> = table()
+    let names: Vec<String> = feature_defaults()
         .into_iter()
         .filter(|row| row.level <= last)
         .map(|row| row.name)
@@ -172,28 +175,19 @@ fn unknown(context: &Context, given: &str, unstable: bool) {
         names.join(", ")
     );
     let flags: &[&str] = if unstable { &[UNSTABLE] } else { &[] };
-    refused(
-        context,
-        &[COMMON, &["-r", given], flags].concat(),
-        5,
-        &[message],
-    );
+    let arguments = [NODE_FLAGS, &["-r", given], flags].concat();
+    assert_refused(context, &arguments, 5, &[message]);
 }
 
 #[track_caller]
-fn metadata_version_refused(context: &Context, level: i16, flags: &[&str], message: &str) {
+fn assert_level_refused(context: &Context, level: i16, flags: &[&str], message: &str) {
     let feature = format!("metadata.version={level}");
-    refused(
-        context,
-        &[COMMON, &["-f", &feature], flags].concat(),
-        5,
-        &[message],
-    );
+    let arguments = [NODE_FLAGS, &["-f", &feature], flags].concat();
+    assert_refused(context, &arguments, 5, &[message]);
 }
 
-/// Checks that the written records equal those of krabka 1.x for the same
-/// release.
-fn written(context: &Context) {
+/// Checks that the written records equal those of krabka 1.x for the same release.
+fn release_version_determines_the_written_records(context: &Context) {
     for (name, flags, full_name, records) in [
         ("mv07", &["-r", "3.3"] as &[&str], "3.3-IV3", 1),
         ("mv25", &["-r", "4.0.1"], "4.0-IV3", 3),
@@ -201,10 +195,10 @@ fn written(context: &Context) {
         ("mv34", &[UNSTABLE], "4.5-IV0", 6),
     ] {
         let noun = if records == 1 { "record" } else { "records" };
-        let common = ["--log-dir", name, "--node-id", "1", "-t", CLUSTER];
-        done(
+        let arguments = node_1(name, &[&["-t", CLUSTER], flags].concat());
+        assert_succeeds(
             context,
-            &[&common, flags].concat(),
+            &arguments,
             &[
                 format!("Formatting metadata directory {name} with metadata.version {full_name}."),
                 format!(

@@ -1,4 +1,4 @@
-//! The rows of docs/reference/kafka-compatibility.md about interrupted runs (INV-2). A run is
+//! Tests the rows of docs/reference/kafka-compatibility.md about interrupted runs (INV-2). A run is
 //! interrupted after each file that it writes, and then the same command runs again.
 
 use krabka_format_tests::forms::{Invocation, Run};
@@ -6,19 +6,19 @@ use krabka_format_tests::memory::{Content, Contents};
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::tree::Tree;
 
-use super::support::{ALL_FORMATTED, CLUSTER, ID, notes};
+use super::support::{ALL_FORMATTED, CLUSTER, ID, node_1, platform_notes};
 
 /// The names of all files that a run writes, in the order of writing.
-const NAMES: [&str; 5] = [
+const WRITTEN_FILES: [&str; 5] = [
     "00000000000000000000-0000000000.checkpoint",
     "bootstrap.records.bin",
     "bootstrap.json",
     "meta.properties.tmp",
-    PUBLISHED,
+    MARKER,
 ];
 
 /// The file that is renamed into place, last of all.
-const PUBLISHED: &str = "meta.properties";
+const MARKER: &str = "meta.properties";
 
 const STATIC: &[&str] = &["--directory-id", ID];
 const STANDALONE: &[&str] = &[
@@ -32,41 +32,23 @@ const INITIAL: &[&str] = &[
     "-I",
     "1@h:9093:AQIDBAUGBwgJCgsMDQ4PEA,2@i:9093:Rida5LSZTc6cU44xMaLsmQ",
 ];
-const NONE: &[&str] = &["--directory-id", ID, "-N"];
+const JOINING: &[&str] = &["--directory-id", ID, "-N"];
 
-pub(crate) fn cases(suite: Suite) -> Suite {
+pub(crate) fn cases(mut suite: Suite) -> Suite {
+    for (directories, count) in [("one_directory", 1), ("three_directories", 3)] {
+        for (quorum, mode) in [
+            ("of_a_static_quorum", STATIC),
+            ("of_standalone", STANDALONE),
+            ("of_initial_controllers", INITIAL),
+            ("without_initial_controllers", JOINING),
+        ] {
+            let name = format!("rerun_finishes_{directories}_{quorum}");
+            suite = suite.case(&name, move |context| {
+                assert_rerun_finishes(context, mode, count);
+            });
+        }
+    }
     suite
-        .case(
-            "rerun_finishes_one_directory_of_a_static_quorum",
-            |context| every_name(context, STATIC, 1),
-        )
-        .case("rerun_finishes_one_directory_of_standalone", |context| {
-            every_name(context, STANDALONE, 1);
-        })
-        .case(
-            "rerun_finishes_one_directory_of_initial_controllers",
-            |context| every_name(context, INITIAL, 1),
-        )
-        .case(
-            "rerun_finishes_one_directory_without_initial_controllers",
-            |context| every_name(context, NONE, 1),
-        )
-        .case(
-            "rerun_finishes_three_directories_of_a_static_quorum",
-            |context| every_name(context, STATIC, 3),
-        )
-        .case(
-            "rerun_finishes_three_directories_of_standalone",
-            |context| every_name(context, STANDALONE, 3),
-        )
-        .case(
-            "rerun_finishes_three_directories_of_initial_controllers",
-            |context| every_name(context, INITIAL, 3),
-        )
-        .case(
-            "rerun_finishes_three_directories_without_initial_controllers",
-            |context| every_name(context, NONE, 3),
-        )
         .case(
             "rerun_in_another_mode_leaves_nothing_of_the_first_run",
             |context| {
@@ -101,7 +83,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case(
             "rerun_without_a_cluster_id_keeps_the_published_one",
             |context| {
-                let arguments = ["--log-dir", "d1,d2,d3", "--node-id", "1"];
+                let arguments = node_1("d1,d2,d3", &[]);
                 let run = context
                     .invocation(&arguments)
                     .failing_after("meta.properties")
@@ -117,7 +99,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case(
             "rerun_with_an_added_directory_finishes_the_whole_set",
             |context| {
-                let arguments = ["--log-dir", "d1,d2,d3", "--node-id", "1"];
+                let arguments = node_1("d1,d2,d3", &[]);
                 let run = context
                     .invocation(&arguments)
                     .failing_after("meta.properties")
@@ -126,7 +108,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 let cluster_id = context.meta_properties("d2")["cluster.id"].clone();
                 // The interrupted run did not know d4. The metadata log
                 // directory shows that the set is unfinished.
-                let run = context.run(&["--log-dir", "d1,d2,d3,d4", "--node-id", "1"]);
+                let run = context.run(&node_1("d1,d2,d3,d4", &[]));
                 run.assert_code(0);
                 for directory in ["d1", "d2", "d3", "d4"] {
                     let stored = &context.meta_properties(directory)["cluster.id"];
@@ -140,19 +122,21 @@ pub(crate) fn cases(suite: Suite) -> Suite {
 /// time and the ids are fixed, except the ids of data directories.
 fn command(context: &Context, parent: &str, mode: &[&str], count: usize) -> Invocation {
     context.create(parent);
-    let set: Vec<String> = (1..=count)
+    let log_dirs: Vec<String> = (1..=count)
         .map(|number| format!("{parent}/d{number}"))
         .collect();
-    let set = set.join(",");
-    let common = ["--log-dir", &set, "--node-id", "1", "--cluster-id", CLUSTER];
+    let log_dirs = log_dirs.join(",");
+    let common = node_1(&log_dirs, &["--cluster-id", CLUSTER]);
     context
-        .invocation(&[&common, mode].concat())
+        .invocation(&[&common[..], mode].concat())
         .at(1_796_021_602)
 }
 
-fn every_name(context: &Context, mode: &[&str], count: usize) {
-    let undisturbed = command(context, "undisturbed", mode, count).run();
-    undisturbed.assert_code(0);
+/// Interrupts a format of `count` directories after each file in turn. Asserts that a rerun leaves
+/// the same files as an uninterrupted run.
+fn assert_rerun_finishes(context: &Context, mode: &[&str], count: usize) {
+    let baseline = command(context, "undisturbed", mode, count).run();
+    baseline.assert_code(0);
     let expected = contents(context, "undisturbed");
     let is_written = |name: &&str| {
         let published = name.trim_end_matches(".tmp");
@@ -160,7 +144,7 @@ fn every_name(context: &Context, mode: &[&str], count: usize) {
             .keys()
             .any(|path| path.ends_with(&format!("/{published}")))
     };
-    let names: Vec<&str> = NAMES.into_iter().filter(is_written).collect();
+    let names: Vec<&str> = WRITTEN_FILES.into_iter().filter(is_written).collect();
     assert_eq!(names.len(), if mode == STATIC { 4 } else { 5 }, "{names:?}");
     for name in names {
         let command = command(context, name, mode, count);
@@ -168,14 +152,14 @@ fn every_name(context: &Context, mode: &[&str], count: usize) {
         interrupted
             .assert_code(4)
             .assert_stderr_contains("injected failure after ");
-        if name == PUBLISHED && count == 1 {
+        if name == MARKER && count == 1 {
             // Publishing was the last step.
             assert_eq!(contents(context, name), expected);
             assert_nothing_left_to_do(context, &command);
             continue;
         }
         assert_ne!(contents(context, name), expected, "nothing was left to do");
-        assert_finished(context, &command.run(), &undisturbed, name);
+        assert_finished(context, &command.run(), &baseline, name);
         assert_eq!(contents(context, name), expected, "after {name}");
     }
 }
@@ -183,16 +167,12 @@ fn every_name(context: &Context, mode: &[&str], count: usize) {
 /// Asserts the output of the second run. It equals the output of an undisturbed
 /// run, unless the first run had published a directory.
 #[track_caller]
-fn assert_finished(context: &Context, again: &Run, undisturbed: &Run, name: &str) {
-    again
+fn assert_finished(context: &Context, rerun: &Run, baseline: &Run, name: &str) {
+    rerun
         .assert_code(0)
-        .assert_stderr_lines(&notes(context.form()));
-    if name != PUBLISHED {
-        again.assert_stdout(
-            &undisturbed
-                .stdout
-                .replace("undisturbed/", &format!("{name}/")),
-        );
+        .assert_stderr_lines(&platform_notes(context.form()));
+    if name != MARKER {
+        rerun.assert_stdout(&baseline.stdout.replace("undisturbed/", &format!("{name}/")));
     }
 }
 
@@ -200,15 +180,15 @@ fn assert_finished(context: &Context, again: &Run, undisturbed: &Run, name: &str
 /// it succeeds with `--ignore-formatted`.
 fn assert_nothing_left_to_do(context: &Context, command: &Invocation) {
     let before = context.tree();
-    let refused = command.run();
-    refused.assert_code(3).assert_stdout("").assert_stderr_lines(&[
+    let refusal = command.run();
+    refusal.assert_code(3).assert_stdout("").assert_stderr_lines(&[
         "Log directory meta.properties/d1 is already formatted. Use --ignore-formatted to ignore \
          this directory and format the others.",
     ]);
     let ignoring = command.clone().argument("--ignore-formatted").run();
     ignoring
         .assert_code(0)
-        .assert_stderr_lines(&notes(context.form()))
+        .assert_stderr_lines(&platform_notes(context.form()))
         .assert_stdout_lines(&[
             "Log directory meta.properties/d1 is already formatted. Leaving it as it is.",
             ALL_FORMATTED,

@@ -1,5 +1,5 @@
-//! The rows of docs/reference/kafka-compatibility.md about what a node of Apache Kafka runs with:
-//! nested directories, a linked `meta.properties`, and a release that is later than the known ones.
+//! Tests the rows of docs/reference/kafka-compatibility.md about setups that Apache Kafka accepts:
+//! nested directories, a symlinked `meta.properties`, and a release newer than the known ones.
 
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::golden::shell;
@@ -24,7 +24,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 assert_formats_inside(context);
             },
         )
-        .case("log_directories_inside_may_exist_already", |context| {
+        .case("a_nested_log_directory_may_exist_already", |context| {
             context.create("m/in");
             assert_formats_inside(context);
         })
@@ -38,42 +38,42 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                     "--metadata-log-dir m/in --log-dir m",
                     "--metadata-log-dir m --log-dir m/in,m/in/deeper",
                 ] {
-                    let run = for_kafka(context, &format!("-g -r 4.1 {flags}"));
+                    let run = format_for_kafka(context, &format!("-g -r 4.1 {flags}"));
                     run.assert_code(3)
                         .assert_stderr_contains("is inside log directory");
                     context.assert_unchanged(&before);
                 }
             },
         )
-        .case("log_directories_inside_excuse_no_other_entry", |context| {
+        .case("nesting_allows_no_foreign_entry", |context| {
             context.create("m/other");
-            let run = for_kafka(context, INSIDE_METADATA);
+            let run = format_for_kafka(context, INSIDE_METADATA);
             run.assert_code(3).assert_stderr_contains("it holds other");
         })
         .case(
-            "log_directories_inside_any_other_stay_if_they_are_formatted",
+            "nested_directories_are_accepted_if_already_formatted",
             |context| {
-                for_kafka(context, "-r 4.1 --log-dir d").assert_code(0);
-                for_kafka(context, "-r 4.1 --log-dir d/m").assert_code(0);
+                format_for_kafka(context, "-r 4.1 --log-dir d").assert_code(0);
+                format_for_kafka(context, "-r 4.1 --log-dir d/m").assert_code(0);
                 assert_restarts(context, "-r 4.1 --metadata-log-dir d/m --log-dir d");
             },
         )
         .case("kafka_disks_keep_a_linked_marker", |context| {
-            for_kafka(context, "-r 4.1 --log-dir a").assert_code(0);
+            format_for_kafka(context, "-r 4.1 --log-dir a").assert_code(0);
             shell(
                 "mv a/meta.properties marker; ln -s ../marker a/meta.properties",
                 context.dir(),
             );
             assert_restarts(context, "-r 4.1 --log-dir a")
                 .assert_stderr_contains("its ids are not checked");
-            for_kafka(context, "-g -r 4.1 --log-dir a,b").assert_code(3);
+            format_for_kafka(context, "-g -r 4.1 --log-dir a,b").assert_code(3);
         })
         .case("kafka_disks_restart_with_a_later_release", |context| {
             let before = context.tree();
-            let run = for_kafka(context, "-g -r 4.99 --log-dir a");
+            let run = format_for_kafka(context, "-g -r 4.99 --log-dir a");
             run.assert_code(5).assert_stderr_contains("4.4-IV2");
             context.assert_unchanged(&before);
-            for_kafka(context, "-r 4.1 --log-dir a").assert_code(0);
+            format_for_kafka(context, "-r 4.1 --log-dir a").assert_code(0);
             for release in ["4.99", "4.10.1", "5.0-IV1", "2.8"] {
                 assert_restarts(context, &format!("-r {release} --log-dir a"))
                     .assert_stderr_contains("An empty one would be refused.");
@@ -82,7 +82,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case(
             "kafka_disks_get_a_note_on_levels_of_a_later_kafka",
             |context| {
-                // `tests/data/kafka-releases` shows that the tools of these releases refuse the flags.
+                // `tests/data/kafka-releases` shows that the tools of these releases refuse the
+                // flags.
                 for (flags, text) in [
                     ("-r 3.6 -N", "Kafka 3.6 does not start with kraft.version=1"),
                     (
@@ -90,10 +91,10 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                         "Kafka 4.1 does not start with streams.version=1",
                     ),
                 ] {
-                    let run = for_kafka(context, &format!("{flags} --dry-run --log-dir a"));
+                    let run = format_for_kafka(context, &format!("{flags} --dry-run --log-dir a"));
                     run.assert_code(0).assert_stderr_contains(text);
                 }
-                let run = for_kafka(
+                let run = format_for_kafka(
                     context,
                     "-r 4.1 -N -f share.version=1 --dry-run --log-dir a",
                 );
@@ -102,7 +103,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         )
 }
 
-fn for_kafka(context: &Context, flags: &str) -> Run {
+fn format_for_kafka(context: &Context, flags: &str) -> Run {
     let mut arguments = vec!["--kafka-layout", "--node-id", "1", "-t", CLUSTER];
     arguments.extend(flags.split(' '));
     context.run(&arguments)
@@ -111,14 +112,14 @@ fn for_kafka(context: &Context, flags: &str) -> Run {
 #[track_caller]
 fn assert_restarts(context: &Context, flags: &str) -> Run {
     let before = context.tree();
-    let run = for_kafka(context, &format!("-g {flags}"));
+    let run = format_for_kafka(context, &format!("-g {flags}"));
     run.assert_code(0).assert_stdout_contains(ALL_FORMATTED);
     context.assert_unchanged(&before);
     run
 }
 
 fn assert_formats_inside(context: &Context) {
-    for_kafka(context, INSIDE_METADATA).assert_code(0);
+    format_for_kafka(context, INSIDE_METADATA).assert_code(0);
     for directory in ["m", "m/in"] {
         assert_eq!(context.meta_properties(directory)["cluster.id"], CLUSTER);
     }

@@ -1,21 +1,24 @@
-//! The rows of docs/reference/kafka-compatibility.md about log directories that are unreadable or
-//! foreign.
+//! Tests the rows of docs/reference/kafka-compatibility.md about log directories that are
+//! unreadable or foreign.
 
 use std::os::unix::fs::symlink;
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::support::{CLUSTER, done, done_with, formatted, formatting, refused};
+use super::support::{
+    CLUSTER, assert_refused, assert_succeeds, assert_succeeds_with_stderr, node_1, progress_line,
+    summary_line,
+};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite
         .case(
             "unreadable_metadata_log_directory_is_refused",
-            unreadable_metadata,
+            unreadable_metadata_log_directory_is_refused,
         )
         .case("unreadable_data_directory_is_left_out", |context| {
-            unreadable_ones(context);
-            done_with(
+            create_unreadable_directories(context);
+            assert_succeeds_with_stderr(
                 context,
                 &[
                     "--log-dir",
@@ -28,15 +31,15 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                     CLUSTER,
                 ],
                 &[
-                    ignored("text"),
-                    ignored("folder"),
-                    ignored("file"),
-                    formatting("metadata directory", "m"),
-                    formatting("data directory", "d1"),
-                    formatting("data directory", "d2"),
-                    formatted(3, CLUSTER),
+                    ignored_line("text"),
+                    ignored_line("folder"),
+                    ignored_line("file"),
+                    progress_line("metadata directory", "m"),
+                    progress_line("data directory", "d1"),
+                    progress_line("data directory", "d2"),
+                    summary_line(3, CLUSTER),
                 ],
-                &[TEXT, FOLDER, FILE],
+                &[INVALID_VERSION, NOT_A_FILE, NOT_A_DIRECTORY],
             );
         })
         .case("unreadable_data_directory_is_not_changed", |context| {
@@ -71,13 +74,13 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         })
         .case("a_file_of_the_other_layout_is_explained", |context| {
             context.write("d/bootstrap.checkpoint", "");
-            let run = context.run(&["--log-dir", "d", "--node-id", "1"]);
+            let run = context.run(&node_1("d", &[]));
             run.assert_code(3).assert_stderr_contains(
                 "it holds bootstrap.checkpoint. If an interrupted format for Kafka",
             );
         })
         .case("foreign_files_are_refused_and_named", |context| {
-            for (name, entries, named) in [
+            for (name, entries, listing) in [
                 ("one", &["notes.txt"] as &[&str], "notes.txt"),
                 ("folder", &["notes/monday"], "notes"),
                 ("five", &["e", "d", "c", "b", "a"], "a, b, c, d, e"),
@@ -101,15 +104,15 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 for entry in entries {
                     context.write(&format!("{name}/{entry}"), "");
                 }
-                refused(
+                assert_refused(
                     context,
-                    &["--log-dir", name, "--node-id", "1"],
+                    &node_1(name, &[]),
                     3,
-                    &[foreign(name, named)],
+                    &[foreign_message(name, listing)],
                 );
                 // The directory is also refused as a data directory, and the metadata log directory
                 // is not formatted then.
-                let set = [
+                let arguments = [
                     "--log-dir",
                     name,
                     "--metadata-log-dir",
@@ -118,39 +121,33 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                     "1",
                     "-g",
                 ];
-                refused(context, &set, 3, &[foreign(name, named)]);
+                assert_refused(context, &arguments, 3, &[foreign_message(name, listing)]);
             }
         })
         .case(
             "foreign_files_of_a_mounted_volume_are_explained",
             |context| {
                 context.create("d/lost+found");
-                let message = foreign("d", "lost+found")
+                let message = foreign_message("d", "lost+found")
                     + " lost+found marks it as the root of a mounted volume: use a sub-directory \
                    of it.";
-                refused(
-                    context,
-                    &["--log-dir", "d", "--node-id", "1"],
-                    3,
-                    &[message],
-                );
+                assert_refused(context, &node_1("d", &[]), 3, &[message]);
             },
         )
         .case("foreign_files_include_links_of_any_name", |context| {
             for name in ["meta.properties", "bootstrap.json", "__cluster_metadata-0"] {
                 let directory = format!("at-{name}");
                 context.create(&directory);
-                symlink("/nowhere", context.dir().join(&directory).join(name))
-                    .expect("a link is made");
-                let arguments = ["--log-dir", &directory, "--node-id", "1"];
+                symlink("/nowhere", context.dir().join(&directory).join(name)).unwrap();
+                let arguments = node_1(&directory, &[]);
                 let message = match name {
                     "meta.properties" => format!(
                         "Log directory {directory} has a meta.properties that is a symlink, which \
                          is not followed. Replace it with the file itself."
                     ),
-                    _ => foreign(&directory, name),
+                    _ => foreign_message(&directory, name),
                 };
-                refused(context, &arguments, 3, &[message]);
+                assert_refused(context, &arguments, 3, &[message]);
             }
         })
         .case("files_of_an_interrupted_run_are_not_foreign", |context| {
@@ -165,10 +162,13 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             ] {
                 context.write(&format!("d/{entry}"), torn);
             }
-            done(
+            assert_succeeds(
                 context,
-                &["--log-dir", "d", "--node-id", "1", "-t", CLUSTER],
-                &[formatting("metadata directory", "d"), formatted(1, CLUSTER)],
+                &node_1("d", &["-t", CLUSTER]),
+                &[
+                    progress_line("metadata directory", "d"),
+                    summary_line(1, CLUSTER),
+                ],
             );
             let files = [
                 "d",
@@ -184,10 +184,13 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 "d/bootstrap.json",
                 "{\n  \"schema\": 1,\n  \"cluster_id\": \"\"\n}",
             );
-            done(
+            assert_succeeds(
                 context,
-                &["--log-dir", "d", "--node-id", "1", "-t", CLUSTER],
-                &[formatting("metadata directory", "d"), formatted(1, CLUSTER)],
+                &node_1("d", &["-t", CLUSTER]),
+                &[
+                    progress_line("metadata directory", "d"),
+                    summary_line(1, CLUSTER),
+                ],
             );
             assert_eq!(
                 context.tree().bytes("d/meta.properties.json"),
@@ -196,25 +199,30 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         })
 }
 
-const TEXT: &str = "cannot read text/meta.properties: Invalid meta.properties version string 'x'";
-const FOLDER: &str = "cannot read folder/meta.properties: not a regular file";
-const FILE: &str = "cannot open file: not a directory";
+const INVALID_VERSION: &str =
+    "cannot read text/meta.properties: Invalid meta.properties version string 'x'";
+const NOT_A_FILE: &str = "cannot read folder/meta.properties: not a regular file";
+const NOT_A_DIRECTORY: &str = "cannot open file: not a directory";
 
 /// Creates a `meta.properties` that is invalid, one that is a directory, and a log directory that
 /// is a file.
-fn unreadable_ones(context: &Context) {
+fn create_unreadable_directories(context: &Context) {
     context.write("text/meta.properties", "version=x\n");
     context.create("folder/meta.properties");
     context.write("file", "");
 }
 
-fn unreadable_metadata(context: &Context) {
-    unreadable_ones(context);
-    for (name, cause) in [("text", TEXT), ("folder", FOLDER), ("file", FILE)] {
+fn unreadable_metadata_log_directory_is_refused(context: &Context) {
+    create_unreadable_directories(context);
+    for (name, cause) in [
+        ("text", INVALID_VERSION),
+        ("folder", NOT_A_FILE),
+        ("file", NOT_A_DIRECTORY),
+    ] {
         let end =
             format!("Encountered I/O error in metadata log directory {name}. Cannot continue.");
         for flags in [&[] as &[&str], &["--ignore-formatted"]] {
-            let set = [
+            let arguments = [
                 "--metadata-log-dir",
                 name,
                 "--log-dir",
@@ -222,16 +230,16 @@ fn unreadable_metadata(context: &Context) {
                 "--node-id",
                 "1",
             ];
-            refused(context, &[&set, flags].concat(), 3, &[cause, &end]);
+            assert_refused(context, &[&arguments, flags].concat(), 3, &[cause, &end]);
         }
     }
 }
 
-fn ignored(path: &str) -> String {
+fn ignored_line(path: &str) -> String {
     format!("I/O error trying to read log directory {path}. Ignoring...")
 }
 
-fn foreign(path: &str, entries: &str) -> String {
+fn foreign_message(path: &str, entries: &str) -> String {
     format!(
         "Log directory {path} is not empty, and has no meta.properties: it holds {entries}, which \
          krabka-format did not write. Check the path. A new node needs an empty directory."

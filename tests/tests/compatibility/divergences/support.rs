@@ -31,15 +31,20 @@ pub(crate) const TABLE_REASON: &str =
 const NO_RETRY: &str = "A retry cannot help until the command is corrected.";
 
 /// The last line of a run that `KRABKA_FORMAT_FAIL_AFTER` ended.
-pub(crate) const NO_RETRY_AFTER_THE_SEAM: &str =
+pub(crate) const NO_RETRY_AFTER_INJECTION: &str =
     "A retry cannot help until KRABKA_FORMAT_FAIL_AFTER is unset.";
 
 const CANNOT_SYNC: &str = "Note: directories cannot be synced here. The files are synced, but a \
                            power failure can undo recent renames.";
 
+/// Returns the arguments that format `log_dirs` as node 1, followed by `flags`.
+pub(crate) fn node_1<'a>(log_dirs: &'a str, flags: &[&'a str]) -> Vec<&'a str> {
+    [&["--log-dir", log_dirs, "--node-id", "1"], flags].concat()
+}
+
 /// Returns the notes at the end of standard error after a run that syncs directories. Only wasmtime
 /// has a note, because it can't sync them.
-pub(crate) fn notes(form: Form) -> Vec<String> {
+pub(crate) fn platform_notes(form: Form) -> Vec<String> {
     if form.syncs_directories() {
         return Vec::new();
     }
@@ -47,16 +52,19 @@ pub(crate) fn notes(form: Form) -> Vec<String> {
 }
 
 /// Runs a command that must succeed and print these lines on standard output. Standard error must
-/// have only the lines of [`notes`].
+/// have only the lines of [`platform_notes`].
 #[track_caller]
-pub(crate) fn done(context: &Context, arguments: &[&str], stdout: &[impl AsRef<str>]) -> Run {
-    done_with(context, arguments, stdout, &[] as &[&str])
+pub(crate) fn assert_succeeds(
+    context: &Context,
+    arguments: &[&str],
+    stdout: &[impl AsRef<str>],
+) -> Run {
+    assert_succeeds_with_stderr(context, arguments, stdout, &[] as &[&str])
 }
 
-/// Runs a command like [`done`], but expects these additional lines on standard
-/// error.
+/// Runs a command like [`assert_succeeds`], but expects these additional lines on standard error.
 #[track_caller]
-pub(crate) fn done_with(
+pub(crate) fn assert_succeeds_with_stderr(
     context: &Context,
     arguments: &[&str],
     stdout: &[impl AsRef<str>],
@@ -64,7 +72,7 @@ pub(crate) fn done_with(
 ) -> Run {
     let run = context.run(arguments);
     let mut lines: Vec<String> = stderr.iter().map(|line| line.as_ref().to_owned()).collect();
-    lines.extend(notes(context.form()));
+    lines.extend(platform_notes(context.form()));
     run.assert_code(0)
         .assert_stdout_lines(stdout)
         .assert_stderr_lines(&lines);
@@ -75,7 +83,7 @@ pub(crate) fn done_with(
 /// on standard output, and change nothing on disk (INV-4). Notes may come before these lines. Exit
 /// code 4 always means an invalid voter set here.
 #[track_caller]
-pub(crate) fn refused(
+pub(crate) fn assert_refused(
     context: &Context,
     arguments: &[&str],
     code: i32,
@@ -94,20 +102,20 @@ pub(crate) fn refused(
 
 /// Runs a command that must exit with 2, with this usage error.
 #[track_caller]
-pub(crate) fn misused(context: &Context, arguments: &[&str], message: &str) {
+pub(crate) fn assert_usage_error(context: &Context, arguments: &[&str], message: &str) {
     let error = format!("error: {message}");
     let lines = [&error, "", "For more information, try '--help'."];
-    refused(context, arguments, 2, &lines);
+    assert_refused(context, arguments, 2, &lines);
 }
 
 /// Returns the progress line of a directory at the default metadata.version.
-pub(crate) fn formatting(kind: &str, path: &str) -> String {
+pub(crate) fn progress_line(kind: &str, path: &str) -> String {
     format!("Formatting {kind} {path} with metadata.version 4.3-IV0.")
 }
 
 /// Returns the last line of a run that formatted `count` directories, the metadata log directory
 /// among them, at the default features.
-pub(crate) fn formatted(count: usize, cluster_id: &str) -> String {
+pub(crate) fn summary_line(count: usize, cluster_id: &str) -> String {
     let noun = if count == 1 {
         "directory"
     } else {
