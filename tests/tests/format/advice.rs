@@ -1,45 +1,50 @@
 //! Tests the advice that a format prints on the used disks of a real node. `node-states/states.tsv`
-//! says what the node did on each.
+//! records how the node behaved in each state.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{codes, run_typed};
 use krabka_format_tests::golden::{node_state, shell};
 use krabka_format_tests::suite::{Context, Suite};
 
 const RERUN: &str = "-g --kafka-layout -r4.3 --log-dir=@/d1,@/d2";
-const ALONE: &str = "--node-id=1 -s --controller-listener=127.0.0.1:21093";
+const STANDALONE: &str = "--node-id=1 -s --controller-listener=127.0.0.1:21093";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("advice_keeps_a_directory_with_partitions", with_partitions)
-        .case("advice_empties_only_the_files_of_a_formatter", unused)
-        .case("advice_warns_of_a_new_cluster_beside_partitions", replaced)
-        .case("advice_on_a_torn_tail_depends_on_the_shutdown", torn)
+    cases!(
+        suite,
+        [
+            advice_keeps_a_directory_with_partitions,
+            advises_emptying_only_an_unused_directory,
+            advice_warns_of_a_new_cluster_beside_partitions,
+            advice_on_a_torn_tail_depends_on_the_shutdown,
+        ]
+    )
 }
 
-fn in_state(context: &Context, state: &str) -> Context {
+fn context_in_state(context: &Context, state: &str) -> Context {
     let context = Context::new(context.form());
     node_state(state, context.dir());
     context
 }
 
-fn with_partitions(context: &Context) {
+fn advice_keeps_a_directory_with_partitions(context: &Context) {
     for (state, exit, expected) in [
         ("log-dirs-swapped", 0, &["metadata-log-elsewhere"][..]),
         ("metadata-log-removed", 0, &["metadata-log-missing"]),
         ("meta-other-node-d2", 3, &["holds-data", "node-id-mismatch"]),
         ("snapshot-removed", 0, &[]),
     ] {
-        let context = in_state(context, state);
+        let context = context_in_state(context, state);
         let before = context.tree();
-        let run = run_typed(&context, &format!("{RERUN} {ALONE}"));
+        let run = run_typed(&context, &format!("{RERUN} {STANDALONE}"));
         assert_eq!(codes(run.assert_code(exit)), expected, "{state}");
         assert!(!run.stderr.contains("empty"), "{run}");
         context.assert_unchanged(&before);
     }
 }
 
-fn unused(context: &Context) {
-    run_typed(context, &format!("{RERUN} {ALONE}")).assert_code(0);
+fn advises_emptying_only_an_unused_directory(context: &Context) {
+    run_typed(context, &format!("{RERUN} {STANDALONE}")).assert_code(0);
     let other = format!("{RERUN} --node-id=1 -s --controller-listener=h:1");
     run_typed(context, &other)
         .assert_stderr_contains("empty the directory to reformat it. [voters-differ]");
@@ -52,29 +57,32 @@ fn unused(context: &Context) {
     }
 }
 
-fn replaced(context: &Context) {
-    const FOUNDS: [&str; 1] = ["new-cluster-beside-partitions"];
+fn advice_warns_of_a_new_cluster_beside_partitions(context: &Context) {
+    const NEW_CLUSTER: [&str; 1] = ["new-cluster-beside-partitions"];
     for (flags, expected) in [
-        (ALONE, &FOUNDS[..]),
-        ("--node-id=1 -I 1@c1:9093:4znU-ou9Taa06bmEJxsjnw", &FOUNDS),
+        (STANDALONE, &NEW_CLUSTER[..]),
+        (
+            "--node-id=1 -I 1@c1:9093:4znU-ou9Taa06bmEJxsjnw",
+            &NEW_CLUSTER,
+        ),
         ("--node-id=1", &["metadata-log-missing"]),
         ("--node-id=1 -N", &[]),
     ] {
-        let context = in_state(context, "metadata-disk-replaced");
+        let context = context_in_state(context, "metadata-disk-replaced");
         let line = format!("{RERUN} {flags}");
         let expected = [&["new-directory"], expected].concat();
         assert_eq!(codes(run_typed(&context, &line).assert_code(0)), expected);
-        if flags == ALONE {
+        if flags == STANDALONE {
             // The danger lasts until the node starts.
-            assert_eq!(codes(&run_typed(&context, &line)), FOUNDS);
+            assert_eq!(codes(&run_typed(&context, &line)), NEW_CLUSTER);
             let info = run_typed(&context, "info @/d1 @/d2");
             info.assert_stderr_contains("2 partitions of orders, users");
-            assert_eq!(codes(&info), FOUNDS);
+            assert_eq!(codes(&info), NEW_CLUSTER);
         }
     }
 }
 
-fn torn(context: &Context) {
+fn advice_on_a_torn_tail_depends_on_the_shutdown(context: &Context) {
     for (state, expected) in [
         (
             "topic-torn-tail-clean",
@@ -82,7 +90,7 @@ fn torn(context: &Context) {
         ),
         ("topic-torn-tail-unclean", &["start-not-checked"]),
     ] {
-        let run = run_typed(&in_state(context, state), "dump --verify @/d1 @/d2");
+        let run = run_typed(&context_in_state(context, state), "dump --verify @/d1 @/d2");
         assert_eq!(codes(run.assert_code(3)), expected, "{state}");
     }
 }

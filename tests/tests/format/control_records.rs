@@ -5,6 +5,7 @@ use krabka_format_core::records::ControlRecord::{
     KRaftVersion, KRaftVoters, SnapshotFooter, SnapshotHeader,
 };
 use krabka_format_core::records::kafka::Snapshot;
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{CLUSTER, codes, run_typed};
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
@@ -12,13 +13,17 @@ use krabka_format_tests::suite::{Context, Suite};
 const CHECKPOINT: &str = "__cluster_metadata-0/00000000000000000000-0000000000.checkpoint";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("control_records_are_in_krabkas_order_in_every_mode", order)
-        .case("an_old_joiner_is_noted_and_the_way_out_works", old)
+    cases!(
+        suite,
+        [
+            control_records_are_in_krabkas_order_in_every_mode,
+            notes_a_missing_voters_record_until_it_is_added,
+        ]
+    )
 }
 
 /// Asserts the order of the control records, and returns the number of voters.
-fn voters(context: &Context, directory: &str) -> Option<usize> {
+fn voter_count(context: &Context, directory: &str) -> Option<usize> {
     let tree = context.tree();
     let bytes = tree.bytes(&format!("{directory}/{CHECKPOINT}"))?;
     let snapshot = Snapshot::decode(bytes).expect("it is a snapshot");
@@ -37,7 +42,7 @@ fn voters(context: &Context, directory: &str) -> Option<usize> {
     }
 }
 
-fn order(context: &Context) {
+fn control_records_are_in_krabkas_order_in_every_mode(context: &Context) {
     let two = "-I 1@a:1:4znU-ou9Taa06bmEJxsjnw,2@b:1:ApbGM78q7uK-2lSHPNyFDw";
     for (name, mode, krabka, kafka) in [
         ("static", "", None, None),
@@ -47,13 +52,14 @@ fn order(context: &Context) {
     ] {
         let line = format!("--node-id=1 -r4.3 {mode} --log-dir=@/{name}");
         run_typed(context, &line).assert_code(0);
-        assert_eq!(voters(context, name), krabka);
+        assert_eq!(voter_count(context, name), krabka);
         run_typed(context, &format!("{line}-k --kafka-layout")).assert_code(0);
-        assert_eq!(voters(context, &format!("{name}-k")), kafka);
+        assert_eq!(voter_count(context, &format!("{name}-k")), kafka);
     }
 }
 
-fn old(context: &Context) {
+/// Release 7f3c32c wrote no `VotersRecord` for `--no-initial-controllers`.
+fn notes_a_missing_voters_record_until_it_is_added(context: &Context) {
     unpack("released/directories.tar.gz", context.dir());
     let flags = format!("--node-id=1 -t {CLUSTER} -N -S SCRAM-SHA-256=[name=ops,password=example]");
     let assert_notes = |expected: &[&str]| {
@@ -67,16 +73,11 @@ fn old(context: &Context) {
     assert_notes(&["voters-record-missing"]);
 
     run_typed(context, &format!("{flags} --log-dir=@/new")).assert_code(0);
-    shell(
-        "cp -r new/bootstrap.* new/__cluster_metadata-0 7f3c32c-joiner/a",
-        context.dir(),
-    );
+    let script = "cp -r new/bootstrap.* new/__cluster_metadata-0 7f3c32c-joiner/a";
+    shell(script, context.dir());
     assert_notes(&[]);
 
-    run_typed(
-        context,
-        &format!("{flags} --log-dir=@/7f3c32c-interrupted/a"),
-    )
-    .assert_code(0);
-    assert_eq!(voters(context, "7f3c32c-interrupted/a"), Some(0));
+    let line = format!("{flags} --log-dir=@/7f3c32c-interrupted/a");
+    run_typed(context, &line).assert_code(0);
+    assert_eq!(voter_count(context, "7f3c32c-interrupted/a"), Some(0));
 }

@@ -1,26 +1,29 @@
 //! Tests `--found-until`, the deadline for bootstrapping a cluster.
 //! `tests/kafka/tests/quorum/manifests.rs` starts real nodes on such directories.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{CLUSTER, codes, run_typed};
 use krabka_format_tests::suite::{Context, Suite};
 
-const LISTED: &str = "4znU-ou9Taa06bmEJxsjnw";
+/// The directory id of node 1 in `--initial-controllers`.
+const VOTER_ID: &str = "4znU-ou9Taa06bmEJxsjnw";
 const PAST: &str = "--found-until=2020-01-01T00:00:00Z";
 const FUTURE: &str = "--found-until=9999-01-01T01:00+01:00";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case(
-            "a_founder_in_time_writes_what_it_does_without_a_limit",
-            in_time,
-        )
-        .case("a_late_founder_writes_what_a_joiner_does", late)
-        .case("an_empty_volume_waits_until_its_node_is_named", waiting)
-        .case("a_limit_that_cannot_protect_is_refused", refused)
+    cases!(
+        suite,
+        [
+            bootstraps_as_usual_before_the_deadline,
+            formats_as_a_joining_node_after_the_deadline,
+            refuses_an_empty_volume_unless_its_node_is_replaced,
+            refuses_an_invalid_or_ineffective_deadline,
+        ]
+    )
 }
 
-fn founder() -> String {
-    format!("-I 1@a:1:{LISTED},2@b:1:ApbGM78q7uK-2lSHPNyFDw")
+fn voters_flag() -> String {
+    format!("-I 1@a:1:{VOTER_ID},2@b:1:ApbGM78q7uK-2lSHPNyFDw")
 }
 
 /// Formats a directory at one fixed time, and returns the codes of the notes.
@@ -28,7 +31,7 @@ fn format(context: &Context, directory: &str, flags: &str) -> Vec<String> {
     let line = format!("-g --codes --node-id=1 -r4.3 -t {CLUSTER} {flags}");
     let mut words: Vec<String> = line.split_whitespace().map(Into::into).collect();
     words.push(format!("--log-dir={}", context.path(directory)));
-    // That time lies before both limits, and must not decide.
+    // `SOURCE_DATE_EPOCH` is before both deadlines, which must be compared with the real clock.
     let run = context.invocation(&words).at(1).run();
     codes(run.assert_code(0))
         .into_iter()
@@ -48,14 +51,14 @@ fn assert_same_records(context: &Context, directory: &str, other: &str) {
     }
 }
 
-fn in_time(context: &Context) {
-    let flags = founder();
+fn bootstraps_as_usual_before_the_deadline(context: &Context) {
+    let flags = voters_flag();
     format(context, "plain", &flags);
     assert!(format(context, "limited", &format!("{flags} {FUTURE}")).is_empty());
     assert_same_records(context, "limited", "plain");
     assert_eq!(
         context.meta_properties(&context.path("limited"))["directory.id"],
-        LISTED
+        VOTER_ID
     );
 
     let before = context.tree();
@@ -63,33 +66,31 @@ fn in_time(context: &Context) {
     context.assert_unchanged(&before);
 }
 
-fn late(context: &Context) {
+fn formats_as_a_joining_node_after_the_deadline(context: &Context) {
     for (number, layout) in ["", "--kafka-layout"].iter().enumerate() {
         let joiner = format!("joiner{number}");
         format(context, &joiner, &format!("{layout} -N"));
         for (mode, flags) in [
-            ("listed", founder()),
+            ("listed", voters_flag()),
             ("alone", "-s --controller-listener=a:1".into()),
         ] {
-            let (directory, flags) = (
-                format!("{mode}{number}"),
-                format!("{layout} {flags} {PAST}"),
-            );
+            let directory = format!("{mode}{number}");
+            let flags = format!("{layout} {flags} {PAST}");
             assert_eq!(format(context, &directory, &flags), ["founding-over"]);
             assert_same_records(context, &directory, &joiner);
             let written = context.meta_properties(&context.path(&directory));
-            assert_ne!(written["directory.id"], LISTED);
+            assert_ne!(written["directory.id"], VOTER_ID);
             assert!(format(context, &directory, &flags).is_empty());
         }
     }
 }
 
-fn waiting(context: &Context) {
-    let late = format!("{} {PAST}", founder());
+fn refuses_an_empty_volume_unless_its_node_is_replaced(context: &Context) {
+    let late = format!("{} {PAST}", voters_flag());
     format(
         context,
         "early",
-        &format!("{} {FUTURE} --replaced-nodes=", founder()),
+        &format!("{} {FUTURE} --replaced-nodes=", voters_flag()),
     );
     let before = context.tree();
     for flags in [
@@ -99,10 +100,8 @@ fn waiting(context: &Context) {
         format!("-N {PAST} --log-dir=@/d --replaced-nodes=2"),
         format!("{late} --log-dir=@/early,@/d --replaced-nodes="),
     ] {
-        let run = run_typed(
-            context,
-            &format!("-g --node-id=1 -r4.3 -t {CLUSTER} {flags}"),
-        );
+        let line = format!("-g --node-id=1 -r4.3 -t {CLUSTER} {flags}");
+        let run = run_typed(context, &line);
         run.assert_code(3)
             .assert_stderr_contains("add 1 to that list");
         assert_eq!(codes(&run), ["node-not-replaced"]);
@@ -116,21 +115,21 @@ fn waiting(context: &Context) {
     assert_same_records(context, "named", "joiner");
 }
 
-fn refused(context: &Context) {
+fn refuses_an_invalid_or_ineffective_deadline(context: &Context) {
     let before = context.tree();
-    for (flags, why) in [
+    for (flags, message) in [
         (PAST.to_owned(), "needs a dynamic quorum"),
         ("-N --found-until=2020-01-01T00:00".into(), "with its zone"),
         ("-N --replaced-nodes=1".into(), "--found-until"),
         (format!("-N {PAST} --replaced-nodes=kafka-1"), "node ids"),
         ("-N --found-until=1577836800".into(), "with its zone"),
         (
-            format!("-N {PAST} --directory-id={LISTED}"),
+            format!("-N {PAST} --directory-id={VOTER_ID}"),
             "cannot be used with",
         ),
     ] {
         let run = run_typed(context, &format!("--node-id=1 --log-dir=@/d {flags}"));
-        run.assert_code(2).assert_stderr_contains(why);
+        run.assert_code(2).assert_stderr_contains(message);
     }
     context.assert_unchanged(&before);
 }

@@ -2,6 +2,7 @@
 //! with a free-text cluster id.
 
 use krabka_format_core::meta_properties::KafkaMetaProperties;
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{CLUSTER, codes, run_typed};
 use krabka_format_tests::golden::{self, node_state, shell};
 use krabka_format_tests::schema::assert_valid;
@@ -12,21 +13,22 @@ const KAFKA: &str = "-g --kafka-layout -r4.3";
 const HYPHENATED: &str = "01020304-0506-0708-090a-0b0c0d0e0f10";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case(
-            "kafka_disks_are_accepted_if_a_node_accepts_them",
-            real_files,
-        )
-        .case("kafka_disks_of_zookeeper_need_their_migration", zookeeper)
-        .case("kafka_disks_get_a_cluster_id_that_is_text", text)
-        .case("kafka_disks_keep_a_hyphenated_id", hyphenated)
-        .case("kafka_disks_pass_on_text_beyond_ascii", beyond_ascii)
-        .case("kafka_disks_get_no_cluster_id_by_accident", accidents)
-        .case("kafka_disks_get_release_4_4_without_a_flag", release_4_4)
+    cases!(
+        suite,
+        [
+            kafka_disks_are_accepted_if_a_node_accepts_them,
+            reports_an_unmigrated_zookeeper_directory,
+            accepts_a_free_text_cluster_id,
+            kafka_disks_keep_a_hyphenated_id,
+            copies_a_non_ascii_cluster_id_to_a_new_directory,
+            refuses_a_cluster_id_that_is_clearly_a_mistake,
+            kafka_disks_get_release_4_4_without_a_flag,
+        ]
+    )
 }
 
-/// `java17.tsv` has what Kafka reads from each file. A node needs both ids.
-fn real_files(context: &Context) {
+/// `java17.tsv` lists the values that Kafka reads from each file. A node needs both ids.
+fn kafka_disks_are_accepted_if_a_node_accepts_them(context: &Context) {
     let mut accepted = 0;
     for row in golden::text("meta-properties/java17.tsv").lines() {
         let (name, read) = row.split_once('\t').expect("two columns");
@@ -50,7 +52,7 @@ fn real_files(context: &Context) {
     assert_eq!(accepted, 16);
 }
 
-fn zookeeper(context: &Context) {
+fn reports_an_unmigrated_zookeeper_directory(context: &Context) {
     node_state("meta-v0", context.dir());
     let directories = "--log-dir=@/d1,@/d2,@/d3";
     let rerun = format!("{KAFKA} --node-id=1 {directories}");
@@ -64,10 +66,8 @@ fn zookeeper(context: &Context) {
         .assert_code(0)
         .assert_stdout_contains("{broker.id=1, cluster.id=gTBb85_WRXu6oQgq-brTQw, ");
 
-    shell(
-        "rm -r d1/__cluster_metadata-0 d*/bootstrap.checkpoint",
-        context.dir(),
-    );
+    let script = "rm -r d1/__cluster_metadata-0 d*/bootstrap.checkpoint";
+    shell(script, context.dir());
     let run = run_typed(context, &rerun);
     run.assert_code(0).assert_stderr_contains("-stray");
     assert!(
@@ -79,7 +79,7 @@ fn zookeeper(context: &Context) {
         .assert_stdout_contains("[not-migrated]");
 }
 
-fn text(context: &Context) {
+fn accepts_a_free_text_cluster_id(context: &Context) {
     for id in [
         "my-cluster",
         "Mk3OEYBSD34fcwNTJEND",
@@ -108,12 +108,10 @@ fn text(context: &Context) {
         .assert_stdout_contains("as krabka requires");
 }
 
-fn hyphenated(context: &Context) {
+fn kafka_disks_keep_a_hyphenated_id(context: &Context) {
     let run = |directories| {
-        run_typed(
-            context,
-            &format!("{KAFKA} --node-id=1 -t {HYPHENATED} --log-dir={directories}"),
-        )
+        let line = format!("{KAFKA} --node-id=1 -t {HYPHENATED} --log-dir={directories}");
+        run_typed(context, &line)
     };
     run("@/new")
         .assert_code(0)
@@ -121,10 +119,8 @@ fn hyphenated(context: &Context) {
     run("@/new,@/added").assert_code(0);
     assert_eq!(context.meta_properties("added")["cluster.id"], CLUSTER);
 
-    shell(
-        &format!("sed -i s/{CLUSTER}/{HYPHENATED}/ new/meta.properties"),
-        context.dir(),
-    );
+    let script = format!("sed -i s/{CLUSTER}/{HYPHENATED}/ new/meta.properties");
+    shell(&script, context.dir());
     assert_eq!(codes(run("@/new,@/third").assert_code(0)), [""; 0]);
     assert_eq!(context.meta_properties("third")["cluster.id"], HYPHENATED);
     run("@/new,@/added").assert_code(3);
@@ -132,7 +128,7 @@ fn hyphenated(context: &Context) {
 }
 
 /// `Properties.load` reads each byte as a character of ISO 8859-1.
-fn beyond_ascii(context: &Context) {
+fn copies_a_non_ascii_cluster_id_to_a_new_directory(context: &Context) {
     context.write(
         "a/meta.properties",
         b"version=1\nnode.id=1\ncluster.id=caf\xc3\xa9\n",
@@ -144,7 +140,7 @@ fn beyond_ascii(context: &Context) {
     );
 }
 
-fn accidents(context: &Context) {
+fn refuses_a_cluster_id_that_is_clearly_a_mistake(context: &Context) {
     let directory = format!("--log-dir={}", context.path("a"));
     let before = context.tree();
     let credential = "SCRAM-SHA-256=[name=a,password=hunter2]";
@@ -172,7 +168,7 @@ fn accidents(context: &Context) {
 }
 
 /// The latest stable version of Kafka 4.4.0 is 4.4-IV2, with share.version 2.
-fn release_4_4(context: &Context) {
+fn kafka_disks_get_release_4_4_without_a_flag(context: &Context) {
     for (flags, exit) in [
         ("--kafka-layout -r4.4", 0),
         ("--kafka-layout -r4.4.0 -f share.version=2", 0),
@@ -182,10 +178,8 @@ fn release_4_4(context: &Context) {
         ("--kafka-layout -r4.3 -f share.version=2", 5),
         ("-r4.4", 5),
     ] {
-        let run = run_typed(
-            context,
-            &format!("--dry-run --node-id=1 --log-dir=@/a {flags}"),
-        );
+        let line = format!("--dry-run --node-id=1 --log-dir=@/a {flags}");
+        let run = run_typed(context, &line);
         assert_eq!(
             run.assert_code(exit).stdout.contains("4.4-IV2"),
             exit == 0,

@@ -1,8 +1,8 @@
-//! `--kafka-layout`, which writes the files from which a node of Apache Kafka
-//! starts.
+//! `--kafka-layout`, which writes the files from which a node of Apache Kafka starts.
 
 use krabka_format_core::records::MetadataRecord;
 use krabka_format_core::records::kafka::Snapshot;
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::suite::{Context, Suite};
@@ -16,14 +16,18 @@ const SAMPLE: &str = "MkU3OEVBNTcwNTJENDM2Qk";
 const CANONICAL: &str = "MkU3OEVBNTcwNTJENDM2Qg";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("kafka_layout_writes_kafkas_files", files)
-        .case("kafka_layout_keeps_the_spelling_of_a_cluster_id", spelling)
-        .case("kafka_layout_compares_cluster_ids_as_text", other_spelling)
-        .case("kafka_layout_needs_a_release", release)
-        .case("kafka_layout_finishes_an_unfinished_run", unfinished)
-        .case("names_kafka_layout_only_if_it_may_help", foreign)
-        .case("reports_another_layout_and_changes_nothing", other_layout)
+    cases!(
+        suite,
+        [
+            kafka_layout_writes_kafkas_files,
+            kafka_layout_keeps_the_spelling_of_a_cluster_id,
+            kafka_layout_compares_cluster_ids_as_text,
+            kafka_layout_needs_a_release,
+            kafka_layout_finishes_an_unfinished_run,
+            names_kafka_layout_only_if_it_may_help,
+            reports_another_layout_and_changes_nothing,
+        ]
+    )
 }
 
 fn run(context: &Context, flags: &[&str]) -> Run {
@@ -50,25 +54,25 @@ fn assert_files(context: &Context, expected: &[&str]) {
     assert_eq!(files, expected);
 }
 
-fn files(context: &Context) {
+fn kafka_layout_writes_kafkas_files(context: &Context) {
     let checkpoint = format!("a/{CHECKPOINT}");
-    let of_a_static_quorum = [
+    let static_files = [
         "a/bootstrap.checkpoint",
         "a/meta.properties",
         "b/meta.properties",
     ];
     for flags in [&[][..], &["--no-initial-controllers"]] {
         format(context, flags);
-        assert_files(context, &of_a_static_quorum);
+        assert_files(context, &static_files);
         for name in ["a", "b"] {
-            std::fs::remove_dir_all(context.dir().join(name)).expect("it was made");
+            std::fs::remove_dir_all(context.dir().join(name)).unwrap();
         }
     }
     let quorum = ["--standalone", "--controller-listener=h:9093"];
     format(context, &quorum);
     assert_files(
         context,
-        &[&[checkpoint.as_str()], &of_a_static_quorum[..]].concat(),
+        &[&[checkpoint.as_str()], &static_files[..]].concat(),
     );
 
     let tree = context.tree();
@@ -80,11 +84,11 @@ fn files(context: &Context) {
     assert_eq!(records("a/bootstrap.checkpoint").len(), 4);
 }
 
-fn spelling(context: &Context) {
-    let run_first = run(context, &["-r", "4.1", "-t", SAMPLE]);
-    run_first.assert_code(0).assert_stdout_contains(SAMPLE);
-    assert!(!run_first.stderr.contains("is written as"), "{run_first}");
-    std::fs::remove_dir_all(context.dir().join("b")).expect("it was made");
+fn kafka_layout_keeps_the_spelling_of_a_cluster_id(context: &Context) {
+    let first_run = run(context, &["-r", "4.1", "-t", SAMPLE]);
+    first_run.assert_code(0).assert_stdout_contains(SAMPLE);
+    assert!(!first_run.stderr.contains("is written as"), "{first_run}");
+    std::fs::remove_dir_all(context.dir().join("b")).unwrap();
     run(context, &["-r", "4.1", "--ignore-formatted"]).assert_code(0);
     for name in ["a", "b"] {
         assert_eq!(context.meta_properties(name)["cluster.id"], SAMPLE);
@@ -93,9 +97,9 @@ fn spelling(context: &Context) {
 
 /// Kafka's own formatter prints the same messages. A node of Apache Kafka does not start if its
 /// directories spell the cluster id differently.
-fn other_spelling(context: &Context) {
+fn kafka_layout_compares_cluster_ids_as_text(context: &Context) {
     run(context, &["-r", "4.1", "-t", SAMPLE]).assert_code(0);
-    let refused = |flags: &[&str], name: &str, expected: &str, read: &str| {
+    let assert_refused = |flags: &[&str], name: &str, expected: &str, read: &str| {
         let before = context.tree();
         let run = run(context, &[&["-r", "4.1", "-g"], flags].concat());
         let path = context.path(&format!("{name}/meta.properties"));
@@ -103,22 +107,22 @@ fn other_spelling(context: &Context) {
         run.assert_code(3).assert_stderr_contains(&line);
         context.assert_unchanged(&before);
     };
-    refused(&["-t", CANONICAL], "a", CANONICAL, SAMPLE);
+    assert_refused(&["-t", CANONICAL], "a", CANONICAL, SAMPLE);
     let path = context.dir().join("b/meta.properties");
     let text = std::fs::read_to_string(&path).expect("it was written");
     std::fs::write(&path, text.replace(SAMPLE, CANONICAL)).expect("it is written");
-    refused(&["-t", SAMPLE], "b", SAMPLE, CANONICAL);
-    refused(&[], "b", SAMPLE, CANONICAL);
+    assert_refused(&["-t", SAMPLE], "b", SAMPLE, CANONICAL);
+    assert_refused(&[], "b", SAMPLE, CANONICAL);
 }
 
-fn release(context: &Context) {
+fn kafka_layout_needs_a_release(context: &Context) {
     let run = run(context, &["-t", CLUSTER]);
     run.assert_code(2).assert_stdout("");
     run.assert_stderr_contains("--kafka-layout needs a version");
     assert_files(context, &[]);
 }
 
-fn unfinished(context: &Context) {
+fn kafka_layout_finishes_an_unfinished_run(context: &Context) {
     let invocation = context.invocation(&[
         "--node-id=1",
         &format!("--log-dir={}", context.path("a")),
@@ -135,11 +139,10 @@ fn unfinished(context: &Context) {
 
 /// Checks a `bootstrap.checkpoint` that no run left. With `--kafka-layout`, the run reads the file.
 /// Without this flag, the run checks only whether it is a regular file.
-fn foreign(context: &Context) {
+fn names_kafka_layout_only_if_it_may_help(context: &Context) {
     context.write("file/bootstrap.checkpoint", "hello");
     context.create("link");
-    std::os::unix::fs::symlink("nowhere", context.dir().join("link/bootstrap.checkpoint"))
-        .expect("a link is made");
+    std::os::unix::fs::symlink("nowhere", context.dir().join("link/bootstrap.checkpoint")).unwrap();
     let may_help = "If an interrupted format for Kafka left this file, pass --kafka-version to \
                     finish it. Otherwise, check the path, or move the file aside.";
     let cannot_help = "it holds bootstrap.checkpoint, which krabka-format did not write.";
@@ -154,7 +157,7 @@ fn foreign(context: &Context) {
     }
 }
 
-fn other_layout(context: &Context) {
+fn reports_another_layout_and_changes_nothing(context: &Context) {
     format(context, &[]);
     // A node has run since, so the note must not advise to empty the directory.
     context.write("a/__cluster_metadata-0/quorum-state", "{}");

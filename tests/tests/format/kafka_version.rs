@@ -1,6 +1,7 @@
 //! Compares a format with `--kafka-version` with the recorded results of each Kafka release's own
 //! tool.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{CLUSTER, codes, run_typed};
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::releases::{RecordedAnswer, recorded};
@@ -8,38 +9,42 @@ use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case(
-            "kafka_version_has_the_defaults_of_each_release",
-            |context| {
-                let mut rows = recorded();
-                rows.retain(|row| row.case.name == "plain-combined");
-                assert_eq!(compare(context, &rows), 10);
-            },
-        )
-        .case_in(
-            &[Form::Native],
-            "the table has hundreds of runs",
-            "slow_kafka_version_writes_and_refuses_as_each_release",
-            |context| assert!(compare(context, &recorded()) > 400),
-        )
-        .case("kafka_version_says_why_it_refuses", refusals)
-        .case("kafka_version_may_change_between_restarts", upgrade)
-        .case(
-            "kafka_version_is_suggested_in_place_of_krabkas",
-            suggestions,
-        )
+    cases!(
+        suite,
+        [
+            kafka_version_says_why_it_refuses,
+            kafka_version_may_change_between_restarts,
+            kafka_version_is_suggested_in_place_of_krabkas,
+        ]
+    )
+    .case(
+        "kafka_version_has_the_defaults_of_each_release",
+        |context| {
+            let mut rows = recorded();
+            rows.retain(|row| row.case.name == "plain-combined");
+            assert_eq!(assert_matches_recordings(context, &rows), 10);
+        },
+    )
+    .case_in(
+        &[Form::Native],
+        "the table has hundreds of runs",
+        "slow_kafka_version_writes_and_refuses_as_each_release",
+        |context| assert!(assert_matches_recordings(context, &recorded()) > 400),
+    )
 }
 
-/// Returns whether docs/reference/kafka-compatibility.md names this difference from the tool of a version.
+/// Returns whether docs/reference/kafka-compatibility.md names this difference from the tool of a
+/// version.
 fn is_documented(case: &str, version: &str) -> bool {
     let is_of_feature = case.contains(".version-") || case.contains("kraft-");
     is_of_feature && version < "3.9" || (case, version) == ("unstable-4.2", "4.1.1")
 }
 
-/// Asserts that each format has the recorded levels or is refused too. Returns their number.
-fn compare(context: &Context, rows: &[RecordedAnswer]) -> usize {
-    let (mut count, mut differences) = (0, Vec::new());
+/// Asserts that each format has the recorded levels or is refused too. Returns the number of
+/// formats.
+fn assert_matches_recordings(context: &Context, rows: &[RecordedAnswer]) -> usize {
+    let mut count = 0;
+    let mut differences = Vec::new();
     for RecordedAnswer {
         case,
         versions,
@@ -49,8 +54,8 @@ fn compare(context: &Context, rows: &[RecordedAnswer]) -> usize {
         let Some(flags) = case.as_flags() else {
             continue;
         };
-        let mut kafkas: Vec<&str> = answer.first.split(' ').collect();
-        kafkas.retain(|word| *word == "refused" || word.contains(".version="));
+        let mut expected: Vec<&str> = answer.first.split(' ').collect();
+        expected.retain(|word| *word == "refused" || word.contains(".version="));
         for version in versions {
             if case.differs_from(version) || is_documented(&case.name, version) {
                 continue;
@@ -58,10 +63,10 @@ fn compare(context: &Context, rows: &[RecordedAnswer]) -> usize {
             count += 1;
             let flags = flags.replace("~/", &format!("@/{count}"));
             let run = run_typed(context, &format!("--kafka-version {version} {flags}"));
-            let ours = levels(context, &format!("{count}a"));
-            if ours != kafkas {
+            let actual = levels(context, &format!("{count}a"));
+            if actual != expected {
                 differences.push(format!(
-                    "{version} {flags}: {ours:?}, not {kafkas:?} {}",
+                    "{version} {flags}: {actual:?}, not {expected:?} {}",
                     run.stderr
                 ));
             }
@@ -92,15 +97,13 @@ fn levels(context: &Context, directory: &str) -> Vec<String> {
 }
 
 fn format(context: &Context, flags: &str) -> Run {
-    run_typed(
-        context,
-        &format!("--log-dir @/d --node-id 1 -t {CLUSTER} {flags}"),
-    )
+    let line = format!("--log-dir @/d --node-id 1 -t {CLUSTER} {flags}");
+    run_typed(context, &line)
 }
 
-fn refusals(context: &Context) {
+fn kafka_version_says_why_it_refuses(context: &Context) {
     let before = context.tree();
-    for (flags, exit, words) in [
+    for (flags, exit, message) in [
         ("4.3.1 --krabka-version 1.1.6", 2, "cannot be used with"),
         ("4.3.1 --restore-from @/e", 2, "cannot be used with"),
         ("latest", 2, "such as 4.3.1"),
@@ -114,12 +117,12 @@ fn refusals(context: &Context) {
     ] {
         format(context, &format!("--kafka-version {flags}"))
             .assert_code(exit)
-            .assert_stderr_contains(words);
+            .assert_stderr_contains(message);
     }
     context.assert_unchanged(&before);
 }
 
-fn upgrade(context: &Context) {
+fn kafka_version_may_change_between_restarts(context: &Context) {
     format(context, "--kafka-version 5.0.0 -r 4.1").assert_code(0);
     let before = context.tree();
     for version in ["4.1.1 --kafka-layout", "8.1.0", "4.3.1", "4.99.0", "5.0.0"] {
@@ -129,7 +132,7 @@ fn upgrade(context: &Context) {
     context.assert_unchanged(&before);
 }
 
-fn suggestions(context: &Context) {
+fn kafka_version_is_suggested_in_place_of_krabkas(context: &Context) {
     for flag in [
         "kafka-verison",
         "kafkaversion",

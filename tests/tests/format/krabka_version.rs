@@ -1,35 +1,38 @@
 //! `--krabka-version` and `KRABKA_VERSION`. The levels and messages are those of the scenarios in
 //! krabka's own formatter, before and after release 4.4 became stable there.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{CLUSTER, codes, run_typed};
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("krabka_version_sets_the_default_release", default_release)
-        .case("krabka_version_has_the_levels_of_that_krabka", levels)
-        .case("krabka_version_is_named_after_a_refusal", note)
-        .case("krabka_version_comes_from_the_environment", variable)
-}
-
-fn format(context: &Context, name: &str, flags: &str) -> Run {
-    run_typed(
-        context,
-        &format!("--log-dir @/{name} --node-id 1 -t {CLUSTER} {flags}"),
+    cases!(
+        suite,
+        [
+            krabka_version_sets_the_default_release,
+            krabka_version_has_the_levels_of_that_krabka,
+            krabka_version_is_named_after_a_refusal,
+            krabka_version_comes_from_the_environment,
+        ]
     )
 }
 
+fn format(context: &Context, name: &str, flags: &str) -> Run {
+    let line = format!("--log-dir @/{name} --node-id 1 -t {CLUSTER} {flags}");
+    run_typed(context, &line)
+}
+
 /// Returns `metadata.version` and `share.version`.
-fn written(context: &Context, name: &str) -> Value {
+fn written_levels(context: &Context, name: &str) -> Value {
     let run = run_typed(context, &format!("info --json @/{name}"));
     let info: Value = serde_json::from_str(&run.assert_code(0).stdout).expect("JSON");
     let features = &info["metadata"]["features"];
     json!([features["metadata.version"], features["share.version"]])
 }
 
-fn default_release(context: &Context) {
+fn krabka_version_sets_the_default_release(context: &Context) {
     for (name, flags, levels) in [
         ("a", "", [30, 1]),
         ("b", "--krabka-version 1.1.5", [30, 1]),
@@ -43,11 +46,11 @@ fn default_release(context: &Context) {
         ),
     ] {
         format(context, name, flags).assert_code(0);
-        assert_eq!(written(context, name), json!(levels), "{flags}");
+        assert_eq!(written_levels(context, name), json!(levels), "{flags}");
     }
 }
 
-fn levels(context: &Context) {
+fn krabka_version_has_the_levels_of_that_krabka(context: &Context) {
     for (flags, exit, text) in [
         (
             "1.1.6 -f metadata.version=34",
@@ -73,7 +76,7 @@ fn levels(context: &Context) {
     }
 }
 
-fn note(context: &Context) {
+fn krabka_version_is_named_after_a_refusal(context: &Context) {
     for (flags, helps) in [
         ("-r 4.4", true),
         ("-r 4.4-IV2 --krabka-version 1.0.5", true),
@@ -89,8 +92,8 @@ fn note(context: &Context) {
     }
 }
 
-fn variable(context: &Context) {
-    let with = |value: &str, line: &str| {
+fn krabka_version_comes_from_the_environment(context: &Context) {
+    let run_with_version = |value: &str, line: &str| {
         let words = line
             .split(' ')
             .map(|word| word.replace("@/", &context.path("")));
@@ -100,7 +103,7 @@ fn variable(context: &Context) {
             .run()
             .assert_code(0);
     };
-    for (name, value, front, levels) in [
+    for (name, value, prefix, levels) in [
         ("a", "1.1.6", "--quiet", [33, 2]),
         ("b", "v1.1.6", "--codes format", [33, 2]),
         ("c", "1.1.6", "--krabka-version=1.0.5", [30, 1]),
@@ -108,11 +111,15 @@ fn variable(context: &Context) {
         ("e", "1.1.6", "--kafka-layout -r 4.3", [30, 1]),
         ("f", "1.1.6", "--kafka-version=4.3.1", [30, 1]),
     ] {
-        with(value, &format!("{front} --log-dir @/{name} --node-id 1"));
-        assert_eq!(written(context, name), json!(levels), "{value} {front}");
+        run_with_version(value, &format!("{prefix} --log-dir @/{name} --node-id 1"));
+        assert_eq!(
+            written_levels(context, name),
+            json!(levels),
+            "{value} {prefix}"
+        );
     }
-    with("1.1.6", "info --codes @/a");
-    with("1.1.6", "--version");
+    run_with_version("1.1.6", "info --codes @/a");
+    run_with_version("1.1.6", "--version");
     let misplaced = context.invocation(&["--json", "info", "d"]);
     let run = misplaced.variable("KRABKA_VERSION", "1.1.6").run();
     run.assert_code(2)

@@ -1,4 +1,5 @@
-//! The owners of what root formats (INV-16). `faults/system_calls/owners.rs` has the crashes.
+//! Tests who owns the files and directories that a format creates as root (INV-16).
+//! `faults/system_calls/owners.rs` has the crashes.
 
 use std::fs;
 use std::os::unix::fs::MetadataExt as _;
@@ -12,7 +13,7 @@ use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
-use crate::warnings::{assert_correct, assert_mistake};
+use crate::warnings::{assert_no_warning, assert_warns};
 
 const KAFKA: &str = "--kafka-version 4.3.1 --node-id 1 -g";
 const KRABKA: &str = "--krabka-version 1.0 --node-id 1 -g";
@@ -27,19 +28,28 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
     let root = require_root("only root can change owners");
     let forms = [Form::Native, Form::Sandboxed];
     let cases: [(&str, Case); 7] = [
-        ("new_entries_get_the_owner_of_the_volume", new_entries),
-        ("each_volume_has_its_own_owner", several_volumes),
-        ("existing_entries_keep_their_owner", existing_entries),
-        ("no_link_is_followed", links),
-        ("a_dry_run_names_the_owner", dry_run),
-        ("a_refusal_of_the_system_is_a_warning", refused),
-        ("a_node_that_is_locked_out_is_a_warning", locked_out),
+        (
+            "new_entries_get_the_owner_of_the_volume",
+            new_entries_get_the_owner_of_the_volume,
+        ),
+        ("each_volume_sets_its_owner", each_volume_sets_its_owner),
+        ("old_entries_keep_their_owner", old_entries_keep_their_owner),
+        ("no_link_is_followed", no_link_is_followed),
+        ("a_dry_run_names_the_owner", a_dry_run_names_the_owner),
+        ("a_denied_chown_is_a_warning", a_denied_chown_is_a_warning),
+        ("warns_of_a_locked_out_node", warns_of_a_locked_out_node),
     ];
     for (name, case) in cases {
         suite = suite.case_where(&root, &forms, "WASI has no owners", name, case);
     }
     let name = "the_library_sets_owners_only_on_request";
-    suite.case_where(&root, &[Form::Native], "a library", name, library)
+    suite.case_where(
+        &root,
+        &[Form::Native],
+        "a library",
+        name,
+        the_library_sets_owners_only_on_request,
+    )
 }
 
 fn owner(path: &Path) -> String {
@@ -62,7 +72,7 @@ fn create_volume(context: &Context, name: &str, owner: &str, mode: &str) {
     shell(&script, context.dir());
 }
 
-fn new_entries(context: &Context) {
+fn new_entries_get_the_owner_of_the_volume(context: &Context) {
     let mut number = 0;
     for layout in [KAFKA, KRABKA] {
         for mode in ["700", "1775", "2770"] {
@@ -71,26 +81,26 @@ fn new_entries(context: &Context) {
                 let volume = format!("v{number}");
                 create_volume(context, &volume, "1000:2000", mode);
                 let line = format!("{layout} {VOTER} --log-dir @/{volume}{below}");
-                assert_correct(context, &line);
+                assert_no_warning(context, &line);
                 assert_tree_belongs_to(&context.dir().join(volume), "1000:2000");
             }
         }
     }
 }
 
-fn several_volumes(context: &Context) {
+fn each_volume_sets_its_owner(context: &Context) {
     create_volume(context, "a", "1000:1000", "755");
     create_volume(context, "b", "1000:2000", "755");
     let directories = "--metadata-log-dir @/a/m --log-dir @/a/m/1,@/a/m/2,@/b/x/1,@/b/x/2";
-    assert_correct(context, &format!("{KAFKA} {VOTER} {directories}"));
+    assert_no_warning(context, &format!("{KAFKA} {VOTER} {directories}"));
     assert_tree_belongs_to(&context.dir().join("a"), "1000:1000");
     assert_tree_belongs_to(&context.dir().join("b"), "1000:2000");
 }
 
-fn existing_entries(context: &Context) {
+fn old_entries_keep_their_owner(context: &Context) {
     create_volume(context, "volume", "1000:1000", "755");
     shell("mkdir volume/lost+found; touch volume/file", context.dir());
-    assert_correct(context, &format!("{KAFKA} {VOTER} --log-dir @/volume/data"));
+    assert_no_warning(context, &format!("{KAFKA} {VOTER} --log-dir @/volume/data"));
     for name in [".", "volume/lost+found", "volume/file"] {
         assert_eq!(owner(&context.dir().join(name)), ROOT, "{name}");
     }
@@ -98,12 +108,12 @@ fn existing_entries(context: &Context) {
     // The nearest directory decides, even if it belongs to root.
     context.create("volume/of-root");
     let line = format!("{KAFKA} {VOTER} --log-dir @/volume/of-root/data");
-    assert_correct(context, &line);
+    assert_no_warning(context, &line);
     assert_tree_belongs_to(&context.dir().join("volume/of-root"), ROOT);
 }
 
 /// The owner of a volume can put a link in the place of anything that a format creates.
-fn links(context: &Context) {
+fn no_link_is_followed(context: &Context) {
     shell("mkdir target; touch file", context.dir());
     for (number, link) in [
         "ln -s ../target __cluster_metadata-0",
@@ -124,15 +134,13 @@ fn links(context: &Context) {
 
     create_volume(context, "volume", "1000:1000", "755");
     let temporary = krabka_format_formatter::layout::temporary_directory_name("data");
-    shell(
-        &format!("ln -s ../target volume/{temporary}"),
-        context.dir(),
-    );
+    let script = format!("ln -s ../target volume/{temporary}");
+    shell(&script, context.dir());
     run_typed(context, &format!("{KAFKA} --log-dir @/volume/data")).assert_code(4);
     assert_tree_belongs_to(&context.dir().join("target"), ROOT);
 }
 
-fn dry_run(context: &Context) {
+fn a_dry_run_names_the_owner(context: &Context) {
     create_volume(context, "volume", "1000:2000", "755");
     let before = context.tree();
     let line = format!("{KAFKA} --log-dir @/volume/data --strict --dry-run");
@@ -148,7 +156,7 @@ fn dry_run(context: &Context) {
 }
 
 /// A container often runs as root without `CAP_CHOWN`.
-fn refused(context: &Context) {
+fn a_denied_chown_is_a_warning(context: &Context) {
     create_volume(context, "volume", "1000:1000", "755");
     let run = |flags: &str| {
         invocation(context, &format!("{KAFKA} --log-dir @/volume/data{flags}"))
@@ -166,20 +174,20 @@ fn refused(context: &Context) {
     assert_tree_belongs_to(&context.dir().join("volume/data"), ROOT);
 }
 
-fn locked_out(context: &Context) {
+fn warns_of_a_locked_out_node(context: &Context) {
     // With `fsGroup`, the node's user is only a member of the volume's group.
     create_volume(context, "of-group", "0:1000", "2775");
     let line = format!("{KAFKA} --log-dir @/of-group/node");
-    assert_mistake(context, &line, "owner-mismatch");
+    assert_warns(context, &line, "owner-mismatch");
 
     // An added disk still belongs to root.
     create_volume(context, "d1", "1000:1000", "755");
-    assert_correct(context, &format!("{KAFKA} --log-dir @/d1"));
+    assert_no_warning(context, &format!("{KAFKA} --log-dir @/d1"));
     let line = format!("{KAFKA} --log-dir @/d1,@/d2");
-    assert_mistake(context, &line, "owner-mismatch");
+    assert_warns(context, &line, "owner-mismatch");
 }
 
-fn library(context: &Context) {
+fn the_library_sets_owners_only_on_request(context: &Context) {
     create_volume(context, "volume", "1000:1000", "755");
     let mut inheriting = RunOptions::default();
     inheriting.inherit_owner = true;

@@ -1,13 +1,14 @@
 //! Tests the warnings about stray quotes, invisible characters and unexpanded templates in flag
 //! values.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{CLUSTER, codes};
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::suite::{Context, Suite};
 
 const PASSWORD: &str = "Zx9qW7secret";
 
-/// Each row has a pattern for a value, and what the warning calls it.
+/// Each row has a pattern for a value, and a part of the expected warning.
 const MISTAKES: [(&str, &str); 11] = [
     ("'VALUE'", "quot"),
     ("“VALUE”", "quot"),
@@ -22,7 +23,7 @@ const MISTAKES: [(&str, &str); 11] = [
     ("${VALUE}", "variable"),
 ];
 
-/// Each row has a flag, its value with a placeholder, and a sound value for the placeholder.
+/// Each row has a flag, its value with a placeholder, and a valid value for the placeholder.
 const FIELDS: [[&str; 3]; 5] = [
     [
         "--add-scram",
@@ -48,16 +49,14 @@ const FIELDS: [[&str; 3]; 5] = [
 ];
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("pasted_text_is_a_warning_in_each_field", each_field)
-        .case(
-            "pasted_text_is_not_seen_in_unusual_passwords",
-            unusual_passwords,
-        )
-        .case(
-            "pasted_text_is_named_in_a_refused_credential",
-            refused_credentials,
-        )
+    cases!(
+        suite,
+        [
+            pasted_text_is_a_warning_in_each_field,
+            unusual_passwords_cause_no_warning,
+            pasted_text_is_named_in_a_refused_credential,
+        ]
+    )
 }
 
 fn format(context: &Context, flag: &str, value: &str, more: &[&str]) -> Run {
@@ -77,17 +76,17 @@ fn format(context: &Context, flag: &str, value: &str, more: &[&str]) -> Run {
     context.run(&words)
 }
 
-fn each_field(context: &Context) {
-    for [flag, template, sound] in FIELDS {
+fn pasted_text_is_a_warning_in_each_field(context: &Context) {
+    for [flag, template, valid] in FIELDS {
         format(
             context,
             flag,
-            &template.replace("FIELD", sound),
+            &template.replace("FIELD", valid),
             &["--strict"],
         )
         .assert_code(0);
         for (pattern, name) in MISTAKES {
-            let value = template.replace("FIELD", &pattern.replace("VALUE", sound));
+            let value = template.replace("FIELD", &pattern.replace("VALUE", valid));
             let run = format(context, flag, &value, &["--strict"]);
             run.assert_stderr_contains(name);
             // No format accepts a control character in a user name.
@@ -113,7 +112,7 @@ fn each_field(context: &Context) {
     }
 }
 
-fn unusual_passwords(context: &Context) {
+fn unusual_passwords_cause_no_warning(context: &Context) {
     for password in [
         "it's",
         "x7$Kq_2$(9z!m{{R",
@@ -129,7 +128,7 @@ fn unusual_passwords(context: &Context) {
     }
 }
 
-fn refused_credentials(context: &Context) {
+fn pasted_text_is_named_in_a_refused_credential(context: &Context) {
     let oversized = "# x\n".repeat(300_000);
     for (file, text) in [
         (

@@ -1,44 +1,36 @@
-//! Regression tests, one for each fault that was found by trying to break the program.
+//! Regression tests for redundant syncs, forged log lines and file names that are not UTF-8.
 
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt as _;
 
-use krabka_format_cli::{Inputs, Invocation};
 use krabka_format_core::format::plan;
 use krabka_format_core::log_directories::{Progress, apply, observe};
+use krabka_format_tests::cases;
 use krabka_format_tests::memory::SimulatedFilesystem;
-use krabka_format_tests::platform::Counting;
+use krabka_format_tests::platform::{Counting, invocation};
 use krabka_format_tests::suite::{Context, Suite};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .plain(
-            "syncs_a_parent_of_several_log_directories_once",
-            syncs_a_parent_of_several_log_directories_once,
-        )
-        .case(
-            "escapes_line_ends_in_arguments",
+    cases!(
+        suite,
+        [
             escapes_line_ends_in_arguments,
-        )
-        .case(
-            "refuses_a_name_that_is_not_utf_8_in_a_data_directory",
             refuses_a_name_that_is_not_utf_8_in_a_data_directory,
-        )
+        ]
+    )
+    .plain(
+        "syncs_a_parent_of_several_log_directories_once",
+        syncs_a_parent_of_several_log_directories_once,
+    )
 }
 
-/// Checks steps 1 to 3 of `docs/internals/durability.md`. Before the first rename, each directory that got a
-/// new directory or file is synced once.
+/// Checks steps 1 to 3 of `docs/internals/durability.md`. Before the first rename, each directory
+/// that got a new directory or file is synced once.
 fn syncs_a_parent_of_several_log_directories_once() {
     let disk = SimulatedFilesystem::new().directory("/data");
-    let arguments = "krabka-format --log-dir /data/a,/data/b/c,/data/b/d --node-id 1";
-    let inputs = Inputs {
-        arguments: arguments.split(' ').map(Into::into).collect(),
-        ..Inputs::default()
-    };
-    let Ok(Invocation::Format(invocation)) = Invocation::parse(&inputs) else {
-        panic!("the command line is refused");
-    };
-    let request = invocation.settings.check().unwrap();
+    let line = "--log-dir /data/a,/data/b/c,/data/b/d --node-id 1";
+    let arguments: Vec<&str> = line.split(' ').collect();
+    let request = invocation(&arguments).settings.check().unwrap();
     let survey = observe(&disk, request.log_directories(), request.layout()).unwrap();
     let plan = plan(&request, &survey, &mut Counting(0), 0).unwrap();
     apply(&plan.steps, &plan.places, &survey, &mut |_: &Progress| {}).unwrap();
@@ -78,10 +70,6 @@ fn refuses_a_name_that_is_not_utf_8_in_a_data_directory(context: &Context) {
     context.create("metadata");
     context.create("data");
     let name = OsStr::from_bytes(b"x\xff");
-    #[expect(
-        clippy::disallowed_methods,
-        reason = "the kit cannot write a name that is not UTF-8"
-    )]
     std::fs::write(context.dir().join("data").join(name), "").unwrap();
     let before = context.tree();
     let directories = format!("{},{}", context.path("metadata"), context.path("data"));

@@ -1,32 +1,32 @@
-//! `--json`, which prints the result of a run as a value for scripts.
-#![expect(
-    clippy::disallowed_methods,
-    reason = "the suite reads the written files"
-)]
+//! Tests the JSON report of `format --json`.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 
+use krabka_format_tests::cases;
+use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
-const CLUSTER: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
-
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("a_report_says_what_is_on_disk", on_disk)
-        .case("a_rerun_reports_that_nothing_changed", rerun)
-        .case("a_dry_run_reports_what_would_be_done", dry_run)
-        .case("a_refusal_reports_its_code", refused)
-        .case("a_failed_run_reports_what_it_left", failed)
+    cases!(
+        suite,
+        [
+            a_report_says_what_is_on_disk,
+            a_rerun_reports_that_nothing_changed,
+            a_dry_run_reports_what_would_be_done,
+            a_refusal_reports_its_code,
+            a_failed_run_reports_what_it_left,
+        ]
+    )
 }
 
 /// Parses the report, which must be the only line on standard output.
 #[track_caller]
-fn report(run: &Run) -> Value {
+fn parse_report(run: &Run) -> Value {
     let lines: Vec<&str> = run.stdout.lines().collect();
     let [line] = lines[..] else {
         panic!("there is not one line\n{run}")
@@ -76,7 +76,7 @@ fn assert_files(context: &Context, directory: &Value) {
     assert_eq!(found, files.len(), "{directory}");
 }
 
-fn on_disk(context: &Context) {
+fn a_report_says_what_is_on_disk(context: &Context) {
     let credential = "-SSCRAM-SHA-256=[name=alice,password=hunter2]";
     let entry = "--add-acl=principal=User:a,host=*,operation=All,permission=Allow,resource=Topic:t";
     let flags = [
@@ -87,92 +87,78 @@ fn on_disk(context: &Context) {
         credential,
         entry,
     ];
-    let formatted = run(context, &["m", "d"], &flags);
-    formatted.assert_code(0);
-    let said = report(&formatted);
+    let output = run(context, &["m", "d"], &flags);
+    output.assert_code(0);
+    let report = parse_report(&output);
+    assert_eq!(report["result"], "formatted");
+    assert_eq!(report["changed"], true);
+    assert_eq!(report["dryRun"], false);
+    assert_eq!(report["nodeId"], 1);
+    assert_eq!(report["clusterId"], CLUSTER);
+    assert_eq!(report["clusterIdSource"], "given");
+    assert_eq!(report["quorum"], "standalone");
+    assert_eq!(report["kraftVersion"], 1);
+    assert_eq!(report["features"]["metadata.version"], 30);
+    assert_eq!(report["metadataVersion"], "4.3-IV0");
     assert_eq!(
-        (&said["result"], &said["changed"], &said["dryRun"]),
-        (&json!("formatted"), &json!(true), &json!(false))
-    );
-    assert_eq!(
-        (&said["nodeId"], &said["clusterId"]),
-        (&json!(1), &json!(CLUSTER))
-    );
-    assert_eq!(said["clusterIdSource"], "given");
-    assert_eq!(
-        (&said["quorum"], &said["kraftVersion"]),
-        (&json!("standalone"), &json!(1))
-    );
-    assert_eq!(said["features"]["metadata.version"], 30);
-    assert_eq!(said["metadataVersion"], "4.3-IV0");
-    assert_eq!(
-        said["seeded"],
+        report["seeded"],
         json!({
             "records": 8,
             "credentials": [{"user": "alice", "mechanism": "SCRAM-SHA-256"}],
             "accessControlEntries": ["User:a"],
         })
     );
-    assert!(!formatted.stdout.contains("hunter2"), "{formatted}");
-    let directories = said["directories"].as_array().expect("directories");
+    assert!(!output.stdout.contains("hunter2"), "{output}");
+    let directories = report["directories"].as_array().expect("directories");
     assert_eq!(directories.len(), 2);
     for (directory, (name, role)) in directories
         .iter()
         .zip([("m", "dynamic-metadata-voter"), ("d", "data")])
     {
         assert_eq!(directory["path"], context.path(name));
-        assert_eq!(
-            (
-                &directory["role"],
-                &directory["before"],
-                &directory["after"]
-            ),
-            (&json!(role), &json!("absent"), &json!("formatted"))
-        );
+        assert_eq!(directory["role"], role);
+        assert_eq!(directory["before"], "absent");
+        assert_eq!(directory["after"], "formatted");
         let written = &context.meta_properties(name)["directory.id"];
         assert_eq!(directory["directoryId"], **written);
         assert_files(context, directory);
     }
-    let voter = &said["voters"][0];
+    let voter = &report["voters"][0];
     assert_eq!(voter["directoryId"], directories[0]["directoryId"]);
+    assert_eq!(voter["nodeId"], 1);
     assert_eq!(
-        (&voter["nodeId"], &voter["endpoint"]),
-        (
-            &json!(1),
-            &json!({"listener": "CONTROLLER", "host": "h1", "port": 9093})
-        )
+        voter["endpoint"],
+        json!({"listener": "CONTROLLER", "host": "h1", "port": 9093})
     );
 }
 
-fn rerun(context: &Context) {
+fn a_rerun_reports_that_nothing_changed(context: &Context) {
     run(context, &["d"], &[]).assert_code(0);
     let before = context.tree();
-    let again = run(context, &["d"], &["-g"]);
-    again.assert_code(0);
-    let said = report(&again);
-    assert_eq!(
-        (&said["result"], &said["changed"], &said["clusterIdSource"]),
-        (&json!("unchanged"), &json!(false), &json!("kept"))
-    );
-    assert_eq!(said["directories"][0]["before"], "formatted");
-    assert_eq!(said["directories"][0]["files"], json!([]));
+    let rerun = run(context, &["d"], &["-g"]);
+    rerun.assert_code(0);
+    let report = parse_report(&rerun);
+    assert_eq!(report["result"], "unchanged");
+    assert_eq!(report["changed"], false);
+    assert_eq!(report["clusterIdSource"], "kept");
+    assert_eq!(report["directories"][0]["before"], "formatted");
+    assert_eq!(report["directories"][0]["files"], json!([]));
     context.assert_unchanged(&before);
 }
 
-fn dry_run(context: &Context) {
-    let said = report(&run(context, &["d"], &["--dry-run", "-N"]));
-    assert_eq!(
-        (&said["result"], &said["changed"], &said["dryRun"]),
-        (&json!("planned"), &json!(false), &json!(true))
-    );
-    assert_eq!(said["notes"][0]["code"], "cluster-id-generated");
-    assert_eq!(said["directories"][0]["after"], "formatted");
-    let files = said["directories"][0]["files"].as_array().expect("files");
+fn a_dry_run_reports_what_would_be_done(context: &Context) {
+    let report = parse_report(&run(context, &["d"], &["--dry-run", "-N"]));
+    assert_eq!(report["result"], "planned");
+    assert_eq!(report["changed"], false);
+    assert_eq!(report["dryRun"], true);
+    assert_eq!(report["notes"][0]["code"], "cluster-id-generated");
+    assert_eq!(report["directories"][0]["after"], "formatted");
+    let files = report["directories"][0]["files"].as_array().expect("files");
     assert_eq!(files.len(), 4);
     assert!(!context.dir().join("d").exists());
 }
 
-fn refused(context: &Context) {
+fn a_refusal_reports_its_code(context: &Context) {
     run(context, &["d"], &["-t", CLUSTER]).assert_code(0);
     context.write("foreign/letter.txt", "");
     for (names, flags, code, exit_code, retry) in [
@@ -200,41 +186,29 @@ fn refused(context: &Context) {
     ] {
         let run = run(context, names, flags);
         run.assert_code(exit_code);
-        let said = report(&run);
-        assert_eq!(
-            (&said["result"], &said["changed"]),
-            (&json!("refused"), &json!(false))
-        );
-        let error = &said["error"];
+        let report = parse_report(&run);
+        assert_eq!(report["result"], "refused");
+        assert_eq!(report["changed"], false);
+        let error = &report["error"];
         assert_eq!(error["code"], code, "{run}");
-        assert_eq!(
-            (&error["exitCode"], &error["retry"]),
-            (&json!(exit_code), &json!(retry)),
-            "{run}"
-        );
+        assert_eq!(error["exitCode"], exit_code, "{run}");
+        assert_eq!(error["retry"], retry, "{run}");
         let message = error["message"].as_str().expect("a message");
         assert!(run.stderr.contains(message), "{run}");
     }
 }
 
-fn failed(context: &Context) {
+fn a_failed_run_reports_what_it_left(context: &Context) {
     let arguments = ["--json", "--node-id=1", "--log-dir", &context.path("d")];
     let run = context
         .invocation(&arguments)
         .failing_after("bootstrap.json")
         .run();
     run.assert_code(4);
-    let said = report(&run);
-    assert_eq!(
-        (&said["result"], &said["changed"]),
-        (&json!("failed"), &json!(true))
-    );
-    assert_eq!(said["error"]["code"], "injected");
-    assert_eq!(
-        (
-            &said["directories"][0]["before"],
-            &said["directories"][0]["after"]
-        ),
-        (&json!("absent"), &json!("interrupted"))
-    );
+    let report = parse_report(&run);
+    assert_eq!(report["result"], "failed");
+    assert_eq!(report["changed"], true);
+    assert_eq!(report["error"]["code"], "injected");
+    assert_eq!(report["directories"][0]["before"], "absent");
+    assert_eq!(report["directories"][0]["after"], "interrupted");
 }

@@ -1,6 +1,7 @@
 //! Tests repeating a format on formatted directories, as at a restart: what must be accepted, and
 //! that each refusal names the next step.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{codes, run_typed};
 use krabka_format_tests::golden::shell;
 use krabka_format_tests::suite::{Context, Suite};
@@ -8,23 +9,22 @@ use krabka_format_tests::suite::{Context, Suite};
 const FORMAT: &str = "--kafka-version v4.3.1 --strict -g --node-id 1";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("reruns_do_without_the_credentials_file", credentials_file)
-        .case("reruns_check_only_the_identity", only_the_identity)
-        .case(
-            "reruns_in_krabkas_layout_keep_the_specified_refusals",
-            specified_refusals,
-        )
-        .case("reruns_with_other_ids_name_the_next_step", other_ids)
-        .case("reruns_with_a_malformed_credential_get_an_example", example)
+    cases!(
+        suite,
+        [
+            reruns_do_not_need_the_credentials_file,
+            reruns_check_only_the_identity,
+            reruns_for_krabka_refuse_invalid_releases_and_voters,
+            reruns_with_other_ids_name_the_next_step,
+            reruns_with_a_malformed_credential_get_an_example,
+        ]
+    )
 }
 
-fn credentials_file(context: &Context) {
+fn reruns_do_not_need_the_credentials_file(context: &Context) {
     let run = |path| {
-        run_typed(
-            context,
-            &format!("{FORMAT} --add-scram-file @/users --log-dir @/{path}"),
-        )
+        let line = format!("{FORMAT} --add-scram-file @/users --log-dir @/{path}");
+        run_typed(context, &line)
     };
     context.write("users", "SCRAM-SHA-256=[name=alice,password=example]");
     run("d").assert_code(0);
@@ -41,7 +41,7 @@ fn credentials_file(context: &Context) {
     }
 }
 
-fn only_the_identity(context: &Context) {
+fn reruns_check_only_the_identity(context: &Context) {
     run_typed(context, &format!("{FORMAT} --log-dir @/d")).assert_code(0);
     let before = context.tree();
     for invalid in [
@@ -62,23 +62,17 @@ fn only_the_identity(context: &Context) {
         assert_eq!(codes(rerun.assert_code(0)), ["refusal-waived"], "{rerun}");
         let first = run("new");
         assert_ne!(first.code, 0, "{first}");
-        run_typed(
-            context,
-            &format!("{FORMAT} {invalid} --log-dir @/d -t other"),
-        )
-        .assert_code(3);
+        let line = format!("{FORMAT} {invalid} --log-dir @/d -t other");
+        run_typed(context, &line).assert_code(3);
     }
     run_typed(context, &format!("{FORMAT} --log-dir @/d --unknown")).assert_code(2);
-    // A new disk needs the guard, although it gets no bootstrap records.
-    run_typed(
-        context,
-        &format!("{FORMAT} --log-dir @/d,@/new --replaced-nodes 1;2"),
-    )
-    .assert_code(2);
+    // `--replaced-nodes` must be valid for a new disk, although the disk gets no bootstrap records.
+    let line = format!("{FORMAT} --log-dir @/d,@/new --replaced-nodes 1;2");
+    run_typed(context, &line).assert_code(2);
     context.assert_unchanged(&before);
 }
 
-fn specified_refusals(context: &Context) {
+fn reruns_for_krabka_refuse_invalid_releases_and_voters(context: &Context) {
     let format = "--krabka-version 1.0 -g --node-id 1 --log-dir @/d";
     run_typed(context, format).assert_code(0);
     for (flags, exit) in [
@@ -90,7 +84,7 @@ fn specified_refusals(context: &Context) {
     }
 }
 
-fn other_ids(context: &Context) {
+fn reruns_with_other_ids_name_the_next_step(context: &Context) {
     run_typed(context, &format!("{FORMAT} --log-dir @/d")).assert_code(0);
     run_typed(context, &format!("{FORMAT} --log-dir @/d -t other"))
         .assert_code(3)
@@ -103,7 +97,7 @@ fn other_ids(context: &Context) {
     .assert_stderr_contains("Do not remove");
 }
 
-fn example(context: &Context) {
+fn reruns_with_a_malformed_credential_get_an_example(context: &Context) {
     for line in [
         "hunter2",
         "SCRAM-SHA-256=[name=alice,password=a,hunter2]",

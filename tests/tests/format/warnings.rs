@@ -1,6 +1,7 @@
-//! The warnings of a format with flags, and `--strict`. `kafka_storage/warnings.rs` has
-//! `kafka-storage`.
+//! Tests the warnings of `format`, with `--strict` and `--ignore`. For those of `kafka-storage`,
+//! see `kafka_storage/warnings.rs`.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{CLUSTER, invocation};
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::golden::{shell, unpack};
@@ -13,21 +14,25 @@ const USER: &str = "-S SCRAM-SHA-256=[name=alice,password=example]";
 const OTHER_VOTER: &str = "-t one -I 2@c2:9093:MvDxzVmcRsaTz33bUuRU6A";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("warnings_about_an_unnamed_broker", unnamed_broker)
-        .case("warnings_about_arguments", arguments)
-        .case("warnings_spare_correct_arguments", correct_arguments)
-        .case("warnings_never_print_a_password", password)
-        .case("warnings_about_a_new_directory", new_directory)
-        .case("warnings_about_a_path_inside_the_node", inside)
-        .case("warnings_name_the_data_one_level_below", above)
-        .case("warnings_are_accepted_one_by_one", ignore)
-        .case("warnings_let_an_interrupted_format_finish", interrupted)
-        .case("warnings_are_predicted_by_check", check)
+    cases!(
+        suite,
+        [
+            warns_if_no_broker_version_is_given,
+            warns_about_suspicious_arguments,
+            does_not_warn_about_correct_arguments,
+            warnings_never_print_a_password,
+            warns_about_a_new_directory_of_a_used_node,
+            warns_about_a_path_inside_a_log_directory,
+            warnings_name_the_data_one_level_below,
+            each_warning_must_be_ignored_by_its_code,
+            finishes_an_interrupted_format_without_a_warning,
+            warnings_are_predicted_by_check,
+        ]
+    )
 }
 
 /// Runs a command line in an environment that names no version of krabka.
-fn typed(context: &Context, line: &str) -> Run {
+fn run_line(context: &Context, line: &str) -> Run {
     invocation(context, line)
         .variable("KRABKA_VERSION", "")
         .run()
@@ -54,24 +59,24 @@ fn warnings(run: &Run) -> Vec<String> {
     in_json
 }
 
-/// Asserts that `--strict` refuses a command line without writing, that `--ignore` accepts it, that a
-/// plain run only warns, and that `--strict` then lets the node restart.
+/// Asserts that `--strict` refuses a command line without writing, that `--ignore` accepts it, that
+/// a plain run only warns, and that `--strict` then lets the node restart.
 #[track_caller]
-pub(crate) fn assert_mistake(context: &Context, line: &str, code: &str) {
-    let run = |flags: &str| typed(context, &format!("{line} --json {flags}"));
+pub(crate) fn assert_warns(context: &Context, line: &str, code: &str) {
+    let run = |flags: &str| run_line(context, &format!("{line} --json {flags}"));
     let before = context.tree();
     let new_disk = "Check the mounts. If the disk is new, pass --replaced-nodes 1";
-    let way_out = match code.strip_prefix("new-directory") {
+    let advice = match code.strip_prefix("new-directory") {
         None => format!("--ignore {code}"),
         Some("") => format!("nothing was written. {new_disk}"),
         Some(others) => format!("--ignore {}. {new_disk}", others.trim_start_matches(',')),
     };
     for flags in ["--strict", "--strict --dry-run"] {
-        let refused = run(flags);
-        refused
+        let refusal = run(flags);
+        refusal
             .assert_code(3)
-            .assert_stderr_contains(&format!("{way_out}. [strict-refusal]"));
-        assert_eq!(warnings(&refused).join(","), code, "{refused}");
+            .assert_stderr_contains(&format!("{advice}. [strict-refusal]"));
+        assert_eq!(warnings(&refusal).join(","), code, "{refusal}");
     }
     run(&format!("--strict --dry-run --ignore {code}")).assert_code(0);
     context.assert_unchanged(&before);
@@ -82,22 +87,22 @@ pub(crate) fn assert_mistake(context: &Context, line: &str, code: &str) {
 }
 
 #[track_caller]
-pub(crate) fn assert_correct(context: &Context, line: &str) {
-    let run = typed(context, &format!("{line} --json --strict"));
+pub(crate) fn assert_no_warning(context: &Context, line: &str) {
+    let run = run_line(context, &format!("{line} --json --strict"));
     run.assert_code(0)
         .assert_stdout_contains("\"result\":\"formatted\"");
     assert_eq!(warnings(&run), [""; 0], "{run}");
 }
 
-fn unnamed_broker(context: &Context) {
+fn warns_if_no_broker_version_is_given(context: &Context) {
     let line = format!("--node-id 1 -g -r 4.1 {USER} --log-dir");
-    assert_mistake(context, &format!("{line} @/a"), "formatted-for");
-    assert_correct(context, &format!("{line} @/a,@/added"));
-    assert_correct(context, &format!("{line} @/b --krabka-version 1.0"));
-    assert_correct(context, &format!("{line} @/c --kafka-layout"));
+    assert_warns(context, &format!("{line} @/a"), "formatted-for");
+    assert_no_warning(context, &format!("{line} @/a,@/added"));
+    assert_no_warning(context, &format!("{line} @/b --krabka-version 1.0"));
+    assert_no_warning(context, &format!("{line} @/c --kafka-layout"));
 }
 
-fn arguments(context: &Context) {
+fn warns_about_suspicious_arguments(context: &Context) {
     let acl = "--add-acl host=*,operation=All,permission=Allow,resource=Topic:t,principal=";
     let rows = [
         ("-t prod-$(ENV)", "unexpanded-variable"),
@@ -131,7 +136,7 @@ fn arguments(context: &Context) {
         ),
     ];
     for (number, (flags, code)) in rows.into_iter().enumerate() {
-        assert_mistake(
+        assert_warns(
             context,
             &format!("{KAFKA} --log-dir @/{number} {flags}"),
             code,
@@ -139,7 +144,7 @@ fn arguments(context: &Context) {
     }
 }
 
-fn correct_arguments(context: &Context) {
+fn does_not_warn_about_correct_arguments(context: &Context) {
     let rows = [
         "-t my-cluster",
         "-t 4L6g3nShT-eMCtK--X86sw -N",
@@ -151,18 +156,16 @@ fn correct_arguments(context: &Context) {
         "--replaced-nodes $(REPLACED)",
     ];
     for (number, flags) in rows.into_iter().enumerate() {
-        assert_correct(context, &format!("{KAFKA} --log-dir @/{number} {flags}"));
+        assert_no_warning(context, &format!("{KAFKA} --log-dir @/{number} {flags}"));
     }
 }
 
-fn password(context: &Context) {
+fn warnings_never_print_a_password(context: &Context) {
     let credential = "SCRAM-SHA-256=[name=alice,password=hunter$(SUFFIX)]";
     context.write("users", credential);
     for flag in [&format!("-S {credential}"), "--add-scram-file @/users"] {
-        let run = typed(
-            context,
-            &format!("{KAFKA} --log-dir @/d --strict --json {flag}"),
-        );
+        let line = format!("{KAFKA} --log-dir @/d --strict --json {flag}");
+        let run = run_line(context, &line);
         assert_eq!(warnings(run.assert_code(3)), ["unexpanded-variable"]);
         let printed = format!("{}{}", run.stdout, run.stderr);
         assert!(
@@ -172,67 +175,59 @@ fn password(context: &Context) {
     }
 }
 
-fn new_directory(context: &Context) {
+fn warns_about_a_new_directory_of_a_used_node(context: &Context) {
     unpack("node-states/base.tar.gz", context.dir());
     context.create("mount-point");
     let data_disk = format!("{KAFKA} --log-dir @/d1,@/mount-point");
-    typed(context, &format!("{data_disk} --strict --replaced-nodes 2")).assert_code(3);
-    assert_mistake(context, &data_disk, "new-directory");
-    assert_mistake(
+    run_line(context, &format!("{data_disk} --strict --replaced-nodes 2")).assert_code(3);
+    assert_warns(context, &data_disk, "new-directory");
+    assert_warns(
         context,
         &format!("{KAFKA} --log-dir @/metadata,@/d2"),
         "new-directory,metadata-log-missing",
     );
-    assert_correct(
-        context,
-        &format!("{KAFKA} --log-dir @/d1,@/d2,@/d3 --replaced-nodes 1"),
-    );
+    let line = format!("{KAFKA} --log-dir @/d1,@/d2,@/d3 --replaced-nodes 1");
+    assert_no_warning(context, &line);
 
     // A controller leaves nothing but its metadata log.
-    shell(
-        "mkdir c; cp -r d1/meta.properties d1/__cluster_metadata-0 c",
-        context.dir(),
-    );
-    assert_mistake(
+    let script = "mkdir c; cp -r d1/meta.properties d1/__cluster_metadata-0 c";
+    shell(script, context.dir());
+    assert_warns(
         context,
         &format!("{KAFKA} --log-dir @/c,@/c2"),
         "new-directory",
     );
 }
 
-fn inside(context: &Context) {
+fn warns_about_a_path_inside_a_log_directory(context: &Context) {
     unpack("node-states/base.tar.gz", context.dir());
     let line = format!("{KAFKA} --log-dir @/d1/node");
-    typed(context, &format!("{line} --dry-run")).assert_stderr_contains("starts empty");
-    assert_mistake(context, &line, "inside-log-directory");
+    run_line(context, &format!("{line} --dry-run")).assert_stderr_contains("starts empty");
+    assert_warns(context, &line, "inside-log-directory");
 
     // Kafka starts with data directories inside a separate metadata log directory.
     let nested = format!("{KAFKA} --metadata-log-dir @/m --log-dir @/m/a");
-    assert_correct(context, &nested);
-    assert_correct(context, &format!("{nested},@/m/b"));
+    assert_no_warning(context, &nested);
+    assert_no_warning(context, &format!("{nested},@/m/b"));
 }
 
-fn above(context: &Context) {
+fn warnings_name_the_data_one_level_below(context: &Context) {
     unpack("node-states/base.tar.gz", context.dir());
     // The second name looks like that of a partition.
-    shell(
-        "mkdir -p a/lost+found b; mv d1 a/kafka; mv d2 b/kafka-0",
-        context.dir(),
-    );
+    let script = "mkdir -p a/lost+found b; mv d1 a/kafka; mv d2 b/kafka-0";
+    shell(script, context.dir());
     for (volume, data) in [("a", "a/kafka"), ("b", "b/kafka-0")] {
-        let run = typed(context, &format!("{KAFKA} --log-dir @/{volume}"));
+        let run = run_line(context, &format!("{KAFKA} --log-dir @/{volume}"));
         let place = format!("one level below, in {}.", context.path(data));
         run.assert_code(3).assert_stderr_contains(&place);
         assert!(!run.stderr.contains("move "), "{run}");
     }
 }
 
-fn ignore(context: &Context) {
+fn each_warning_must_be_ignored_by_its_code(context: &Context) {
     let run = |flags| {
-        typed(
-            context,
-            &format!("--node-id 1 --log-dir @/$DATA --strict {flags}"),
-        )
+        let line = format!("--node-id 1 --log-dir @/$DATA --strict {flags}");
+        run_line(context, &line)
     };
     run("--ignore formatted-for")
         .assert_code(3)
@@ -242,18 +237,16 @@ fn ignore(context: &Context) {
     run("--ignore formatted-for,unexpanded-variable").assert_code(0);
 }
 
-/// INV-2: a directory that the first attempt has published is not that of a node that has run.
-fn interrupted(context: &Context) {
+/// INV-2: a directory that the first attempt has published must not count as used by a node.
+fn finishes_an_interrupted_format_without_a_warning(context: &Context) {
     let line = format!("{KAFKA} --log-dir @/d1,@/d2 -s --controller-listener c1:9093");
-    assert_correct(context, &line);
-    shell(
-        "mv d1/meta.properties d1/meta.properties.tmp",
-        context.dir(),
-    );
-    assert_correct(context, &line);
+    assert_no_warning(context, &line);
+    let script = "mv d1/meta.properties d1/meta.properties.tmp";
+    shell(script, context.dir());
+    assert_no_warning(context, &line);
 }
 
-fn check(context: &Context) {
+fn warnings_are_predicted_by_check(context: &Context) {
     for (flags, exit_code) in [
         ("--log-dir /d", 0),
         ("--log-dir /d --strict", 3),
@@ -262,7 +255,7 @@ fn check(context: &Context) {
         ("--log-dir '/$(DATA)' --strict --kafka-version 4.3.1", 3),
     ] {
         context.write("nodes", format!("--node-id 1 {flags}\n"));
-        let run = typed(context, "check --json @/nodes");
+        let run = run_line(context, "check --json @/nodes");
         run.assert_code(exit_code);
         assert_eq!(
             run.stdout.contains("strict-refusal"),

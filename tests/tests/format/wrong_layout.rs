@@ -1,6 +1,7 @@
 //! Tests the diagnosis of directories that were formatted for krabka, but are used by Apache Kafka.
 //! `layouts.rs` in `tests/kafka` does the same with real nodes.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{CLUSTER, run_typed};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
@@ -10,15 +11,16 @@ const USER: &str = "--add-scram SCRAM-SHA-256=[name=alice,password=example]";
 const STANDALONE: &str = "--standalone --controller-listener c1:9093";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("broker_kafka_loses_what_was_seeded_for_krabka", first_start)
-        .case(
-            "broker_kafka_is_asked_about_when_the_flag_comes_late",
-            late_flag,
-        )
+    cases!(
+        suite,
+        [
+            doctor_names_the_bootstrap_records_that_kafka_ignores,
+            a_rerun_with_kafka_layout_suggests_doctor,
+        ]
+    )
 }
 
-fn first_start(context: &Context) {
+fn doctor_names_the_bootstrap_records_that_kafka_ignores(context: &Context) {
     for (name, flags) in [
         ("static", format!("-r 3.9 {USER}")),
         ("dynamic", format!("-r 3.9 {USER} {STANDALONE}")),
@@ -27,13 +29,10 @@ fn first_start(context: &Context) {
         ("features", String::new()),
         ("kafkas", format!("-r 3.9 {USER} --kafka-layout")),
     ] {
-        run_typed(
-            context,
-            &format!("--log-dir @/{name} --node-id 1 -t {CLUSTER} {flags}"),
-        )
-        .assert_code(0);
+        let line = format!("--log-dir @/{name} --node-id 1 -t {CLUSTER} {flags}");
+        run_typed(context, &line).assert_code(0);
     }
-    for (name, flags, verdict, words) in [
+    for (name, flags, verdict, expected) in [
         (
             "static",
             "--kafka-version 3.9.1",
@@ -75,23 +74,21 @@ fn first_start(context: &Context) {
         ),
         ("kafkas", "--kafka-version 4.3.1", "starts", ""),
     ] {
-        let run = run_typed(
-            context,
-            &format!("doctor --json --log-dir @/{name} {flags}"),
-        );
-        let answer: Value = serde_json::from_str(&run.stdout).expect("JSON");
-        assert_valid("doctor", &answer);
-        assert_eq!(answer["verdict"], verdict, "{name} {flags}: {answer:#}");
+        let line = format!("doctor --json --log-dir @/{name} {flags}");
+        let run = run_typed(context, &line);
+        let report: Value = serde_json::from_str(&run.stdout).expect("JSON");
+        assert_valid("doctor", &report);
+        assert_eq!(report["verdict"], verdict, "{name} {flags}: {report:#}");
         if verdict != "starts" {
-            let finding = &answer["findings"][0];
+            let finding = &report["findings"][0];
             let message = finding["message"].as_str().expect("a text");
             assert_eq!(finding["code"], "seed-lost");
-            assert!(message.contains(words), "{name} {flags}: {message}");
+            assert!(message.contains(expected), "{name} {flags}: {message}");
         }
     }
 }
 
-fn late_flag(context: &Context) {
+fn a_rerun_with_kafka_layout_suggests_doctor(context: &Context) {
     let format = format!("--log-dir @/d --node-id 1 -t {CLUSTER} -g -r 4.3");
     run_typed(context, &format).assert_code(0);
     run_typed(context, &format!("{format} --kafka-layout"))

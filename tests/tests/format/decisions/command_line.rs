@@ -1,13 +1,14 @@
-//! The flags, and how a command line is parsed.
+//! Tests the flags of `format`, its usage errors and its help text.
 
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStringExt as _;
 
-use krabka_format_tests::forms::Form;
+use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::suite::{Context, Suite};
 
 use super::support::{
-    CLUSTER, DIRECTORY, OTHER_DIRECTORY, OURS, causes, formatting, node, refused, refused_line, run,
+    CLUSTER, DIRECTORY, HOST_FORMS, OTHER_DIRECTORY, assert_line_refused, assert_refused,
+    error_lines, node_arguments, progress_lines, run,
 };
 
 pub(crate) fn cases(suite: Suite) -> Suite {
@@ -32,29 +33,30 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case(
             "log_dir_entries_are_trimmed_and_empty_ones_dropped",
             |context| {
-                let (a, b) = (context.path("a"), context.path("b"));
+                let a = context.path("a");
+                let b = context.path("b");
                 let list = format!(" {a}\t,, \t ,  {b} ,");
                 let run = context.run(&["--node-id", "1", "--log-dir", &list, "--log-dir", " "]);
                 assert_formats(context, &run, &["a", "b"]);
             },
         )
-        // Kafka trims only ASCII blanks.
-        .case("a_blank_beyond_ascii_is_part_of_a_name", |context| {
+        // Kafka trims only ASCII whitespace.
+        .case("non_ascii_whitespace_is_part_of_a_name", |context| {
             let run = run(context, &["a\u{3000}"], &[]);
             assert_formats(context, &run, &["a\u{3000}"]);
         })
         .case("an_empty_log_dir_exits_2", |context| {
             for list in ["", " ", ",", " ,\t, "] {
                 let list = format!("--log-dir={list}");
-                refused_line(context, &["--node-id", "1", &list], 2);
+                assert_line_refused(context, &["--node-id", "1", &list], 2);
                 let metadata = format!("--metadata-log-dir={}", context.path("m"));
-                refused_line(context, &["--node-id", "1", &list, &metadata], 2);
+                assert_line_refused(context, &["--node-id", "1", &list, &metadata], 2);
             }
         });
-    usage(flags(suite))
+    usage_cases(flag_cases(suite))
 }
 
-fn flags(suite: Suite) -> Suite {
+fn flag_cases(suite: Suite) -> Suite {
     suite
         .case("treats_each_short_flag_like_its_long_form", |context| {
             let voter = format!("1@h:9093:{DIRECTORY}");
@@ -72,8 +74,11 @@ fn flags(suite: Suite) -> Suite {
                 (&["-I", &voter], &["--initial-controllers", &voter]),
                 (&["-N"], &["--no-initial-controllers"]),
             ] {
-                let dry = |flags: &[&str]| run(context, &["d"], &[flags, &["--dry-run"]].concat());
-                let (short, long, without) = (dry(short), dry(long), dry(&[]));
+                let dry_run =
+                    |flags: &[&str]| run(context, &["d"], &[flags, &["--dry-run"]].concat());
+                let short = dry_run(short);
+                let long = dry_run(long);
+                let without = dry_run(&[]);
                 short.assert_code(0).assert_stdout(&long.stdout);
                 assert_ne!(
                     long.stdout, without.stdout,
@@ -169,7 +174,7 @@ fn flags(suite: Suite) -> Suite {
         )
 }
 
-fn usage(suite: Suite) -> Suite {
+fn usage_cases(suite: Suite) -> Suite {
     suite
         .case("a_repeated_single_valued_flag_exits_2", |context| {
             let metadata = format!("--metadata-log-dir={}", context.path("m"));
@@ -182,11 +187,11 @@ fn usage(suite: Suite) -> Suite {
                 "--controller-listener-name=C",
                 &metadata,
             ] {
-                let line = node(context, &["d"], &[]);
+                let line = node_arguments(context, &["d"], &[]);
                 let mut line: Vec<&str> = line.iter().map(String::as_str).collect();
                 line.retain(|argument| *argument != flag);
                 let name = flag.split_once('=').map_or(flag, |(name, _)| name);
-                let run = refused_line(context, &[&line[..], &[flag, flag]].concat(), 2);
+                let run = assert_line_refused(context, &[&line[..], &[flag, flag]].concat(), 2);
                 run.assert_stderr_contains(name);
                 assert!(run.stderr.contains("multiple times"), "{run}");
             }
@@ -198,7 +203,7 @@ fn usage(suite: Suite) -> Suite {
                     [format!("-t{CLUSTER}"), format!("--cluster-id={CLUSTER}")],
                     ["-r4.3".to_owned(), "--release-version=4.3".to_owned()],
                 ] {
-                    refused(context, &["d"], &[&one, &other], 2);
+                    assert_refused(context, &["d"], &[&one, &other], 2);
                 }
             },
         )
@@ -208,44 +213,45 @@ fn usage(suite: Suite) -> Suite {
         })
         .case("a_feature_that_is_repeated_exits_5", |context| {
             let levels = ["-f", "group.version=0", "-f", "group.version=1"];
-            let run = refused(context, &["d"], &levels, 5);
+            let run = assert_refused(context, &["d"], &levels, 5);
             assert_eq!(
-                causes(&run),
+                error_lines(&run),
                 ["feature group.version specified more than once"]
             );
         })
         .case("the_three_quorum_flags_exclude_each_other", |context| {
             let voter = format!("-I1@h:9093:{OTHER_DIRECTORY}");
-            let (standalone, none) = ("--standalone", "--no-initial-controllers");
+            let standalone = "--standalone";
+            let none = "--no-initial-controllers";
             for flags in [
                 &[standalone, &voter][..],
                 &[standalone, none],
                 &[none, &voter],
                 &[standalone, none, &voter],
             ] {
-                let more = [flags, &["--controller-listener=h:9093"]].concat();
-                let run = refused(context, &["d"], &more, 2);
+                let extra = [flags, &["--controller-listener=h:9093"]].concat();
+                let run = assert_refused(context, &["d"], &extra, 2);
                 run.assert_stderr_contains("cannot be used with");
             }
         })
         .case("standalone_needs_a_controller_listener", |context| {
-            let run = refused(context, &["d"], &["--standalone"], 2);
+            let run = assert_refused(context, &["d"], &["--standalone"], 2);
             run.assert_stderr_contains("--controller-listener");
         })
         .case("node_id_and_log_dir_are_required", |context| {
             let directory = format!("--log-dir={}", context.path("d"));
-            refused_line(context, &[&directory], 2).assert_stderr_contains("--node-id");
-            refused_line(context, &["--node-id=1"], 2).assert_stderr_contains("--log-dir");
+            assert_line_refused(context, &[&directory], 2).assert_stderr_contains("--node-id");
+            assert_line_refused(context, &["--node-id=1"], 2).assert_stderr_contains("--log-dir");
         })
         .case("refuses_the_flag_config", |context| {
-            let run = refused(context, &["d"], &["--config", "server.properties"], 2);
+            let run = assert_refused(context, &["d"], &["--config", "server.properties"], 2);
             run.assert_stderr_contains("--config");
         })
         .case_in(
-            &OURS,
+            &HOST_FORMS,
             "a foreign runtime's launcher decodes its arguments",
             "an_argument_that_is_not_utf_8_exits_2",
-            not_utf_8,
+            an_argument_that_is_not_utf_8_exits_2,
         )
         .case("help_says_which_files_are_written_where", |context| {
             let run = help(context);
@@ -322,7 +328,10 @@ fn usage(suite: Suite) -> Suite {
                 help.assert_stdout_contains(&format!("{short}, --"));
             }
         })
-        .case("help_has_a_working_example_of_each_quorum_mode", examples)
+        .case(
+            "help_has_a_working_example_of_each_quorum_mode",
+            help_has_a_working_example_of_each_quorum_mode,
+        )
         .case("version_prints_the_version_of_the_package", |context| {
             for flag in ["--version", "-V"] {
                 let version = concat!("krabka-format ", env!("CARGO_PKG_VERSION"));
@@ -334,7 +343,7 @@ fn usage(suite: Suite) -> Suite {
         })
 }
 
-fn help(context: &Context) -> krabka_format_tests::forms::Run {
+fn help(context: &Context) -> Run {
     let run = context.run(&["--help"]);
     run.assert_code(0).assert_stderr("");
     run
@@ -344,7 +353,7 @@ const VOTERS: &str = "1@host1:9093:4znU-ou9Taa06bmEJxsjnw,2@host2:9093:MvDxzVmcR
 
 /// Runs the examples of the help text as dry runs, below the directory of the
 /// case. Variables are replaced as in a shell.
-fn examples(context: &Context) {
+fn help_has_a_working_example_of_each_quorum_mode(context: &Context) {
     let help = help(context).stdout.replace("\\\n", "");
     let help = help.replace("\"$CLUSTER_ID\"", CLUSTER);
     let help = help.replace("\"$VOTERS\"", VOTERS);
@@ -372,7 +381,7 @@ fn examples(context: &Context) {
     );
 }
 
-fn not_utf_8(context: &Context) {
+fn an_argument_that_is_not_utf_8_exits_2(context: &Context) {
     let text = |bytes: &[u8]| OsString::from_vec(bytes.to_vec());
     for arguments in [
         &[text(b"--log-dir=d\xff"), text(b"--node-id=1")][..],
@@ -401,7 +410,7 @@ fn not_utf_8(context: &Context) {
 /// Asserts that these directories were formatted in this order, and that the
 /// first is the metadata log directory.
 #[track_caller]
-fn assert_formats(context: &Context, run: &krabka_format_tests::forms::Run, names: &[&str]) {
+fn assert_formats(context: &Context, run: &Run, names: &[&str]) {
     run.assert_code(0);
     let mut kinds = std::iter::once("metadata").chain(std::iter::repeat("data"));
     let expected: Vec<String> = names
@@ -414,5 +423,5 @@ fn assert_formats(context: &Context, run: &krabka_format_tests::forms::Run, name
             )
         })
         .collect();
-    assert_eq!(formatting(run), expected, "{run}");
+    assert_eq!(progress_lines(run), expected, "{run}");
 }

@@ -1,4 +1,4 @@
-//! The dry run, which reports what the real run does, and changes nothing.
+//! Tests that a dry run predicts the real run, and changes nothing.
 
 use std::collections::BTreeMap;
 
@@ -8,31 +8,39 @@ use krabka_format_tests::forms::Run;
 use krabka_format_tests::suite::{Context, Suite};
 
 use super::support::{
-    CLUSTER, DIRECTORY, GIVEN, OTHER_DIRECTORY, State, bytes, causes, marker, node, properties,
+    CLUSTER, DIRECTORY, FIXTURES, OTHER_DIRECTORY, State, error_lines, node_arguments, properties,
+    read_file, write_marker,
 };
 
-/// The time of the two runs that [`dry_then_real`] compares.
+/// The time of the two runs that [`assert_dry_run_matches`] compares.
 const NOW: i64 = 1_796_000_000;
 
 pub(crate) fn cases(mut suite: Suite) -> Suite {
-    for given in &GIVEN {
-        let name = format!("a_dry_run_reports_the_state_of_{}", given.name);
+    for fixture in &FIXTURES {
+        let name = format!("a_dry_run_reports_the_state_of_{}", fixture.name);
         suite = suite.case(&name, |context| {
-            given.make(context, "d");
-            let dry = dry_then_real(context, &["d"], &[]);
-            dry.assert_code(given.state.code());
-            dry.assert_stdout_contains(&state_line(context, given.state));
+            fixture.make(context, "d");
+            let dry = assert_dry_run_matches(context, &["d"], &[]);
+            dry.assert_code(fixture.state.code());
+            dry.assert_stdout_contains(&state_line(context, fixture.state));
         });
-        let name = format!("a_dry_run_reports_the_state_of_{}_among_others", given.name);
+        let name = format!(
+            "a_dry_run_reports_the_state_of_{}_among_others",
+            fixture.name
+        );
         suite = suite.case(&name, |context| {
-            given.make(context, "d");
-            let dry = dry_then_real(context, &["m", "d"], &["--ignore-formatted"]);
-            let code = if given.state == State::Foreign { 3 } else { 0 };
+            fixture.make(context, "d");
+            let dry = assert_dry_run_matches(context, &["m", "d"], &["--ignore-formatted"]);
+            let code = if fixture.state == State::Foreign {
+                3
+            } else {
+                0
+            };
             dry.assert_code(code);
-            dry.assert_stdout_contains(&state_line(context, given.state));
+            dry.assert_stdout_contains(&state_line(context, fixture.state));
         });
     }
-    contents(command_lines(suite))
+    output_cases(exit_code_cases(suite))
 }
 
 fn state_line(context: &Context, state: State) -> String {
@@ -40,7 +48,7 @@ fn state_line(context: &Context, state: State) -> String {
     format!("\n  {}: {state}", context.path("d"))
 }
 
-fn command_lines(mut suite: Suite) -> Suite {
+fn exit_code_cases(mut suite: Suite) -> Suite {
     for (name, code, flags) in [
         ("no_flag", 0, &[][..]),
         ("an_old_release", 0, &["-r", "3.3"]),
@@ -68,18 +76,17 @@ fn command_lines(mut suite: Suite) -> Suite {
     ] {
         let name = format!("a_dry_run_exits_like_the_real_run_for_{name}");
         suite = suite.case(&name, move |context| {
-            dry_then_real(context, &["a", "b"], flags).assert_code(code);
+            assert_dry_run_matches(context, &["a", "b"], flags).assert_code(code);
         });
     }
     suite
 }
 
-/// Runs a command line as a dry run and then for real. Checks that the dry run
-/// changes nothing, and predicts the exit code, the errors and the files of the
-/// real run.
+/// Runs a command line as a dry run and then for real. Checks that the dry run changes nothing, and
+/// predicts the exit code, the errors and the files of the real run.
 #[track_caller]
-fn dry_then_real(context: &Context, directories: &[&str], flags: &[&str]) -> Run {
-    let line = node(context, directories, flags);
+fn assert_dry_run_matches(context: &Context, directories: &[&str], flags: &[&str]) -> Run {
+    let line = node_arguments(context, directories, flags);
     let before = context.tree();
     let dry = context
         .invocation(&line)
@@ -89,15 +96,23 @@ fn dry_then_real(context: &Context, directories: &[&str], flags: &[&str]) -> Run
     context.assert_unchanged(&before);
     let real = context.invocation(&line).at(NOW).run();
     real.assert_code(dry.code);
-    assert_eq!(causes(&dry), causes(&real), "the errors differ\n{dry}");
+    assert_eq!(
+        error_lines(&dry),
+        error_lines(&real),
+        "the errors differ\n{dry}"
+    );
     if dry.code == 0 {
-        assert_eq!(planned(&dry), found(context, &before), "\n{dry}\n{real}");
+        assert_eq!(
+            planned_files(&dry),
+            written_files(context, &before),
+            "\n{dry}\n{real}"
+        );
     }
     dry
 }
 
 /// Returns the files that a dry run lists, with their sizes.
-fn planned(dry: &Run) -> BTreeMap<String, usize> {
+fn planned_files(dry: &Run) -> BTreeMap<String, usize> {
     let mut files = BTreeMap::new();
     let mut directory = "";
     for line in dry.stdout.lines() {
@@ -120,7 +135,10 @@ fn planned(dry: &Run) -> BTreeMap<String, usize> {
 }
 
 /// Returns the files that the real run wrote, with their sizes.
-fn found(context: &Context, before: &krabka_format_tests::tree::Tree) -> BTreeMap<String, usize> {
+fn written_files(
+    context: &Context,
+    before: &krabka_format_tests::tree::Tree,
+) -> BTreeMap<String, usize> {
     let after = context.tree();
     let written = after.paths().into_iter().filter_map(|path| {
         let bytes = after.bytes(path)?;
@@ -130,23 +148,23 @@ fn found(context: &Context, before: &krabka_format_tests::tree::Tree) -> BTreeMa
     written.collect()
 }
 
-fn contents(suite: Suite) -> Suite {
+fn output_cases(suite: Suite) -> Suite {
     suite
         .case("a_dry_run_says_that_nothing_is_changed", |context| {
-            dry(context, &["d"], &[]).assert_stdout_contains("nothing is changed");
+            dry_run(context, &["d"], &[]).assert_stdout_contains("nothing is changed");
         })
         .case(
             "a_dry_run_says_where_the_cluster_id_comes_from",
             |context| {
                 let cluster = |name: &str, flags: &[&str]| {
-                    let run = dry(context, &["a", name], &[&["-g"], flags].concat());
+                    let run = dry_run(context, &["a", name], &[&["-g"], flags].concat());
                     let line = run
                         .stdout
                         .lines()
                         .find(|line| line.starts_with("Cluster id: "));
-                    line.expect("there is one").to_owned()
+                    line.unwrap().to_owned()
                 };
-                marker(context, "formatted", properties(CLUSTER, 1, DIRECTORY));
+                write_marker(context, "formatted", properties(CLUSTER, 1, DIRECTORY));
                 assert_eq!(cluster("b", &[]), "Cluster id: to be generated");
                 assert_eq!(
                     cluster("b", &["-t", CLUSTER]),
@@ -161,9 +179,9 @@ fn contents(suite: Suite) -> Suite {
         .case(
             "a_dry_run_says_where_the_directory_ids_come_from",
             |context| {
-                marker(context, "formatted", properties(CLUSTER, 1, DIRECTORY));
+                write_marker(context, "formatted", properties(CLUSTER, 1, DIRECTORY));
                 let flags = ["-g", "--directory-id", OTHER_DIRECTORY];
-                let run = dry(context, &["a", "b", "formatted"], &flags);
+                let run = dry_run(context, &["a", "b", "formatted"], &flags);
                 for (name, text) in [
                     ("a", format!("{OTHER_DIRECTORY} (given)")),
                     ("b", "to be generated".to_owned()),
@@ -189,18 +207,21 @@ fn contents(suite: Suite) -> Suite {
                     (&[&voter], "initial controllers", 1),
                     (&["-N"], "no initial controllers", 1),
                 ] {
-                    let run = dry(context, &["d"], flags);
+                    let run = dry_run(context, &["d"], flags);
                     let line = run.stdout.lines().find(|line| line.starts_with("Quorum: "));
-                    let line = line.expect("there is one");
+                    let line = line.unwrap();
                     let ends = format!("{mode} (kraft.version {level})");
                     assert!(line.ends_with(&ends), "{ends}\n{run}");
                 }
             },
         )
-        .case("a_dry_run_lists_the_levels_that_are_written", levels)
+        .case(
+            "a_dry_run_lists_the_levels_that_are_written",
+            a_dry_run_lists_the_levels_that_are_written,
+        )
         .case("a_dry_run_lists_the_voters", |context| {
             let voters = format!("-I2@[2001:db8::2]:9094:{OTHER_DIRECTORY},1@h1:9093:{DIRECTORY}");
-            let run = dry(
+            let run = dry_run(
                 context,
                 &["d"],
                 &[&voters, "--controller-listener-name=ctl"],
@@ -225,16 +246,15 @@ fn contents(suite: Suite) -> Suite {
         })
         .case("a_dry_run_shows_no_generated_id", |context| {
             let flags = ["-s", "--controller-listener=h:9093"];
-            let [one, two] = [(); 2].map(|()| dry(context, &["d"], &flags));
+            let [one, two] = [(); 2].map(|()| dry_run(context, &["d"], &flags));
             assert_eq!(one.stdout, two.stdout);
             one.assert_stdout_contains("directory id to be generated");
         })
 }
 
-/// Checks that a dry run lists the feature levels that the real run then
-/// writes. Levels of 0 are not written. If the metadata log directory stays
-/// unchanged, the dry run lists no levels.
-fn levels(context: &Context) {
+/// Checks that a dry run lists the feature levels that the real run then writes. Levels of 0 are
+/// not written. If the metadata log directory stays unchanged, the dry run lists no levels.
+fn a_dry_run_lists_the_levels_that_are_written(context: &Context) {
     for (number, flags) in [
         &[][..],
         &["-r", "3.3"],
@@ -246,10 +266,10 @@ fn levels(context: &Context) {
     .enumerate()
     {
         let name = format!("d{number}");
-        let listed = dry(context, &[&name], flags);
-        let real = context.run(&node(context, &[&name], flags));
+        let listed = dry_run(context, &[&name], flags);
+        let real = context.run(&node_arguments(context, &[&name], flags));
         real.assert_code(0);
-        let records = bytes(context, &format!("{name}/bootstrap.records.bin"));
+        let records = read_file(context, &format!("{name}/bootstrap.records.bin"));
         let mut written = Vec::new();
         for record in read_records_file(&records).expect("it was just written") {
             let MetadataRecord::FeatureLevel(feature) = record else {
@@ -263,7 +283,7 @@ fn levels(context: &Context) {
         assert!(!written.is_empty());
         assert_eq!(features(&listed), written, "\n{listed}");
 
-        let again = dry(context, &[&name, "data"], &[flags, &["-g"]].concat());
+        let again = dry_run(context, &[&name, "data"], &[flags, &["-g"]].concat());
         assert_eq!(features(&again), [""; 0], "\n{again}");
     }
     // With --kafka-layout, the level of kraft.version is written only together with voters.
@@ -273,12 +293,12 @@ fn levels(context: &Context) {
         (&standalone, Some("kraft.version=1")),
     ] {
         let flags = [quorum, &["-r", "4.1", "--kafka-layout"]].concat();
-        let listed = dry(context, &["kafka"], &flags);
+        let listed = dry_run(context, &["kafka"], &flags);
         let mut found = features(&listed).into_iter();
         let found = found.find(|feature| feature.starts_with("kraft.version"));
         assert_eq!(found, level, "\n{listed}");
     }
-    let refused = context.run(&node(context, &["d0"], &["--dry-run"]));
+    let refused = context.run(&node_arguments(context, &["d0"], &["--dry-run"]));
     refused.assert_code(3);
     assert_eq!(features(&refused), [""; 0], "\n{refused}");
 }
@@ -293,9 +313,9 @@ fn features(dry: &Run) -> Vec<&str> {
         .collect()
 }
 
-fn dry(context: &Context, directories: &[&str], flags: &[&str]) -> Run {
+fn dry_run(context: &Context, directories: &[&str], flags: &[&str]) -> Run {
     let run = context
-        .invocation(&node(context, directories, flags))
+        .invocation(&node_arguments(context, directories, flags))
         .argument("--dry-run")
         .run();
     run.assert_code(0);

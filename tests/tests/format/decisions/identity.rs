@@ -8,34 +8,34 @@ use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::suite::{Context, Suite};
 
 use super::support::{
-    CHECKPOINT, CLUSTER, DIRECTORY, OURS, bytes, causes, file, formatting, link, marker,
-    properties, refused, refused_line, run,
+    CHECKPOINT, CLUSTER, DIRECTORY, HOST_FORMS, assert_line_refused, assert_refused, create_link,
+    error_lines, progress_lines, properties, read_file, run, write_file, write_marker,
 };
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    links(nested(spellings(suite)))
+    link_cases(nesting_cases(spelling_cases(suite)))
 }
 
-/// Other spellings of the directory `d` that [`lay_out`] creates.
+/// Other spellings of the directory `d` that [`create_spellings`] creates.
 const SPELLINGS: [&str; 6] = ["d/", "d//.", "./d", "x/../d", "x/../y/.././d/", "link"];
 
-fn lay_out(context: &Context) {
+fn create_spellings(context: &Context) {
     context.create("d");
     context.create("x");
     context.create("y");
-    link(context, "d", "link");
+    create_link(context, "d", "link");
 }
 
-fn spellings(suite: Suite) -> Suite {
+fn spelling_cases(suite: Suite) -> Suite {
     suite
         .case(
             "two_spellings_of_a_directory_are_formatted_once",
             |context| {
-                lay_out(context);
+                create_spellings(context);
                 for spelling in SPELLINGS {
                     for [first, second] in [["d", spelling], [spelling, "d"]] {
-                        let run = dry(context, &[&context.path(first), &context.path(second)]);
-                        assert_once(&run, &context.path(first));
+                        let run = dry_run(context, &[&context.path(first), &context.path(second)]);
+                        assert_listed_once(&run, &context.path(first));
                     }
                 }
             },
@@ -43,14 +43,14 @@ fn spellings(suite: Suite) -> Suite {
         .case(
             "a_directory_with_many_spellings_is_formatted_once",
             |context| {
-                lay_out(context);
+                create_spellings(context);
                 let spelled: Vec<String> =
                     SPELLINGS.iter().map(|name| context.path(name)).collect();
                 let list = format!("--log-dir={}", spelled.join(","));
                 let run = context.run(&["--node-id=1", &list]);
                 run.assert_code(0);
                 let first = format!("metadata directory {} with", context.path("d/"));
-                let lines = formatting(&run);
+                let lines = progress_lines(&run);
                 assert_eq!(lines.len(), 1, "{run}");
                 assert!(lines[0].starts_with(&first), "{run}");
                 assert!(context.tree().bytes("d/meta.properties").is_some(), "{run}");
@@ -61,7 +61,7 @@ fn spellings(suite: Suite) -> Suite {
             |context| {
                 context.create("x");
                 context.create("above");
-                link(context, "above", "link");
+                create_link(context, "above", "link");
                 for [first, second] in [
                     ["d", "d/"],
                     ["d/", "d"],
@@ -71,8 +71,8 @@ fn spellings(suite: Suite) -> Suite {
                     ["above/d", "link/d"],
                     ["link/d", "above/d"],
                 ] {
-                    let run = dry(context, &[&context.path(first), &context.path(second)]);
-                    assert_once(&run, &context.path(first));
+                    let run = dry_run(context, &[&context.path(first), &context.path(second)]);
+                    assert_listed_once(&run, &context.path(first));
                 }
             },
         )
@@ -83,7 +83,7 @@ fn spellings(suite: Suite) -> Suite {
                     make(context);
                     let absolute = context.path("d");
                     for [first, second] in [["d", &absolute], [&absolute, "d"], ["./d", "d/"]] {
-                        assert_once(&dry(context, &[first, second]), first);
+                        assert_listed_once(&dry_run(context, &[first, second]), first);
                     }
                 }
             },
@@ -91,7 +91,7 @@ fn spellings(suite: Suite) -> Suite {
         .case(
             "formats_a_repeated_metadata_log_directory_once",
             |context| {
-                lay_out(context);
+                create_spellings(context);
                 let run = run(
                     context,
                     &["x", "d/"],
@@ -102,7 +102,7 @@ fn spellings(suite: Suite) -> Suite {
                     format!("metadata directory {} with", context.path("link")),
                     format!("data directory {} with", context.path("x")),
                 ];
-                let lines = formatting(&run);
+                let lines = progress_lines(&run);
                 assert_eq!(lines.len(), 2, "{run}");
                 for (line, expected) in lines.iter().zip(expected) {
                     assert!(line.starts_with(&expected), "{run}");
@@ -114,7 +114,7 @@ fn spellings(suite: Suite) -> Suite {
             "creates_directories_below_two_spellings_of_a_parent",
             |context| {
                 context.create("above");
-                link(context, "above", "link");
+                create_link(context, "above", "link");
                 let run = run(context, &["above/a", "link/b"], &[]);
                 run.assert_code(0);
                 for name in ["above/a/meta.properties", "above/b/meta.properties"] {
@@ -123,10 +123,10 @@ fn spellings(suite: Suite) -> Suite {
             },
         )
         .case("messages_keep_the_first_spelling", |context| {
-            lay_out(context);
-            file(context, "d", "holiday.jpg", "");
+            create_spellings(context);
+            write_file(context, "d", "holiday.jpg", "");
             for [first, second] in [["x/../d", "d"], ["link", "d"], ["d//.", "link"]] {
-                let run = refused(context, &[first, second], &[], 3);
+                let run = assert_refused(context, &[first, second], &[], 3);
                 run.assert_stderr_contains(&format!("Log directory {} ", context.path(first)));
             }
         })
@@ -139,12 +139,12 @@ fn spellings(suite: Suite) -> Suite {
         })
         .case("formats_a_log_directory_through_a_link", |context| {
             context.create("real");
-            link(context, "real", "link");
+            create_link(context, "real", "link");
             let run = run(context, &["link", "link/../link-2/d"], &[]);
             run.assert_code(0);
             let tree = context.tree();
             assert!(tree.bytes("real/meta.properties").is_some(), "{tree}");
-            let link = fs::symlink_metadata(context.path("link")).expect("it is there");
+            let link = fs::symlink_metadata(context.path("link")).unwrap();
             assert!(link.is_symlink(), "the link was replaced");
         })
         .case_in(
@@ -153,7 +153,7 @@ fn spellings(suite: Suite) -> Suite {
             "formats_the_directory_that_the_operating_system_finds",
             |context| {
                 context.create("a/b");
-                link(context, "a/b", "link");
+                create_link(context, "a/b", "link");
                 for (spelling, formatted) in [
                     ("link/../d", "a/d"),
                     ("missing/../link/../e", "a/e"),
@@ -172,14 +172,14 @@ fn spellings(suite: Suite) -> Suite {
             "a_link_on_the_way_to_an_absent_directory_is_followed",
             |context| {
                 context.create("real");
-                link(context, "real", "link");
+                create_link(context, "real", "link");
                 run(context, &["link/p/d"], &[]).assert_code(0);
                 assert_eq!(context.meta_properties("real/p/d")["node.id"], "1");
             },
         )
 }
 
-fn nested(suite: Suite) -> Suite {
+fn nesting_cases(suite: Suite) -> Suite {
     suite
         .case("a_directory_inside_another_is_refused", |context| {
             context.create("there/sub/deep");
@@ -200,13 +200,13 @@ fn nested(suite: Suite) -> Suite {
             }
         })
         .case_in(
-            &OURS,
-            BY_TEXT,
+            &HOST_FORMS,
+            LINK_REASON,
             "a_directory_inside_another_through_a_link_is_refused",
             |context| {
                 context.create("there/sub/deep");
-                link(context, "there", "link");
-                link(context, "there/sub", "link-to-sub");
+                create_link(context, "there", "link");
+                create_link(context, "there/sub", "link-to-sub");
                 for [outer, inner] in [
                     ["there", "link-to-sub"],
                     ["there", "link-to-sub/absent"],
@@ -228,7 +228,12 @@ fn nested(suite: Suite) -> Suite {
                     [("d", "d/x", "d", "d/x"), ("d/x", "d", "d", "d/x")]
                 {
                     let metadata = context.path(metadata);
-                    let run = refused(context, &["e", data], &["--metadata-log-dir", &metadata], 3);
+                    let run = assert_refused(
+                        context,
+                        &["e", data],
+                        &["--metadata-log-dir", &metadata],
+                        3,
+                    );
                     assert_nested(&run, &context.path(outer), &context.path(inner));
                 }
             },
@@ -243,7 +248,7 @@ fn nested(suite: Suite) -> Suite {
                         ("d".to_owned(), context.path("d/x")),
                     ] {
                         let list = format!("--log-dir={inner},{outer}");
-                        let run = refused_line(context, &["--node-id=1", &list], 3);
+                        let run = assert_line_refused(context, &["--node-id=1", &list], 3);
                         assert_nested(&run, &outer, &inner);
                     }
                 }
@@ -251,7 +256,7 @@ fn nested(suite: Suite) -> Suite {
         )
         .case("refuses_a_directory_inside_a_formatted_one", |context| {
             run(context, &["d"], &[]).assert_code(0);
-            let run = refused(context, &["d", "d/x"], &["--ignore-formatted"], 3);
+            let run = assert_refused(context, &["d", "d/x"], &["--ignore-formatted"], 3);
             assert_nested(&run, &context.path("d"), &context.path("d/x"));
         })
         .case(
@@ -260,12 +265,12 @@ fn nested(suite: Suite) -> Suite {
                 context.create("data");
                 let run = run(context, &["d", "data", "data2", "da"], &[]);
                 run.assert_code(0);
-                assert_eq!(formatting(&run).len(), 4, "{run}");
+                assert_eq!(progress_lines(&run).len(), 4, "{run}");
             },
         )
 }
 
-fn links(suite: Suite) -> Suite {
+fn link_cases(suite: Suite) -> Suite {
     suite
         .case("a_link_inside_a_log_directory_is_foreign", |context| {
             context.write("aside/file", "precious");
@@ -283,17 +288,17 @@ fn links(suite: Suite) -> Suite {
                     ("directory", "../aside"),
                     ("nothing", "nowhere"),
                 ] {
-                    let at = format!("{name}-{kind}");
-                    context.create(&at);
-                    link(context, target, &format!("{at}/{name}"));
+                    let dir = format!("{name}-{kind}");
+                    context.create(&dir);
+                    create_link(context, target, &format!("{dir}/{name}"));
                 }
-                for at in ["file", "directory", "nothing"].map(|kind| format!("{name}-{kind}")) {
-                    for directories in [&[at.as_str()][..], &["data", &at]] {
-                        let run = refused(context, directories, &["--ignore-formatted"], 3);
+                for dir in ["file", "directory", "nothing"].map(|kind| format!("{name}-{kind}")) {
+                    for directories in [&[dir.as_str()][..], &["data", &dir]] {
+                        let run = assert_refused(context, directories, &["--ignore-formatted"], 3);
                         if name == "meta.properties" {
                             run.assert_stderr_contains("a meta.properties that is a symlink");
                         } else {
-                            assert_foreign(&run, &context.path(&at), name);
+                            assert_foreign(&run, &context.path(&dir), name);
                         }
                     }
                 }
@@ -304,38 +309,32 @@ fn links(suite: Suite) -> Suite {
             |context| {
                 context.write("aside/file", "precious");
                 context.create("d/__cluster_metadata-0");
-                link(context, "../../aside/file", &format!("d/{CHECKPOINT}"));
-                let run = refused(context, &["d"], &["--no-initial-controllers"], 3);
+                create_link(context, "../../aside/file", &format!("d/{CHECKPOINT}"));
+                let run = assert_refused(context, &["d"], &["--no-initial-controllers"], 3);
                 assert_foreign(&run, &context.path("d"), CHECKPOINT);
             },
         )
         .case("never_truncates_a_file_with_two_hard_links", |context| {
-            // Leading zeros, as after a crash, make the file look like a
-            // leftover.
-            let precious = [&[0; 100][..], b"precious"].concat();
-            for name in [
+            let names = [
                 "bootstrap.json",
                 "bootstrap.records.bin",
                 "meta.properties.tmp",
                 CHECKPOINT,
-            ] {
-                file(context, "d", name, "left");
-                fs::remove_file(context.path(&format!("d/{name}"))).expect("it was just made");
-                context.write(&format!("aside/{name}"), &precious);
+            ];
+            // Leading zeros, as after a crash, make the file look like a
+            // leftover.
+            let original = [&[0; 100][..], b"precious"].concat();
+            for name in names {
+                write_file(context, "d", name, "left");
+                fs::remove_file(context.path(&format!("d/{name}"))).unwrap();
+                context.write(&format!("aside/{name}"), &original);
                 hard_link(context, &format!("aside/{name}"), &format!("d/{name}"));
             }
             run(context, &["d"], &["--no-initial-controllers"]).assert_code(0);
-            for name in [
-                "bootstrap.json",
-                "bootstrap.records.bin",
-                "meta.properties.tmp",
-                CHECKPOINT,
-            ] {
+            for name in names {
                 let aside = format!("aside/{name}");
-                assert_eq!(bytes(context, &aside), precious, "{name}");
-                let links = fs::metadata(context.path(&aside))
-                    .expect("it is there")
-                    .nlink();
+                assert_eq!(read_file(context, &aside), original, "{name}");
+                let links = fs::metadata(context.path(&aside)).unwrap().nlink();
                 assert_eq!(links, 1, "{name} was created anew");
             }
             assert_eq!(context.meta_properties("d")["version"], "1");
@@ -353,31 +352,31 @@ fn links(suite: Suite) -> Suite {
             context.assert_unchanged(&before);
         })
         .case("never_replaces_a_marker", |context| {
-            marker(context, "d", "version=9");
-            refused(context, &["d"], &["--ignore-formatted"], 3);
-            marker(context, "e", "version=9");
+            write_marker(context, "d", "version=9");
+            assert_refused(context, &["d"], &["--ignore-formatted"], 3);
+            write_marker(context, "e", "version=9");
             run(context, &["f", "e"], &[]).assert_code(0);
-            assert_eq!(bytes(context, "e/meta.properties"), b"version=9");
+            assert_eq!(read_file(context, "e/meta.properties"), b"version=9");
         })
 }
 
-const BY_TEXT: &str =
+const LINK_REASON: &str =
     "a guest sees nothing above its preopens, and Node.js resolves `..` without reading links";
 
 #[track_caller]
 fn assert_pair_is_refused(context: &Context, outer: &str, inner: &str) {
     for order in [[outer, inner], [inner, outer]] {
-        let run = refused(context, &order, &[], 3);
+        let run = assert_refused(context, &order, &[], 3);
         assert_nested(&run, &context.path(outer), &context.path(inner));
     }
 }
 
 fn hard_link(context: &Context, existing: &str, name: &str) {
-    fs::hard_link(context.path(existing), context.path(name)).expect("a link is made");
+    fs::hard_link(context.path(existing), context.path(name)).unwrap();
 }
 
 /// Runs a dry run over these paths, as they are spelled.
-fn dry(context: &Context, paths: &[&str]) -> Run {
+fn dry_run(context: &Context, paths: &[&str]) -> Run {
     let list = format!("--log-dir={}", paths.join(","));
     let run = context.run(&["--node-id=1", &list, "--dry-run"]);
     run.assert_code(0);
@@ -386,11 +385,11 @@ fn dry(context: &Context, paths: &[&str]) -> Run {
 
 /// Asserts that a dry run lists one directory, with this spelling.
 #[track_caller]
-fn assert_once(run: &Run, spelling: &str) {
+fn assert_listed_once(run: &Run, spelling: &str) {
     let (_, listed) = run.stdout.split_once("Log directories:\n").expect("a list");
     let found: Vec<&str> = listed
         .lines()
-        .filter(|line| is_about_a_directory(line))
+        .filter(|line| is_directory_line(line))
         .collect();
     let expected = format!("  {spelling}: ");
     assert!(
@@ -399,7 +398,7 @@ fn assert_once(run: &Run, spelling: &str) {
     );
 }
 
-fn is_about_a_directory(line: &str) -> bool {
+fn is_directory_line(line: &str) -> bool {
     line.starts_with("  ") && !line.starts_with("    ")
 }
 
@@ -407,7 +406,7 @@ fn is_about_a_directory(line: &str) -> bool {
 fn assert_nested(run: &Run, outer: &str, inner: &str) {
     let expected = format!("Log directory {inner} is inside log directory {outer}.");
     assert!(
-        matches!(causes(run)[..], [line] if line.starts_with(&expected)),
+        matches!(error_lines(run)[..], [line] if line.starts_with(&expected)),
         "{expected}\n{run}"
     );
     run.assert_stdout("");
@@ -415,10 +414,10 @@ fn assert_nested(run: &Run, outer: &str, inner: &str) {
 
 #[track_caller]
 fn assert_foreign(run: &Run, path: &str, name: &str) {
-    let lines = causes(run);
-    let named = |line: &str| line.contains(path) && line.contains(&format!(" {name},"));
+    let lines = error_lines(run);
+    let names_entry = |line: &str| line.contains(path) && line.contains(&format!(" {name},"));
     assert!(
-        matches!(lines[..], [line] if named(line)),
+        matches!(lines[..], [line] if names_entry(line)),
         "{path}: {name}\n{run}"
     );
 }

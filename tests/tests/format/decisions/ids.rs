@@ -1,19 +1,18 @@
-//! How ids are written, generated and compared.
+//! Tests how ids are written, generated and compared.
 
 use std::collections::BTreeSet;
-use std::ffi::OsString;
 
-use krabka_format_cli::{Inputs, Invocation};
 use krabka_format_core::format::plan;
 use krabka_format_core::ids::{Entropy, EntropyError, Uuid};
 use krabka_format_core::log_directories::observe;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::memory::SimulatedFilesystem;
+use krabka_format_tests::platform::invocation;
 use krabka_format_tests::suite::Suite;
 
 use super::support::{
-    CLUSTER, DIRECTORY, OTHER_CLUSTER, OTHER_DIRECTORY, causes, marker, properties, refused,
-    refused_line, run,
+    CLUSTER, DIRECTORY, OTHER_CLUSTER, OTHER_DIRECTORY, assert_line_refused, assert_refused,
+    error_lines, properties, run, write_marker,
 };
 
 /// The hyphenated form of [`CLUSTER`].
@@ -29,7 +28,7 @@ const SPELLINGS: [&str; 4] = [
 
 /// Some of the ids that Kafka's `DirectoryId.reserved` reserves. All ids below 100 are reserved.
 /// Kafka compares signed numbers, so 2^63 and 2^64 - 1 are reserved too.
-const RESERVED: [&str; 5] = [
+const RESERVED_IDS: [&str; 5] = [
     "AAAAAAAAAAAAAAAAAAAAAA",
     "AAAAAAAAAAAAAAAAAAAAAQ",
     "AAAAAAAAAAAAAAAAAAAAYw",
@@ -38,10 +37,10 @@ const RESERVED: [&str; 5] = [
 ];
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    same_cluster(given_ids(generated(suite)))
+    cluster_id_cases(given_id_cases(generated_id_cases(suite)))
 }
 
-fn given_ids(suite: Suite) -> Suite {
+fn given_id_cases(suite: Suite) -> Suite {
     suite
         .case("another_spelling_of_a_cluster_id_is_written_canonically", |context| {
             for (number, spelling) in SPELLINGS.iter().enumerate() {
@@ -54,9 +53,9 @@ fn given_ids(suite: Suite) -> Suite {
         })
         .case("a_note_says_how_a_cluster_id_is_written_and_why", |context| {
             for spelling in SPELLINGS {
-                for more in [&[][..], &["--dry-run"]] {
-                    let more = [&["-t", spelling, "--ignore-formatted"], more].concat();
-                    let run = run(context, &["d"], &more);
+                for extra in [&[][..], &["--dry-run"]] {
+                    let extra = [&["-t", spelling, "--ignore-formatted"], extra].concat();
+                    let run = run(context, &["d"], &extra);
                     run.assert_code(0);
                     let mut notes: Vec<&str> = run.stderr.lines().collect();
                     notes.retain(|note| note.contains(spelling));
@@ -87,26 +86,26 @@ fn given_ids(suite: Suite) -> Suite {
                 "AQIDBAUGBwgJCgsMDQ4PE+", " AQIDBAUGBwgJCgsMDQ4PEA",
             ] {
                 let flag = format!("--cluster-id={text}");
-                refused(context, &["d"], &[&flag], 2).assert_stderr_contains("--cluster-id");
+                assert_refused(context, &["d"], &[&flag], 2).assert_stderr_contains("--cluster-id");
             }
         })
         .case("a_reserved_cluster_id_is_accepted", |context| {
-            for (number, id) in RESERVED.iter().enumerate() {
+            for (number, id) in RESERVED_IDS.iter().enumerate() {
                 let name = format!("d{number}");
                 run(context, &[&name], &["-t", id]).assert_code(0);
                 assert_eq!(&context.meta_properties(&name)["cluster.id"], id);
             }
         })
         .case("a_reserved_directory_id_is_refused", |context| {
-            for id in RESERVED {
-                let run = refused(context, &["d"], &["--directory-id", id], 2);
+            for id in RESERVED_IDS {
+                let run = assert_refused(context, &["d"], &["--directory-id", id], 2);
                 run.assert_stderr_contains("reserved");
                 let name = format!("found-{id}");
-                marker(context, &name, properties(CLUSTER, 1, id));
-                let run = refused(context, &[&name], &["-g"], 3);
+                write_marker(context, &name, properties(CLUSTER, 1, id));
+                let run = assert_refused(context, &[&name], &["-g"], 3);
                 let path = context.path(&name);
                 let expected = format!("Invalid reserved directory ID {id} found in {path}");
-                assert_eq!(causes(&run), [expected]);
+                assert_eq!(error_lines(&run), [expected]);
             }
         })
         .case("the_first_id_that_is_not_reserved_is_accepted", |context| {
@@ -118,7 +117,7 @@ fn given_ids(suite: Suite) -> Suite {
         })
 }
 
-fn generated(suite: Suite) -> Suite {
+fn generated_id_cases(suite: Suite) -> Suite {
     suite
         .case("generated_ids_are_of_version_4_and_distinct", |context| {
             // One native run generates many ids. In the other forms, fewer ids
@@ -149,12 +148,16 @@ fn generated(suite: Suite) -> Suite {
             for name in ["a", "b"] {
                 run(context, &[name], &[]).assert_code(0);
             }
-            let (a, b) = (context.meta_properties("a"), context.meta_properties("b"));
+            let a = context.meta_properties("a");
+            let b = context.meta_properties("b");
             for key in ["cluster.id", "directory.id"] {
                 assert_ne!(a[key], b[key], "{key}");
             }
         })
-        .plain("never_generates_an_id_that_is_in_use", never_one_of_the_set)
+        .plain(
+            "never_generates_an_id_that_is_in_use",
+            never_generates_an_id_that_is_in_use,
+        )
 }
 
 #[track_caller]
@@ -170,7 +173,7 @@ fn assert_is_generated(id: &str) {
     );
 }
 
-fn same_cluster(suite: Suite) -> Suite {
+fn cluster_id_cases(suite: Suite) -> Suite {
     suite
         .case(
             "accepts_two_spellings_of_a_cluster_id_in_two_runs",
@@ -193,7 +196,7 @@ fn same_cluster(suite: Suite) -> Suite {
         .case(
             "accepts_any_spelling_of_a_jvm_nodes_cluster_id",
             |context| {
-                marker(
+                write_marker(
                     context,
                     "jvm",
                     properties("AQIDBAUGBwgJCgsMDQ4PEB", 1, DIRECTORY),
@@ -207,7 +210,7 @@ fn same_cluster(suite: Suite) -> Suite {
             },
         )
         .case("keeps_the_cluster_id_if_none_is_given", |context| {
-            marker(context, "d", properties(OTHER_CLUSTER, 1, DIRECTORY));
+            write_marker(context, "d", properties(OTHER_CLUSTER, 1, DIRECTORY));
             run(context, &["new", "d"], &["-g"]).assert_code(0);
             assert_eq!(context.meta_properties("new")["cluster.id"], OTHER_CLUSTER);
         })
@@ -215,21 +218,21 @@ fn same_cluster(suite: Suite) -> Suite {
             // A node of Apache Kafka does not start if the cluster id is spelled differently in its
             // directories.
             let spelling = "AQIDBAUGBwgJCgsMDQ4PEB";
-            marker(context, "jvm", properties(spelling, 1, DIRECTORY));
+            write_marker(context, "jvm", properties(spelling, 1, DIRECTORY));
             run(context, &["jvm", "new"], &["-g"]).assert_code(0);
             assert_eq!(context.meta_properties("new")["cluster.id"], spelling);
         })
         .case("refuses_another_cluster_with_kafkas_message", |context| {
-            marker(context, "d", properties(OTHER_CLUSTER, 1, OTHER_DIRECTORY));
+            write_marker(context, "d", properties(OTHER_CLUSTER, 1, OTHER_DIRECTORY));
             let line = [
                 "--node-id=1".to_owned(),
                 format!("--log-dir={}", context.path("d")),
                 format!("--cluster-id={CLUSTER}"),
             ];
-            let run = refused_line(context, &line, 3);
+            let run = assert_line_refused(context, &line, 3);
             let path = context.path("d/meta.properties");
             assert_eq!(
-                causes(&run),
+                error_lines(&run),
                 [format!(
                     "Invalid cluster.id in: {path}. Expected {CLUSTER}, but read {OTHER_CLUSTER}"
                 )]
@@ -239,9 +242,9 @@ fn same_cluster(suite: Suite) -> Suite {
 
 /// Entropy whose ids consist of one repeated byte each. It takes the bytes from
 /// the end of the list.
-struct Scripted(Vec<u8>);
+struct ScriptedEntropy(Vec<u8>);
 
-impl Entropy for Scripted {
+impl Entropy for ScriptedEntropy {
     fn draw(&mut self) -> Result<[u8; 16], EntropyError> {
         let end = || EntropyError::Unavailable("the end of the script".to_owned());
         self.0.pop().map(|byte| [byte; 16]).ok_or_else(end)
@@ -250,48 +253,45 @@ impl Entropy for Scripted {
 
 /// Returns the id that is generated if the entropy repeats this byte 16 times.
 /// The id is of version 4 (RFC 9562).
-fn made_of(byte: u8) -> String {
+fn id_from_byte(byte: u8) -> String {
     let mut bytes = [byte; 16];
     bytes[6] = (byte & 0x0f) | 0x40;
     bytes[8] = (byte & 0x3f) | 0x80;
     Uuid::from_bytes(bytes).to_string()
 }
 
-/// Checks that a generated id is new. The entropy first draws three ids that
-/// are in use: those of a formatted directory, of `--directory-id` and of
-/// another voter. Then it draws an id that begins with `-`, and the same valid
-/// id twice.
-fn never_one_of_the_set() {
-    let [formatted, own, other] = [1, 2, 3].map(made_of);
+/// Checks that a generated id is new. The entropy first draws three ids that are in use: those of a
+/// formatted directory, of `--directory-id` and of another voter. Then it draws an id that begins
+/// with `-`, and the same valid id twice.
+fn never_generates_an_id_that_is_in_use() {
+    let [formatted, own, other] = [1, 2, 3].map(id_from_byte);
     let disk = SimulatedFilesystem::new().file(
         "/formatted/meta.properties",
         properties(CLUSTER, 1, &formatted),
     );
-    let arguments = [
-        "krabka-format".to_owned(),
-        "--node-id=1".to_owned(),
-        "--log-dir=/m,/formatted,/a,/b".to_owned(),
-        "--ignore-formatted".to_owned(),
-        format!("--directory-id={own}"),
-        format!("--initial-controllers=1@h:1:{own},2@h:1:{other}"),
-    ];
-    let inputs = Inputs {
-        arguments: arguments.map(OsString::from).to_vec(),
-        ..Inputs::default()
-    };
-    let Ok(Invocation::Format(invocation)) = Invocation::parse(&inputs) else {
-        panic!("the command line is refused");
-    };
-    let request = invocation.settings.check().expect("the settings are valid");
-    let survey =
-        observe(&disk, request.log_directories(), request.layout()).expect("nothing is wrong");
-    let mut drawn = vec![1, 2, 3, 0xf8, 4, 4, 5];
-    drawn.reverse();
-    let plan = plan(&request, &survey, &mut Scripted(drawn), 0).expect("nothing is wrong");
+    let command = invocation(&[
+        "--node-id=1",
+        "--log-dir=/m,/formatted,/a,/b",
+        "--ignore-formatted",
+        &format!("--directory-id={own}"),
+        &format!("--initial-controllers=1@h:1:{own},2@h:1:{other}"),
+    ]);
+    let request = command.settings.check().expect("the settings are valid");
+    let survey = observe(&disk, request.log_directories(), request.layout()).unwrap();
+    let mut draws = vec![1, 2, 3, 0xf8, 4, 4, 5];
+    draws.reverse();
+    let plan = plan(&request, &survey, &mut ScriptedEntropy(draws), 0).unwrap();
     let ids: Vec<(&str, String)> = plan
         .directories
         .iter()
         .map(|directory| (directory.path.as_str(), directory.directory_id.to_string()))
         .collect();
-    assert_eq!(ids, [("/m", own), ("/a", made_of(4)), ("/b", made_of(5))]);
+    assert_eq!(
+        ids,
+        [
+            ("/m", own),
+            ("/a", id_from_byte(4)),
+            ("/b", id_from_byte(5))
+        ]
+    );
 }

@@ -5,13 +5,13 @@ use krabka_format_tests::golden;
 use krabka_format_tests::suite::Suite;
 
 use super::support::{
-    CHECKPOINT, CLUSTER, DIRECTORY, OTHER_DIRECTORY, causes, file, formatting, marker, properties,
-    refused, run,
+    CHECKPOINT, CLUSTER, DIRECTORY, OTHER_DIRECTORY, assert_refused, error_lines, progress_lines,
+    properties, run, write_file, write_marker,
 };
 
 /// The names of the files that an unfinished run leaves. Each has a golden file with its content,
 /// which krabka 1.x or Apache Kafka wrote.
-const WRITTEN: [(&str, &str); 4] = [
+const LEFTOVERS: [(&str, &str); 4] = [
     ("bootstrap.json", "krabka-1.x/bootstrap-mv30.json"),
     (
         "bootstrap.records.bin",
@@ -32,22 +32,22 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     suite
         .case("clears_partial_files_of_a_crashed_run", |context| {
             let mut directories = vec!["m".to_owned()];
-            for (number, (name, written)) in WRITTEN.iter().enumerate() {
-                let whole = golden::bytes(written);
-                for length in [0, 1, 3, 20, whole.len() / 2, whole.len()] {
-                    let mut left = whole[..length].to_vec();
-                    for with in ["nothing", "zeros"] {
-                        let directory = format!("{number}-{length}-{with}");
-                        file(context, &directory, name, &left);
+            for (number, (name, golden_path)) in LEFTOVERS.iter().enumerate() {
+                let complete = golden::bytes(golden_path);
+                for length in [0, 1, 3, 20, complete.len() / 2, complete.len()] {
+                    let mut partial = complete[..length].to_vec();
+                    for padding in ["nothing", "zeros"] {
+                        let directory = format!("{number}-{length}-{padding}");
+                        write_file(context, &directory, name, &partial);
                         directories.push(directory);
-                        left.resize(whole.len(), 0);
+                        partial.resize(complete.len(), 0);
                     }
                 }
             }
             let directories: Vec<&str> = directories.iter().map(String::as_str).collect();
             let run = run(context, &directories, &[]);
             run.assert_code(0);
-            assert_eq!(formatting(&run).len(), directories.len(), "{run}");
+            assert_eq!(progress_lines(&run).len(), directories.len(), "{run}");
             let tree = context.tree();
             let files = tree.paths().into_iter();
             let inside = files.filter(|path| path.contains('/') && !path.starts_with("m/"));
@@ -59,9 +59,9 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             assert_eq!(inside.collect::<Vec<_>>(), markers, "{run}");
         })
         .case("refuses_a_foreign_file_with_a_name_of_the_formatter", |context| {
-            let contact = "{\n  \"servers\": [\"kafka-1:9092\", \"kafka-2:9092\"]\n}\n";
-            for (number, (name, theirs)) in [
-                ("bootstrap.json", contact),
+            let client_config = "{\n  \"servers\": [\"kafka-1:9092\", \"kafka-2:9092\"]\n}\n";
+            for (number, (name, content)) in [
+                ("bootstrap.json", client_config),
                 ("bootstrap.json", "{}"),
                 ("bootstrap.records.bin", "PK\u{3}\u{4}"),
                 ("meta.properties.tmp", "node.id=1\nversion=1\n"),
@@ -71,16 +71,16 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             .enumerate()
             {
                 let directory = number.to_string();
-                file(context, &directory, name, theirs);
+                write_file(context, &directory, name, content);
                 for set in [&[directory.as_str()][..], &["m", &directory]] {
-                    let run = refused(context, set, &["--no-initial-controllers"], 3);
+                    let run = assert_refused(context, set, &["--no-initial-controllers"], 3);
                     let path = context.path(&directory);
                     let expected = format!(
                         "Log directory {path} is not empty, and has no meta.properties: it holds \
                          {name}, which krabka-format did not write. Check the path. A new node \
                          needs an empty directory."
                     );
-                    assert_eq!(causes(&run), [expected], "{run}");
+                    assert_eq!(error_lines(&run), [expected], "{run}");
                 }
             }
         })
@@ -90,21 +90,20 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             "finishing_a_job_clears_leftovers_in_formatted_directories",
             |context| {
                 let temporary = "meta.properties.tmp";
-                marker(context, "e", properties(CLUSTER, 1, DIRECTORY));
-                marker(context, "f", properties(CLUSTER, 1, OTHER_DIRECTORY));
-                file(
+                write_marker(context, "e", properties(CLUSTER, 1, DIRECTORY));
+                write_marker(context, "f", properties(CLUSTER, 1, OTHER_DIRECTORY));
+                write_file(
                     context,
                     "e",
                     temporary,
                     "#\n#Mon Nov 30 06:10:30 UTC 2026\n",
                 );
-                file(context, "f", temporary, "mine");
-                // INV-5: if all directories are formatted, a run changes
-                // nothing.
+                write_file(context, "f", temporary, "mine");
+                // INV-5: if all directories are formatted, a run changes nothing.
                 let before = context.tree();
                 run(context, &["e", "f"], &["--ignore-formatted"]).assert_code(0);
                 context.assert_unchanged(&before);
-                file(context, "d", "bootstrap.json", "{");
+                write_file(context, "d", "bootstrap.json", "{");
                 let run = run(context, &["d", "e", "f"], &[]);
                 run.assert_code(0);
                 let tree = context.tree();
@@ -113,9 +112,9 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             },
         )
         .case("keeps_the_leftovers_beside_a_foreign_file", |context| {
-            file(context, "d", "bootstrap.json", "{\n  \"version\": 1,\n");
-            file(context, "d", "bootstrap.records.bin", "mine");
-            let run = refused(context, &["d"], &[], 3);
+            write_file(context, "d", "bootstrap.json", "{\n  \"version\": 1,\n");
+            write_file(context, "d", "bootstrap.records.bin", "mine");
+            let run = assert_refused(context, &["d"], &[], 3);
             run.assert_stderr_contains("it holds bootstrap.records.bin,");
         })
 }

@@ -1,10 +1,9 @@
-//! A broker's log directory that lost only its `meta.properties`. The message
-//! must not tell the user to empty the directory, because the partitions would
-//! be lost.
+//! A broker's log directory that lost only its `meta.properties`. The message must not tell the
+//! user to empty the directory, because the partitions would be lost.
 
 use krabka_format_tests::suite::Suite;
 
-use super::support::{causes, file, refused};
+use super::support::{assert_refused, error_lines, write_file};
 
 const SEGMENT: &str = "00000000000000000000.log";
 
@@ -16,7 +15,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 "cleaner-offset-checkpoint",
                 "recovery-point-offset-checkpoint",
             ] {
-                file(context, "d", name, "0\n");
+                write_file(context, "d", name, "0\n");
             }
             for partition in [
                 "orders-0",
@@ -24,9 +23,9 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 "orders-2.0123456789abcdef0123456789abcdef-delete",
                 "__consumer_offsets-7",
             ] {
-                file(context, "d", &format!("{partition}/{SEGMENT}"), "");
+                write_file(context, "d", &format!("{partition}/{SEGMENT}"), "");
             }
-            let run = refused(context, &["d"], &[], 3);
+            let run = assert_refused(context, &["d"], &[], 3);
             let expected = format!(
                 "Log directory {} is not empty, and has no meta.properties: it holds \
                  .kafka_cleanshutdown, __consumer_offsets-7, cleaner-offset-checkpoint, orders-0, \
@@ -38,15 +37,15 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                  broker's registration or the voter set.",
                 context.path("d")
             );
-            assert_eq!(causes(&run), [expected]);
+            assert_eq!(error_lines(&run), [expected]);
         })
         .case(
             "recognises_a_metadata_log_directory_of_a_broker",
             |context| {
-                file(context, "d", &format!("__cluster_metadata-0/{SEGMENT}"), "");
-                file(context, "d", "__cluster_metadata-0/quorum-state", "{}");
-                file(context, "d", &format!("orders-0/{SEGMENT}"), "");
-                refused(context, &["d"], &[], 3).assert_stderr_contains(
+                write_file(context, "d", &format!("__cluster_metadata-0/{SEGMENT}"), "");
+                write_file(context, "d", "__cluster_metadata-0/quorum-state", "{}");
+                write_file(context, "d", &format!("orders-0/{SEGMENT}"), "");
+                assert_refused(context, &["d"], &[], 3).assert_stderr_contains(
                 " It looks like a broker's log directory with the metadata log and 1 partition of \
                  orders. Check the path. If only meta.properties was lost, ",
             );
@@ -57,9 +56,9 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("recognises_a_metadata_log_by_its_snapshots", |context| {
             for offset in 1..=200 {
                 let name = format!("__cluster_metadata-0/{offset:020}-0000000001.checkpoint");
-                file(context, "d", &name, "");
+                write_file(context, "d", &name, "");
             }
-            refused(context, &["d"], &[], 3).assert_stderr_contains(
+            assert_refused(context, &["d"], &[], 3).assert_stderr_contains(
                 " It looks like a broker's log directory with the metadata log. Check the path. If \
                  only meta.properties was lost, ",
             );
@@ -67,8 +66,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case(
             "recognises_a_brokers_directory_without_partitions",
             |context| {
-                file(context, "d", "recovery-point-offset-checkpoint", "0\n0\n");
-                refused(context, &["d"], &[], 3).assert_stderr_contains(
+                write_file(context, "d", "recovery-point-offset-checkpoint", "0\n0\n");
+                assert_refused(context, &["d"], &[], 3).assert_stderr_contains(
                     "It looks like a broker's log directory. Check the path.",
                 );
             },
@@ -77,12 +76,12 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             for number in 0..300 {
                 context.create(&format!("d/orders-{number}"));
             }
-            let run = refused(context, &["d"], &[], 3);
+            let run = assert_refused(context, &["d"], &[], 3);
             run.assert_stderr_contains(" with at least 128 partitions of orders and more. ");
         })
         .case("ignores_a_file_named_like_a_partition", |context| {
-            file(context, "d", "report-2026", "");
-            refused(context, &["d"], &[], 3)
+            write_file(context, "d", "report-2026", "");
+            assert_refused(context, &["d"], &[], 3)
                 .assert_stderr_contains("Check the path. A new node needs an empty directory.");
         })
 }

@@ -1,9 +1,5 @@
-//! The rules of the command `format`, about flags, log directories, ids, the
+//! Tests the rules of `format` for flags, log directories, ids, the
 //! order of the checks, dry runs and notes.
-#![allow(
-    clippy::disallowed_methods,
-    reason = "the cases lay out real directories themselves"
-)]
 #![allow(
     clippy::too_many_lines,
     reason = "a list of cases may be long; each case fits a screen"

@@ -1,5 +1,4 @@
-//! Shared parts of the cases: ids, command lines, and directories in each
-//! state.
+//! Shared parts of the cases: ids, command lines, and directories in each state.
 
 use std::fs;
 use std::os::unix::fs::symlink;
@@ -22,11 +21,15 @@ pub(crate) const CHECKPOINT: &str =
     "__cluster_metadata-0/00000000000000000000-0000000000.checkpoint";
 
 /// The forms that run without a foreign runtime.
-pub(crate) const OURS: [Form; 2] = [Form::Native, Form::Sandboxed];
+pub(crate) const HOST_FORMS: [Form; 2] = [Form::Native, Form::Sandboxed];
 
-/// Returns the command line of node 1, with the arguments `more`.
+/// Returns the command line of node 1, with the arguments `extra`.
 /// `log_directories` are names in the directory of the test case.
-pub(crate) fn node(context: &Context, log_directories: &[&str], more: &[&str]) -> Vec<String> {
+pub(crate) fn node_arguments(
+    context: &Context,
+    log_directories: &[&str],
+    extra: &[&str],
+) -> Vec<String> {
     let paths: Vec<String> = log_directories
         .iter()
         .map(|name| context.path(name))
@@ -35,25 +38,33 @@ pub(crate) fn node(context: &Context, log_directories: &[&str], more: &[&str]) -
         "--node-id=1".to_owned(),
         format!("--log-dir={}", paths.join(",")),
     ];
-    arguments.extend(more.iter().map(|&argument| argument.to_owned()));
+    arguments.extend(extra.iter().map(|&argument| argument.to_owned()));
     arguments
 }
 
-/// Runs the command line of [`node`].
-pub(crate) fn run(context: &Context, log_directories: &[&str], more: &[&str]) -> Run {
-    context.run(&node(context, log_directories, more))
+/// Runs the command line of [`node_arguments`].
+pub(crate) fn run(context: &Context, log_directories: &[&str], extra: &[&str]) -> Run {
+    context.run(&node_arguments(context, log_directories, extra))
 }
 
-/// Runs the command line of [`node`]. Asserts that it is refused and changes
-/// nothing.
+/// Runs the command line of [`node_arguments`]. Asserts that it is refused and changes nothing.
 #[track_caller]
-pub(crate) fn refused(context: &Context, directories: &[&str], more: &[&str], code: i32) -> Run {
-    refused_line(context, &node(context, directories, more), code)
+pub(crate) fn assert_refused(
+    context: &Context,
+    directories: &[&str],
+    extra: &[&str],
+    code: i32,
+) -> Run {
+    assert_line_refused(context, &node_arguments(context, directories, extra), code)
 }
 
 /// Runs `arguments`. Asserts that they are refused and change nothing.
 #[track_caller]
-pub(crate) fn refused_line(context: &Context, arguments: &[impl AsRef<str>], code: i32) -> Run {
+pub(crate) fn assert_line_refused(
+    context: &Context,
+    arguments: &[impl AsRef<str>],
+    code: i32,
+) -> Run {
     let before = context.tree();
     let run = context.run(arguments);
     run.assert_code(code);
@@ -64,7 +75,7 @@ pub(crate) fn refused_line(context: &Context, arguments: &[impl AsRef<str>], cod
 
 /// Returns the lines of standard error that name a cause. Notes, which differ
 /// between platforms, and advice about a retry are left out.
-pub(crate) fn causes(run: &Run) -> Vec<&str> {
+pub(crate) fn error_lines(run: &Run) -> Vec<&str> {
     let lines = run.stderr.lines();
     let is_cause = |line: &&str| {
         !["Note: ", "Warning: ", "A retry "]
@@ -74,8 +85,8 @@ pub(crate) fn causes(run: &Run) -> Vec<&str> {
     lines.filter(is_cause).collect()
 }
 
-/// Returns the notes and warnings on standard error. The notes about directories that cannot be synced and
-/// modes that cannot be set are left out, because they depend on the platform.
+/// Returns the notes and warnings on standard error. The notes about directories that cannot be
+/// synced and modes that cannot be set are left out, because they depend on the platform.
 pub(crate) fn notes(run: &Run) -> Vec<&str> {
     let lines = run.stderr.lines();
     lines
@@ -88,8 +99,7 @@ pub(crate) fn notes(run: &Run) -> Vec<&str> {
         .collect()
 }
 
-/// Asserts the number of notes, and that each note contains all of its expected
-/// parts.
+/// Asserts the number of notes, and that each note contains all of its expected parts.
 #[track_caller]
 pub(crate) fn assert_notes(run: &Run, expected: &[&[&str]]) {
     let notes = notes(run);
@@ -102,7 +112,7 @@ pub(crate) fn assert_notes(run: &Run, expected: &[&[&str]]) {
 }
 
 /// Returns the rest of each line that begins with `Formatting`, in order.
-pub(crate) fn formatting(run: &Run) -> Vec<&str> {
+pub(crate) fn progress_lines(run: &Run) -> Vec<&str> {
     let lines = run.stdout.lines();
     lines
         .filter_map(|line| line.strip_prefix("Formatting "))
@@ -117,8 +127,8 @@ pub(crate) fn properties(cluster_id: &str, node_id: i32, directory_id: &str) -> 
     )
 }
 
-/// A way to bring a log directory into a state.
-pub(crate) struct Given {
+/// A recipe for a log directory in a known state.
+pub(crate) struct Fixture {
     pub(crate) name: &'static str,
     pub(crate) state: State,
     make: fn(&Context, &str),
@@ -145,7 +155,7 @@ impl State {
     }
 }
 
-impl Given {
+impl Fixture {
     /// Creates the directory `name` of the case.
     pub(crate) fn make(&self, context: &Context, name: &str) {
         (self.make)(context, name);
@@ -153,150 +163,166 @@ impl Given {
 }
 
 /// Log directories, at least one for each state.
-pub(crate) const GIVEN: [Given; 24] = [
-    given("absent", State::Absent, |_, _| {}),
-    given("empty", State::Empty, Context::create),
+pub(crate) const FIXTURES: [Fixture; 24] = [
+    fixture("absent", State::Absent, |_, _| {}),
+    fixture("empty", State::Empty, Context::create),
     // With the marker of krabka 0.x, a directory counts as not formatted.
-    given("marked_by_krabka_0", State::Empty, |context, at| {
-        file(context, at, "meta.properties.json", "{}");
+    fixture("marked_by_krabka_0", State::Empty, |context, dir| {
+        write_file(context, dir, "meta.properties.json", "{}");
     }),
-    given(
+    fixture(
         "interrupted_in_the_manifest",
         State::Interrupted,
-        |c, at| {
-            file(c, at, "bootstrap.json", "");
+        |c, dir| {
+            write_file(c, dir, "bootstrap.json", "");
         },
     ),
-    given("interrupted_in_the_records", State::Interrupted, |c, at| {
-        file(c, at, "bootstrap.records.bin", [0, 0, 30]);
+    fixture(
+        "interrupted_in_the_records",
+        State::Interrupted,
+        |c, dir| {
+            write_file(c, dir, "bootstrap.records.bin", [0, 0, 30]);
+        },
+    ),
+    fixture("interrupted_in_the_marker", State::Interrupted, |c, dir| {
+        write_file(c, dir, "meta.properties.tmp", "#\n#Mon");
     }),
-    given("interrupted_in_the_marker", State::Interrupted, |c, at| {
-        file(c, at, "meta.properties.tmp", "#\n#Mon");
-    }),
-    given(
+    fixture(
         "interrupted_in_the_partition",
         State::Interrupted,
-        |c, at| {
-            c.create(&format!("{at}/__cluster_metadata-0"));
+        |c, dir| {
+            c.create(&format!("{dir}/__cluster_metadata-0"));
         },
     ),
-    given("interrupted_before_the_end", State::Interrupted, |c, at| {
-        for name in ["bootstrap.json", "bootstrap.records.bin", CHECKPOINT] {
-            file(c, at, name, [0; 500]);
-        }
-        file(c, at, "meta.properties.tmp", "");
+    fixture(
+        "interrupted_before_the_end",
+        State::Interrupted,
+        |c, dir| {
+            for name in ["bootstrap.json", "bootstrap.records.bin", CHECKPOINT] {
+                write_file(c, dir, name, [0; 500]);
+            }
+            write_file(c, dir, "meta.properties.tmp", "");
+        },
+    ),
+    fixture("formatted", State::Formatted, |context, dir| {
+        write_marker(context, dir, properties(CLUSTER, 1, DIRECTORY));
     }),
-    given("formatted", State::Formatted, |context, at| {
-        marker(context, at, properties(CLUSTER, 1, DIRECTORY));
-    }),
-    given(
+    fixture(
         "formatted_by_kafka_with_partitions",
         State::Formatted,
-        |c, at| {
-            let directory_id = golden::text("kafka-4.4-trunk/standalone/d2/meta.properties");
+        |c, dir| {
+            let text = golden::text("kafka-4.4-trunk/standalone/d2/meta.properties");
             let value = |key| {
-                let line = directory_id.lines().find_map(|line| line.strip_prefix(key));
+                let line = text.lines().find_map(|line| line.strip_prefix(key));
                 line.expect("Kafka wrote it").to_owned()
             };
-            marker(c, at, properties(CLUSTER, 1, &value("directory.id=")));
-            file(c, at, "topic-0/00000000000000000000.log", "data");
+            write_marker(c, dir, properties(CLUSTER, 1, &value("directory.id=")));
+            write_file(c, dir, "topic-0/00000000000000000000.log", "data");
         },
     ),
-    given("empty_marker", State::Unreadable, |context, at| {
-        marker(context, at, "");
+    fixture("empty_marker", State::Unreadable, |context, dir| {
+        write_marker(context, dir, "");
     }),
-    given("marker_of_comments", State::Unreadable, |context, at| {
-        marker(context, at, "#\n#Mon Nov 30 06:10:30 UTC 2026\n");
+    fixture("marker_of_comments", State::Unreadable, |context, dir| {
+        write_marker(context, dir, "#\n#Mon Nov 30 06:10:30 UTC 2026\n");
     }),
-    given("marker_of_nul_bytes", State::Unreadable, |context, at| {
-        marker(context, at, vec![0; 119]);
+    fixture("marker_of_nul_bytes", State::Unreadable, |context, dir| {
+        write_marker(context, dir, vec![0; 119]);
     }),
-    given(
+    fixture(
         "marker_cut_before_its_version",
         State::Unreadable,
-        |context, at| {
-            let whole = properties(CLUSTER, 1, DIRECTORY);
-            marker(context, at, whole.trim_end_matches("version=1\n"));
+        |context, dir| {
+            let text = properties(CLUSTER, 1, DIRECTORY);
+            write_marker(context, dir, text.trim_end_matches("version=1\n"));
         },
     ),
-    given(
+    fixture(
         "empty_marker_beside_partitions",
         State::Unreadable,
-        |context, at| {
-            marker(context, at, "");
-            file(context, at, "topic-0/00000000000000000000.log", "data");
+        |context, dir| {
+            write_marker(context, dir, "");
+            write_file(context, dir, "topic-0/00000000000000000000.log", "data");
         },
     ),
-    given("marker_is_a_directory", State::Unreadable, |context, at| {
-        context.create(&format!("{at}/meta.properties"));
+    fixture(
+        "marker_is_a_directory",
+        State::Unreadable,
+        |context, dir| {
+            context.create(&format!("{dir}/meta.properties"));
+        },
+    ),
+    fixture("file", State::Unreadable, |context, dir| {
+        context.write(dir, "no directory");
     }),
-    given("file", State::Unreadable, |context, at| {
-        context.write(at, "no directory");
+    fixture("dangling_link", State::Unreadable, |context, dir| {
+        create_link(context, "nowhere", dir);
     }),
-    given("dangling_link", State::Unreadable, |context, at| {
-        link(context, "nowhere", at);
-    }),
-    given("marker_is_a_link", State::Foreign, |context, at| {
+    fixture("marker_is_a_link", State::Foreign, |context, dir| {
         context.write("elsewhere", properties(CLUSTER, 1, DIRECTORY));
-        context.create(at);
-        link(context, "../elsewhere", &format!("{at}/meta.properties"));
+        context.create(dir);
+        create_link(context, "../elsewhere", &format!("{dir}/meta.properties"));
     }),
-    given(
+    fixture(
         "marker_is_a_link_to_nothing",
         State::Foreign,
-        |context, at| {
-            context.create(at);
-            link(context, "nowhere", &format!("{at}/meta.properties"));
+        |context, dir| {
+            context.create(dir);
+            create_link(context, "nowhere", &format!("{dir}/meta.properties"));
         },
     ),
-    given("foreign", State::Foreign, |context, at| {
-        file(context, at, "holiday.jpg", "precious");
+    fixture("foreign", State::Foreign, |context, dir| {
+        write_file(context, dir, "holiday.jpg", "precious");
     }),
-    given("foreign_beside_leftovers", State::Foreign, |context, at| {
-        file(context, at, "bootstrap.json", "");
-        file(context, at, "holiday.jpg", "precious");
-    }),
-    given("foreign_in_the_partition", State::Foreign, |context, at| {
-        file(context, at, CHECKPOINT, "");
-        file(
-            context,
-            at,
-            "__cluster_metadata-0/00000000000000000000.log",
-            "x",
-        );
-    }),
-    given(
+    fixture(
+        "foreign_beside_leftovers",
+        State::Foreign,
+        |context, dir| {
+            write_file(context, dir, "bootstrap.json", "");
+            write_file(context, dir, "holiday.jpg", "precious");
+        },
+    ),
+    fixture(
+        "foreign_in_the_partition",
+        State::Foreign,
+        |context, dir| {
+            write_file(context, dir, CHECKPOINT, "");
+            let segment = "__cluster_metadata-0/00000000000000000000.log";
+            write_file(context, dir, segment, "x");
+        },
+    ),
+    fixture(
         "foreign_directory_named_bootstrap_json",
         State::Foreign,
-        |context, at| {
-            context.create(&format!("{at}/bootstrap.json"));
+        |context, dir| {
+            context.create(&format!("{dir}/bootstrap.json"));
         },
     ),
 ];
 
-const fn given(name: &'static str, state: State, make: fn(&Context, &str)) -> Given {
-    Given { name, state, make }
+const fn fixture(name: &'static str, state: State, make: fn(&Context, &str)) -> Fixture {
+    Fixture { name, state, make }
 }
 
-/// Writes the file `name` in the log directory `at`.
-pub(crate) fn file(context: &Context, at: &str, name: &str, bytes: impl AsRef<[u8]>) {
-    context.write(&format!("{at}/{name}"), bytes);
+/// Writes the file `name` in the log directory `dir`.
+pub(crate) fn write_file(context: &Context, dir: &str, name: &str, bytes: impl AsRef<[u8]>) {
+    context.write(&format!("{dir}/{name}"), bytes);
 }
 
-/// Writes the `meta.properties` of the log directory `at`.
-pub(crate) fn marker(context: &Context, at: &str, bytes: impl AsRef<[u8]>) {
-    file(context, at, "meta.properties", bytes);
+/// Writes the `meta.properties` of the log directory `dir`.
+pub(crate) fn write_marker(context: &Context, dir: &str, bytes: impl AsRef<[u8]>) {
+    write_file(context, dir, "meta.properties", bytes);
 }
 
 /// Creates `name` as a symbolic link to `target`. A relative `target` stays in
 /// the directory that a foreign runtime preopens.
-pub(crate) fn link(context: &Context, target: &str, name: &str) {
-    symlink(target, context.dir().join(name)).expect("a link is made");
+pub(crate) fn create_link(context: &Context, target: &str, name: &str) {
+    symlink(target, context.dir().join(name)).unwrap();
 }
 
 /// Returns the bytes of the file `name` of the case.
 #[track_caller]
-pub(crate) fn bytes(context: &Context, name: &str) -> Vec<u8> {
+pub(crate) fn read_file(context: &Context, name: &str) -> Vec<u8> {
     let path = context.path(name);
     fs::read(&path).unwrap_or_else(|error| panic!("cannot read {path}: {error}"))
 }

@@ -1,9 +1,7 @@
-//! Two concurrent runs over the same directories, in every order of their
-//! steps.
+//! Two concurrent runs over the same directories, in every order of their steps.
 //!
-//! A state consists of the disk and of the progress of each run. If several
-//! orders lead to the same state, the test follows only one of these orders
-//! further, because the results would be the same.
+//! A state consists of the disk and of the progress of each run. If several orders lead to the same
+//! state, the test follows only one of these orders further, because the results would be the same.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +12,7 @@ use krabka_format_tests::formatter::{Formatter, Planned, hash};
 use krabka_format_tests::memory::{Content, Contents, SimulatedFilesystem};
 use krabka_format_tests::platform::{SimulatedPlatform, invocation};
 
-use crate::runs::{marker, unfinished, with_directories};
+use crate::runs::{marker, two_directories, with_directories, with_leftovers};
 
 /// Two commands, and the disk on which they run.
 struct Pair {
@@ -23,11 +21,7 @@ struct Pair {
     commands: [&'static [&'static str]; 2],
 }
 
-const TWO: &[&str] = &["--node-id=1", "--log-dir=/d1,/d2"];
-
-fn two() -> SimulatedFilesystem {
-    with_directories(&["/d1", "/d2"])
-}
+const COMMAND: &[&str] = &["--node-id=1", "--log-dir=/d1,/d2"];
 
 fn pairs() -> Vec<Pair> {
     let pair = |name, build, one, other| Pair {
@@ -36,53 +30,55 @@ fn pairs() -> Vec<Pair> {
         commands: [one, other],
     };
     let dynamic: &[&str] = &["--node-id=1", "--log-dir=/d1,/d2", "-N"];
+    let with_id: &[&str] = &[
+        "--node-id=1",
+        "--log-dir=/d1,/d2",
+        "--cluster-id=AQIDBAUGBwgJCgsMDQ4PEA",
+    ];
     let absent: &[&str] = &["--node-id=1", "--log-dir=/x/d1,/x/d2"];
     vec![
-        pair("equal, ids generated", two, TWO, TWO),
-        pair("equal, with a zero checkpoint", two, dynamic, dynamic),
+        pair("equal, ids generated", two_directories, COMMAND, COMMAND),
+        pair(
+            "equal, with a zero checkpoint",
+            two_directories,
+            dynamic,
+            dynamic,
+        ),
         pair(
             "equal, the cluster id given",
-            two,
-            &[
-                "--node-id=1",
-                "--log-dir=/d1,/d2",
-                "--cluster-id=AQIDBAUGBwgJCgsMDQ4PEA",
-            ],
-            &[
-                "--node-id=1",
-                "--log-dir=/d1,/d2",
-                "--cluster-id=AQIDBAUGBwgJCgsMDQ4PEA",
-            ],
+            two_directories,
+            with_id,
+            with_id,
         ),
         pair(
             "different node ids",
-            two,
-            TWO,
+            two_directories,
+            COMMAND,
             &["--node-id=2", "--log-dir=/d1,/d2"],
         ),
         pair("absent", || with_directories(&[]), absent, absent),
         pair(
             "interrupted",
-            || unfinished(with_directories(&["/d2"]), "/d1"),
+            || with_leftovers(with_directories(&["/d2"]), "/d1"),
             dynamic,
             dynamic,
         ),
         pair(
             "interrupted while publishing",
-            || unfinished(with_directories(&[]), "/d1").file("/d2/meta.properties", marker(2)),
+            || with_leftovers(with_directories(&[]), "/d1").file("/d2/meta.properties", marker(2)),
             dynamic,
             dynamic,
         ),
         pair(
             "another metadata log directory",
-            two,
-            TWO,
+            two_directories,
+            COMMAND,
             &["--node-id=1", "--log-dir=/d1", "--metadata-log-dir=/d2"],
         ),
         pair(
             "one directory shared",
             || with_directories(&["/d1", "/d2", "/d3"]),
-            TWO,
+            COMMAND,
             &["--node-id=2", "--log-dir=/d3,/d2"],
         ),
         pair(
@@ -96,18 +92,18 @@ fn pairs() -> Vec<Pair> {
 
 /// The results of all orders of a pair's steps.
 #[derive(Default)]
-struct Explored {
+struct Exploration {
     states: BTreeSet<u64>,
     /// The orders that broke an invariant, and how.
-    wrong: Vec<String>,
+    violations: Vec<String>,
     /// The results of the two runs, with the number of states that have them.
-    endings: BTreeMap<String, usize>,
+    outcomes: BTreeMap<String, usize>,
 }
 
 /// Follows every order of the steps of two runs.
-fn explore(pair: &Pair, locks: bool) -> Explored {
-    let mut explored = Explored::default();
-    let alone = alone(pair);
+fn explore(pair: &Pair, locks: bool) -> Exploration {
+    let mut exploration = Exploration::default();
+    let baselines = run_separately(pair);
     let settings = pair.commands.map(|command| invocation(command).settings);
     let mut orders: Vec<Vec<usize>> = vec![Vec::new()];
     while let Some(order) = orders.pop() {
@@ -131,11 +127,13 @@ fn explore(pair: &Pair, locks: bool) -> Explored {
             runs[0].fingerprint(),
             runs[1].fingerprint(),
         ));
-        if !explored.states.insert(state) {
+        if !exploration.states.insert(state) {
             continue;
         }
-        if let Err(violation) = check_state(&disk.contents(), &alone) {
-            explored.wrong.push(format!("{order:?}: {violation}"));
+        if let Err(violation) = check_state(&disk.contents(), &baselines) {
+            exploration
+                .violations
+                .push(format!("{order:?}: {violation}"));
             continue;
         }
         let mut at_end = true;
@@ -146,18 +144,25 @@ fn explore(pair: &Pair, locks: bool) -> Explored {
             }
         }
         if at_end {
-            let endings = runs.each_ref().map(|run| ending(run.ended().unwrap()));
-            *explored.endings.entry(endings.join(" | ")).or_default() += 1;
-            if let Err(violation) = check_end(pair, &disk, &alone) {
-                explored.wrong.push(format!("{order:?}: {violation}"));
+            let outcomes = runs
+                .each_ref()
+                .map(|run| describe_outcome(run.ended().unwrap()));
+            *exploration
+                .outcomes
+                .entry(outcomes.join(" | "))
+                .or_default() += 1;
+            if let Err(violation) = check_end(pair, &disk, &baselines) {
+                exploration
+                    .violations
+                    .push(format!("{order:?}: {violation}"));
             }
         }
     }
-    explored
+    exploration
 }
 
 /// Returns what is on the disk after each command of a pair, if the command runs alone.
-fn alone(pair: &Pair) -> [Contents; 2] {
+fn run_separately(pair: &Pair) -> [Contents; 2] {
     pair.commands.map(|command| {
         let disk = (pair.build)();
         let code = SimulatedPlatform::new(&disk).run(command);
@@ -173,7 +178,7 @@ fn has_all(contents: &Contents, expected: &Contents, directory: &str) -> bool {
     paths.all(|path| contents.contains_key(path))
 }
 
-fn ending(outcome: &Result<(), (u8, String)>) -> String {
+fn describe_outcome(outcome: &Result<(), (u8, String)>) -> String {
     match outcome {
         Ok(()) => "done".to_owned(),
         Err((code, text)) => format!("{code} {text}"),
@@ -194,11 +199,10 @@ fn markers(contents: &Contents) -> BTreeMap<&str, MetaProperties> {
     markers
 }
 
-/// Checks INV-1 and INV-6, which must hold at any time. All formatted
-/// directories must be complete: each has the files that one of the commands
-/// alone writes there. They must have the same cluster id, the same node id and
-/// different directory ids.
-fn check_state(contents: &Contents, alone: &[Contents; 2]) -> Result<(), String> {
+/// Checks INV-1 and INV-6, which must hold at any time. All formatted directories must be complete:
+/// each has the files that one of the commands alone writes there. They must have the same cluster
+/// id, the same node id and different directory ids.
+fn check_state(contents: &Contents, baselines: &[Contents; 2]) -> Result<(), String> {
     let markers = markers(contents);
     let clusters: BTreeSet<ClusterId> = markers.values().map(MetaProperties::cluster_id).collect();
     let nodes: BTreeSet<i32> = markers.values().map(MetaProperties::node_id).collect();
@@ -211,7 +215,7 @@ fn check_state(contents: &Contents, alone: &[Contents; 2]) -> Result<(), String>
             expected.contains_key(&join(directory, "meta.properties"))
                 && has_all(contents, expected, directory)
         };
-        if !alone.iter().any(is_complete) {
+        if !baselines.iter().any(is_complete) {
             let found = contents.keys();
             return Err(format!("INV-1: {directory} lacks files: {found:?}"));
         }
@@ -228,66 +232,70 @@ fn check_state(contents: &Contents, alone: &[Contents; 2]) -> Result<(), String>
 
 /// Checks INV-2: one of the two commands finishes the job, or has finished it.
 /// The disk then has every entry that this command alone creates.
-fn check_end(pair: &Pair, disk: &SimulatedFilesystem, alone: &[Contents; 2]) -> Result<(), String> {
-    let left = disk.contents();
-    let mut answers = Vec::new();
-    for (command, expected) in pair.commands.iter().zip(alone) {
+fn check_end(
+    pair: &Pair,
+    disk: &SimulatedFilesystem,
+    baselines: &[Contents; 2],
+) -> Result<(), String> {
+    let contents = disk.contents();
+    let mut messages = Vec::new();
+    for (command, expected) in pair.commands.iter().zip(baselines) {
         let mut platform = SimulatedPlatform::new(disk).seeded(3);
         let code = platform.run(command);
-        let answer = platform.stderr.last().cloned().unwrap_or_default();
+        let message = platform.stderr.last().cloned().unwrap_or_default();
         let done = disk.contents();
-        check_state(&done, alone)?;
-        let is_done = code == 0 || code == 3 && answer.contains("already formatted");
+        check_state(&done, baselines)?;
+        let is_done = code == 0 || code == 3 && message.contains("already formatted");
         if is_done && has_all(&done, expected, "") {
             return Ok(());
         }
-        answers.push(format!("{code} {answer}"));
+        messages.push(format!("{code} {message}"));
     }
-    Err(format!("INV-2: {answers:?} over {:?}", left.keys()))
+    Err(format!("INV-2: {messages:?} over {:?}", contents.keys()))
 }
 
-/// The pairs that may break an invariant if directories cannot be locked, each
-/// with the reason.
-const WRONG_WITHOUT_LOCKS: [(&str, &str); 1] = [(
+/// The pairs that may break an invariant if directories cannot be locked, each with the reason.
+const UNSAFE_WITHOUT_LOCKS: [(&str, &str); 1] = [(
     "another metadata log directory",
     "one run writes bootstrap files into the directory that the other publishes as a data \
      directory",
 )];
 
 #[expect(clippy::print_stdout, reason = "the test reports how much it explored")]
-fn report(pair: &Pair, explored: &Explored) {
-    let (states, wrong) = (explored.states.len(), explored.wrong.len());
-    println!("{states:6} states, {wrong} wrong: {}", pair.name);
-    for (ending, count) in &explored.endings {
+fn report(pair: &Pair, exploration: &Exploration) {
+    let states = exploration.states.len();
+    let violations = exploration.violations.len();
+    println!("{states:6} states, {violations} wrong: {}", pair.name);
+    for (ending, count) in &exploration.outcomes {
         println!("       {count:4} {ending}");
     }
 }
 
 /// Checks that each message names the other run, or its result.
-fn check_words(pair: &Pair, explored: &Explored) {
-    for ending in explored.endings.keys() {
+fn assert_messages_explain_the_race(pair: &Pair, exploration: &Exploration) {
+    for ending in exploration.outcomes.keys() {
         for outcome in ending.split(" | ") {
-            let clear = outcome == "done"
+            let is_explained = outcome == "done"
                 || outcome.contains("another process")
                 || outcome.contains("Another process")
                 || outcome.contains(" is locked by process ")
                 || outcome.contains("is already formatted")
                 || outcome.starts_with("3 Stored node id");
-            assert!(clear, "{}: {outcome}", pair.name);
+            assert!(is_explained, "{}: {outcome}", pair.name);
         }
     }
 }
 
 #[test]
-fn leaves_one_set_after_two_runs_at_once_in_every_order() {
+fn concurrent_runs_leave_consistent_directories_in_every_order() {
     for pair in pairs() {
-        let explored = explore(&pair, true);
-        report(&pair, &explored);
-        check_words(&pair, &explored);
-        let wrong = explored.wrong.first();
-        assert!(wrong.is_none(), "{}: {wrong:?}", pair.name);
+        let exploration = explore(&pair, true);
+        report(&pair, &exploration);
+        assert_messages_explain_the_race(&pair, &exploration);
+        let violations = exploration.violations.first();
+        assert!(violations.is_none(), "{}: {violations:?}", pair.name);
         assert!(
-            explored.endings.len() >= 2,
+            exploration.outcomes.len() >= 2,
             "{}: all orders end alike",
             pair.name
         );
@@ -298,26 +306,26 @@ fn leaves_one_set_after_two_runs_at_once_in_every_order() {
 /// the change that follows it are one step. In a real runtime, another run may
 /// act between the check and the change.
 #[test]
-fn slow_leaves_one_set_without_locks_except_for_listed_pairs() {
-    let mut wrong = Vec::new();
+fn slow_stays_consistent_without_locks_except_for_listed_pairs() {
+    let mut violations = Vec::new();
     for pair in pairs() {
-        let explored = explore(&pair, false);
-        report(&pair, &explored);
-        check_words(&pair, &explored);
-        if let Some(first) = explored.wrong.first() {
+        let exploration = explore(&pair, false);
+        report(&pair, &exploration);
+        assert_messages_explain_the_race(&pair, &exploration);
+        if let Some(first) = exploration.violations.first() {
             println!("{first}");
-            wrong.push(pair.name);
+            violations.push(pair.name);
         }
     }
-    let listed: Vec<&str> = WRONG_WITHOUT_LOCKS.iter().map(|(name, _)| *name).collect();
-    assert_eq!(wrong, listed);
+    let listed: Vec<&str> = UNSAFE_WITHOUT_LOCKS.iter().map(|(name, _)| *name).collect();
+    assert_eq!(violations, listed);
 }
 
 /// Checks a run without locks, whose data directory is the metadata log directory of another run.
 /// No node starts if a data directory holds a metadata log.
 #[test]
 fn never_publishes_a_data_directory_with_the_metadata_log_of_another_run() {
-    let disk = two().without_directory_locks();
+    let disk = two_directories().without_directory_locks();
     // The run reads its files again right before it publishes `/d2`.
     disk.meanwhile(Operation::Read, |disk: &SimulatedFilesystem| {
         let d2 = disk.open("/d2").unwrap().directory;
@@ -325,7 +333,7 @@ fn never_publishes_a_data_directory_with_the_metadata_log_of_another_run() {
     });
     let mut platform = SimulatedPlatform::new(&disk);
     assert_eq!(
-        platform.run(&[TWO, &["--krabka-version=1.0"]].concat()),
+        platform.run(&[COMMAND, &["--krabka-version=1.0"]].concat()),
         4,
         "{:?}",
         platform.stderr
@@ -340,7 +348,7 @@ fn never_publishes_a_data_directory_with_the_metadata_log_of_another_run() {
     assert_eq!(markers(&disk.contents()).len(), 0);
 
     let mut platform = SimulatedPlatform::new(&disk).seeded(3);
-    assert_eq!(platform.run(TWO), 0, "{:?}", platform.stderr);
+    assert_eq!(platform.run(COMMAND), 0, "{:?}", platform.stderr);
     let contents = disk.contents();
     assert_eq!(markers(&contents).len(), 2);
     assert!(!contents.contains_key("/d2/__cluster_metadata-0"));

@@ -1,5 +1,5 @@
-//! A crash at every step of every run, with every state that the crash may
-//! leave.
+//! Crashes each run at each step, and tests that a rerun finishes the format from every disk state
+//! that the crash may leave.
 
 use krabka_format_tests::interruptions::{Expected, check_end, disk, states};
 use krabka_format_tests::memory::CrashState;
@@ -8,7 +8,7 @@ use krabka_format_tests::platform::SimulatedPlatform;
 use crate::runs;
 
 /// The maximum number of states that are visited for one crash.
-const STATES_MAX: usize = 4096;
+const MAX_STATES: usize = 4096;
 
 /// The quick test takes one in this many runs of the table.
 const QUICK_RUN_INTERVAL: usize = 5;
@@ -17,9 +17,8 @@ const QUICK_RUN_INTERVAL: usize = 5;
 /// that a failure printed.
 const REPLAY_VARIABLE: &str = "KRABKA_FORMAT_REPLAY";
 
-/// Returns the id of a crash state: the number of the run in the table, and the
-/// state's own id. The state's own id begins with the number of steps that were
-/// begun.
+/// Returns the id of a crash state: the number of the run in the table, and the state's own id. The
+/// state's own id begins with the number of steps that were begun.
 fn id(run: usize, state: &CrashState) -> String {
     format!("{run}:{}", state.id)
 }
@@ -27,7 +26,7 @@ fn id(run: usize, state: &CrashState) -> String {
 /// Creates the state with this id again.
 fn replay(id: &str) -> Option<(Expected, CrashState)> {
     let (run, state) = id.split_once(':')?;
-    let run = runs::of_both_programs()
+    let run = runs::all_with_kafka_storage()
         .into_iter()
         .nth(run.parse().ok()?)?;
     let begun: usize = state.split('.').next()?.parse().ok()?;
@@ -40,7 +39,7 @@ fn replay(id: &str) -> Option<(Expected, CrashState)> {
 }
 
 fn check_state(id: &str, expected: &Expected, state: &CrashState) {
-    if let Err(violation) = expected.check(&state.disk, 2) {
+    if let Err(violation) = expected.check(&state.disk, runs::RERUN_SEED) {
         panic!(
             "{}: {violation}\n{REPLAY_VARIABLE}={id} visits only this state",
             expected.run.name,
@@ -69,20 +68,20 @@ fn slow_finishes_every_kind_of_run_after_a_crash_at_any_step() {
 #[expect(clippy::print_stdout, reason = "`--nocapture` shows the counts")]
 fn visit_crash_states(is_selected: impl Fn(usize) -> bool) -> usize {
     let mut visited = 0;
-    let runs = runs::of_both_programs().into_iter().enumerate();
+    let runs = runs::all_with_kafka_storage().into_iter().enumerate();
     for (number, run) in runs.filter(|(number, _)| is_selected(*number)) {
         let expected = Expected::record(run);
-        let mut of_this_run = 0;
+        let mut state_count = 0;
         check_end(&expected, None).unwrap();
         for step in 0..expected.steps.len() {
-            for state in states(&expected, None, step, STATES_MAX) {
-                of_this_run += 1;
+            for state in states(&expected, None, step, MAX_STATES) {
+                state_count += 1;
                 check_state(&id(number, &state), &expected, &state);
             }
         }
-        println!("{of_this_run:6} crash states: {}", expected.run.name);
-        assert!(of_this_run >= expected.steps.len(), "{}", expected.run.name);
-        visited += of_this_run;
+        println!("{state_count:6} crash states: {}", expected.run.name);
+        assert!(state_count >= expected.steps.len(), "{}", expected.run.name);
+        visited += state_count;
     }
     println!("{visited:6} crash states in all");
     visited
@@ -90,13 +89,13 @@ fn visit_crash_states(is_selected: impl Fn(usize) -> bool) -> usize {
 
 #[test]
 fn clears_another_runs_temporary_marker_after_any_crash() {
-    let expected = Expected::record(runs::resumed_beside_another());
+    let expected = Expected::record(runs::resumed_after_a_race());
     let removal = "remove_file /d2/meta.properties.tmp".to_owned();
     assert!(expected.steps.contains(&removal), "{:?}", expected.steps);
     check_end(&expected, None).unwrap();
     for step in 0..expected.steps.len() {
-        for state in states(&expected, None, step, STATES_MAX) {
-            let checked = expected.check(&state.disk, 2);
+        for state in states(&expected, None, step, MAX_STATES) {
+            let checked = expected.check(&state.disk, runs::RERUN_SEED);
             assert_eq!(checked, Ok(()), "{}", state.id);
         }
     }
@@ -105,7 +104,7 @@ fn clears_another_runs_temporary_marker_after_any_crash() {
 #[test]
 fn replays_a_state_by_its_id() {
     let mut replayed = 0;
-    for (number, run) in runs::of_both_programs().into_iter().enumerate() {
+    for (number, run) in runs::all_with_kafka_storage().into_iter().enumerate() {
         let expected = Expected::record(run);
         let step = expected.steps.len() / 2;
         for state in states(&expected, None, step, 8) {

@@ -1,4 +1,4 @@
-//! Dry runs, which end like the real run: with the same exit code, and for the same reason.
+//! Tests that a dry run ends with the same exit code and error as the real run.
 
 use krabka_format_core::filesystem::{ErrorKind, Filesystem as _, Room};
 use krabka_format_tests::memory::{Content, SimulatedFilesystem};
@@ -8,15 +8,15 @@ use crate::runs;
 
 /// Runs the command as a dry run, which must change nothing, and then for real. Both runs must end
 /// with the same exit code and for the same reason. Returns the exit code.
-fn dry_then_real(disk: &SimulatedFilesystem, arguments: &[&str], what: &str) -> u8 {
+fn assert_dry_run_matches(disk: &SimulatedFilesystem, arguments: &[&str], label: &str) -> u8 {
     let before = disk.snapshot();
     let mut dry = SimulatedPlatform::new(disk);
     let code = dry.run(&[arguments, &["--dry-run"]].concat());
-    assert_eq!(disk.snapshot(), before, "{what}");
-    assert_eq!(disk.operations(), [""; 0], "{what}");
+    assert_eq!(disk.snapshot(), before, "{label}");
+    assert_eq!(disk.operations(), [""; 0], "{label}");
     let mut real = SimulatedPlatform::new(disk);
-    assert_eq!(real.run(arguments), code, "{what}: {:?}", real.stderr);
-    assert_eq!(reason(&dry, code), reason(&real, code), "{what}");
+    assert_eq!(real.run(arguments), code, "{label}: {:?}", real.stderr);
+    assert_eq!(reason(&dry, code), reason(&real, code), "{label}");
     code
 }
 
@@ -41,31 +41,35 @@ fn directories(disk: &SimulatedFilesystem) -> Vec<String> {
 
 #[test]
 fn finds_each_unchangeable_directory_in_a_dry_run() {
-    let (mut fail, mut succeed) = (0, 0);
+    let mut failures = 0;
+    let mut successes = 0;
     for run in runs::all() {
         for path in directories(&(run.build)()) {
             for kind in [ErrorKind::ReadOnly, ErrorKind::PermissionDenied] {
-                let what = format!("{}, {path}: {kind}", run.name);
+                let label = format!("{}, {path}: {kind}", run.name);
                 let disk = (run.build)().unchangeable(&path, kind);
-                match dry_then_real(&disk, &run.arguments(), &what) {
-                    0 => succeed += 1,
-                    4 => fail += 1,
-                    code => panic!("{what}: {code}"),
+                match assert_dry_run_matches(&disk, &run.arguments(), &label) {
+                    0 => successes += 1,
+                    4 => failures += 1,
+                    code => panic!("{label}: {code}"),
                 }
             }
         }
     }
-    assert!(fail > 20 && succeed > 10, "{fail} fail, {succeed} succeed");
+    assert!(
+        failures > 20 && successes > 10,
+        "{failures} fail, {successes} succeed"
+    );
 }
 
 /// A leftover beside a `meta.properties` does no harm, so it must not keep a run from finishing the
 /// job of an interrupted run (INV-2).
 #[test]
 fn leaves_a_leftover_in_a_formatted_directory_that_may_not_be_changed() {
-    let run = runs::resumed_beside_another();
+    let run = runs::resumed_after_a_race();
     for kind in [ErrorKind::ReadOnly, ErrorKind::PermissionDenied] {
         let disk = (run.build)().unchangeable("/d2", kind.clone());
-        let code = dry_then_real(&disk, &run.arguments(), run.name);
+        let code = assert_dry_run_matches(&disk, &run.arguments(), run.name);
         assert_eq!(code, 0, "{kind}");
         assert!(disk.bytes("/d2/meta.properties.tmp").is_some(), "{kind}");
         assert!(disk.bytes("/d1/meta.properties").is_some(), "{kind}");
@@ -108,7 +112,7 @@ fn finds_each_locked_directory_in_a_dry_run() {
             if !matches!(lock, Ok(Ok(_))) {
                 continue; // it cannot be locked
             }
-            dry_then_real(&disk, &run.arguments(), &format!("{}, {path}", run.name));
+            assert_dry_run_matches(&disk, &run.arguments(), &format!("{}, {path}", run.name));
         }
     }
 }

@@ -1,5 +1,4 @@
-//! Faults at each step in turn, with each possible error. Afterwards, the same
-//! command finishes the job.
+//! Injects each I/O error at each step, and tests that a rerun finishes the format.
 
 use krabka_format_core::filesystem::ErrorKind;
 use krabka_format_tests::interruptions::{Expected, check_each};
@@ -10,7 +9,7 @@ use crate::runs::{self, marker};
 
 #[test]
 fn slow_finishes_the_job_after_a_fault_at_any_step() {
-    let runs = runs::of_both_programs().into_iter();
+    let runs = runs::all_with_kafka_storage().into_iter();
     let checked: usize = runs.map(|run| check_each(&Expected::record(run))).sum();
     println!("{checked} faults");
     assert!(checked > 1500, "only {checked} faults");
@@ -24,7 +23,7 @@ fn fails_if_a_formatted_directory_cannot_be_synced() {
         (0, "sync_file /d1/meta.properties", "/d1/meta.properties"),
         (1, "sync /d1", "/d1"),
     ] {
-        for (flag, otherwise) in [(None, 3), (Some("--ignore-formatted"), 0)] {
+        for (flag, read_only_code) in [(None, 3), (Some("--ignore-formatted"), 0)] {
             let arguments: Vec<&str> = arguments.into_iter().chain(flag).collect();
             let disk = build();
             disk.fail_at(step, ErrorKind::InputOutput);
@@ -39,7 +38,7 @@ fn fails_if_a_formatted_directory_cannot_be_synced() {
             let disk = build();
             disk.fail_at(step, ErrorKind::ReadOnly);
             let mut platform = SimulatedPlatform::new(&disk);
-            assert_eq!(platform.run(&arguments), otherwise, "{operation}");
+            assert_eq!(platform.run(&arguments), read_only_code, "{operation}");
         }
     }
 }

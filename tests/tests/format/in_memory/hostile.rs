@@ -24,7 +24,7 @@ const NAMES: [&str; 5] = [
 
 /// Runs the formatter on `disk`. Checks the exit code, and that nothing was
 /// changed. Returns standard error.
-fn refused(disk: &SimulatedFilesystem, code: u8) -> Vec<String> {
+fn assert_refused(disk: &SimulatedFilesystem, code: u8) -> Vec<String> {
     let before = disk.snapshot();
     let mut platform = SimulatedPlatform::new(disk);
     assert_eq!(platform.run(&ARGUMENTS), code, "{:?}", platform.stderr);
@@ -36,15 +36,19 @@ fn refused(disk: &SimulatedFilesystem, code: u8) -> Vec<String> {
     platform.stderr
 }
 
-fn crowded() -> SimulatedFilesystem {
+/// Asserts a refusal with exit code 3 and a single line, and returns the line.
+fn refusal_line(disk: &SimulatedFilesystem) -> String {
+    let [line] = assert_refused(disk, 3).try_into().expect("one line");
+    line
+}
+
+fn crowded_disk() -> SimulatedFilesystem {
     SimulatedFilesystem::new().empty_files((0..5000).map(|number| format!("/d1/{number:04}")))
 }
 
 #[test]
 fn names_five_entries_of_a_crowded_directory() {
-    let [line] = &refused(&crowded(), 3)[..] else {
-        panic!("there is not one line")
-    };
+    let line = refusal_line(&crowded_disk());
     let (_, names) = line.split_once("it holds ").unwrap();
     let (names, _) = names.split_once(" and more, which").unwrap();
     assert_eq!(names.split(", ").count(), 5, "{line}");
@@ -52,10 +56,10 @@ fn names_five_entries_of_a_crowded_directory() {
 
 #[test]
 fn keeps_the_leftovers_in_a_crowded_directory() {
-    let disk = crowded()
+    let disk = crowded_disk()
         .file("/d1/meta.properties.tmp", "")
         .file("/d1/bootstrap.json", "");
-    refused(&disk, 3);
+    assert_refused(&disk, 3);
 }
 
 #[test]
@@ -64,9 +68,7 @@ fn escapes_names() {
         .file("/d1/a\nb", "")
         .file("/d1/\u{1b}[2J", "")
         .file("/d1/\u{9b}\u{7f}", "");
-    let [line] = &refused(&disk, 3)[..] else {
-        panic!("there is not one line")
-    };
+    let line = refusal_line(&disk);
     for shown in ["a\\nb", "\\u{1b}[2J", "\\u{9b}\\u{7f}"] {
         assert!(line.contains(shown), "{line}");
     }
@@ -85,9 +87,7 @@ fn refuses_a_symbolic_link_with_a_name_of_the_formatter() {
             let disk = SimulatedFilesystem::new()
                 .file("/elsewhere/file", "precious")
                 .link(&format!("/d1/{name}"), target);
-            let [line] = &refused(&disk, 3)[..] else {
-                panic!("there is not one line")
-            };
+            let line = refusal_line(&disk);
             let cause = match name {
                 "meta.properties" => "a meta.properties that is a symlink".to_owned(),
                 _ => format!("it holds {name}, which krabka-format did not write"),
@@ -103,9 +103,7 @@ fn refuses_a_link_in_place_of_the_zero_checkpoint() {
     let disk = SimulatedFilesystem::new()
         .file("/elsewhere/file", "precious")
         .link(checkpoint, "/elsewhere/file");
-    let [line] = &refused(&disk, 3)[..] else {
-        panic!("there is not one line")
-    };
+    let line = refusal_line(&disk);
     assert!(line.contains(&checkpoint["/d1/".len()..]), "{line}");
 }
 
@@ -120,7 +118,7 @@ fn refuses_entries_of_the_wrong_type() {
             disks.push(SimulatedFilesystem::new().directory(&path));
         }
         for disk in disks {
-            let lines = refused(&disk, 3);
+            let lines = assert_refused(&disk, 3);
             assert!(lines.iter().any(|line| line.contains(name)), "{lines:?}");
         }
     }
@@ -135,9 +133,7 @@ fn never_clears_the_metadata_log_of_a_running_node() {
             "",
         )
         .file("/d1/__cluster_metadata-0/00000000000000000000.log", "data");
-    let [line] = &refused(&disk, 3)[..] else {
-        panic!("there is not one line")
-    };
+    let line = refusal_line(&disk);
     assert!(
         line.contains("__cluster_metadata-0/00000000000000000000.log"),
         "{line}"
@@ -151,9 +147,7 @@ fn finds_a_running_broker_with_many_partitions() {
     for number in 0..200 {
         disk = disk.directory(&format!("/d1/orders-{number}"));
     }
-    let [line] = &refused(&disk.locked("/d1/.lock"), 3)[..] else {
-        panic!("there is not one line")
-    };
+    let line = refusal_line(&disk.locked("/d1/.lock"));
     assert!(line.ends_with(": a broker uses the directory."), "{line}");
 }
 
@@ -172,7 +166,7 @@ fn refuses_an_invalid_marker() {
         (Vec::new(), "cannot read /d1/meta.properties: "),
     ] {
         let disk = SimulatedFilesystem::new().file("/d1/meta.properties", bytes);
-        let [line, refusal] = &refused(&disk, 3)[..] else {
+        let [line, refusal] = &assert_refused(&disk, 3)[..] else {
             panic!("there are not two lines")
         };
         assert!(line.starts_with(cause), "{line}");
@@ -187,16 +181,16 @@ fn refuses_an_invalid_marker() {
 
 #[test]
 fn fails_if_entropy_fails_or_repeats_itself() {
-    let two = || SimulatedFilesystem::new().directory("/d1").directory("/d2");
+    let two_directories = || SimulatedFilesystem::new().directory("/d1").directory("/d2");
     let arguments = ["--node-id=1", "--log-dir=/d1,/d2"];
     for (platform, disk, cause) in [
         {
-            let disk = two();
+            let disk = two_directories();
             let platform = SimulatedPlatform::new(&disk).without_entropy("no\nluck");
             (platform, disk, "no random bytes: no\\nluck")
         },
         {
-            let disk = two();
+            let disk = two_directories();
             let platform = SimulatedPlatform::new(&disk).repeating([7; 16]);
             (platform, disk, "the random source gave only unusable ids")
         },
@@ -233,10 +227,8 @@ fn needs_no_entropy_if_all_ids_are_given() {
 /// this range (`properties::java_date`).
 #[test]
 fn accepts_any_time() {
-    let (first, last) = (
-        "#Thu Jan 01 00:00:00 UTC 1970",
-        "#Fri Dec 31 23:59:59 UTC 9999",
-    );
+    let first = "#Thu Jan 01 00:00:00 UTC 1970";
+    let last = "#Fri Dec 31 23:59:59 UTC 9999";
     for (now_ms, date) in [
         (0, first),
         (999, first),

@@ -29,7 +29,7 @@ fn without_size(line: &str) -> String {
 
 /// Returns the operations that `table` lists, one per line. The table
 /// abbreviates the checkpoint as `ZERO`, and its directory as `LOG`.
-fn listed(table: &str) -> Vec<String> {
+fn parse_operations(table: &str) -> Vec<String> {
     table
         .lines()
         .map(str::trim)
@@ -44,15 +44,15 @@ fn listed(table: &str) -> Vec<String> {
         .collect()
 }
 
-fn check(name: &str, table: &str) {
+fn assert_operations(name: &str, table: &str) {
     let run = runs::all().into_iter().find(|run| run.name == name);
     let run = run.unwrap_or_else(|| panic!("no run is called {name}"));
-    assert_eq!(operations(&run), listed(table), "{name}");
+    assert_eq!(operations(&run), parse_operations(table), "{name}");
 }
 
 #[test]
 fn writes_no_zero_checkpoint_for_a_static_quorum() {
-    check(
+    assert_operations(
         "static, three directories",
         "sync_parent /d1
          create_file /d1/bootstrap.records.bin
@@ -88,19 +88,19 @@ fn writes_the_zero_checkpoint_of_a_dynamic_quorum_first() {
          sync /d2
          rename /d1/meta.properties.tmp /d1/meta.properties
          sync /d1";
-    check("standalone, two directories", table);
-    check("standalone, ids given", table);
-    check("no initial controllers", table);
+    assert_operations("standalone, two directories", table);
+    assert_operations("standalone, ids given", table);
+    assert_operations("no initial controllers", table);
     // The metadata log directory is /d2 here.
     let swapped = table
         .replace("/d1", "/d0")
         .replace("/d2", "/d1")
         .replace("/d0", "/d2");
-    check(
+    assert_operations(
         "initial controllers, a voter, a separate metadata log directory",
         &swapped,
     );
-    check(
+    assert_operations(
         "initial controllers, no voter",
         "sync_parent /d1
          create_directory /d1/LOG
@@ -117,7 +117,7 @@ fn writes_the_zero_checkpoint_of_a_dynamic_quorum_first() {
 
 #[test]
 fn creates_missing_parents_by_level_and_syncs_each_once() {
-    check(
+    assert_operations(
         "absent directories with shared missing parents",
         "create_directory /x
          sync /
@@ -151,7 +151,7 @@ fn creates_missing_parents_by_level_and_syncs_each_once() {
 
 #[test]
 fn removes_the_files_of_an_unfinished_run_by_name() {
-    check(
+    assert_operations(
         "interrupted when a data directory was the metadata log directory",
         "sync_parent /d2
          create_file /d2/bootstrap.records.bin
@@ -174,7 +174,7 @@ fn removes_the_files_of_an_unfinished_run_by_name() {
 
 #[test]
 fn syncs_formatted_directories_first_and_keeps_them() {
-    check(
+    assert_operations(
         "mixed, a data directory is formatted",
         "sync_file /d2/meta.properties
          sync /d2
@@ -202,7 +202,7 @@ fn syncs_formatted_directories_first_and_keeps_them() {
 /// missing temporary marker is written before the old bootstrap files are removed.
 #[test]
 fn replaces_the_marker_of_the_metadata_log_directory_last() {
-    check(
+    assert_operations(
         "interrupted while publishing",
         "sync_file /d2/meta.properties
          sync /d2
@@ -228,7 +228,7 @@ fn replaces_the_marker_of_the_metadata_log_directory_last() {
          rename /d1/meta.properties.tmp /d1/meta.properties
          sync /d1",
     );
-    check(
+    assert_operations(
         "interrupted while resuming",
         "sync_file /d2/meta.properties
          sync /d2
@@ -257,23 +257,23 @@ fn syncs_each_change_once_before_it_publishes() {
         let (staged, published) = steps.split_at(first);
         for (index, step) in staged.iter().enumerate() {
             let (verb, path) = step.split_once(' ').unwrap();
-            let changes = matches!(
+            let is_change = matches!(
                 verb,
                 "create" | "create_directory" | "remove_file" | "remove_directory"
             );
-            let above = path.rsplit_once('/').map_or("", |(above, _)| above);
-            let sync = format!("sync {}", if above.is_empty() { "/" } else { above });
-            let removed = format!("remove_directory {above}");
-            let settled = staged[index..]
+            let parent = path.rsplit_once('/').map_or("", |(parent, _)| parent);
+            let sync = format!("sync {}", if parent.is_empty() { "/" } else { parent });
+            let removed = format!("remove_directory {parent}");
+            let is_durable = staged[index..]
                 .iter()
                 .any(|later| *later == sync || *later == removed);
-            assert!(!changes || settled, "{name}: {step} is not synced");
+            assert!(!is_change || is_durable, "{name}: {step} is not synced");
         }
         let mut renamed = published.iter().filter(|step| is_rename(step));
         if let Some(last) = renamed.next_back() {
             let formatted = steps[0] == format!("sync_file {metadata}/meta.properties");
-            let of_metadata = last.starts_with(&format!("rename {metadata}/"));
-            assert!(of_metadata || formatted, "{name}: {last} comes last");
+            let is_metadata = last.starts_with(&format!("rename {metadata}/"));
+            assert!(is_metadata || formatted, "{name}: {last} comes last");
         }
         for pair in steps.windows(2) {
             assert_ne!(pair[0], pair[1], "{name}: done twice in a row");

@@ -22,7 +22,7 @@ fn disk() -> SimulatedFilesystem {
     SimulatedFilesystem::new().directory("/d1")
 }
 
-fn formatted() -> SimulatedFilesystem {
+fn formatted_disk() -> SimulatedFilesystem {
     disk().file("/d2/meta.properties", marker(2))
 }
 
@@ -72,35 +72,35 @@ const REFUSALS: &[Refusal] = &[
     ),
     (
         "another cluster",
-        formatted,
+        formatted_disk,
         &["--log-dir=/d1,/d2", "-g", "-t", "AQIDBAUGBwgJCgsMDQ4PEA"],
         3,
         "Invalid cluster.id in: /d2/meta.properties. Expected AQIDBAUGBwgJCgsMDQ4PEA",
     ),
     (
         "one directory id twice",
-        || formatted().file("/d3/meta.properties", marker(2)),
+        || formatted_disk().file("/d3/meta.properties", marker(2)),
         &["--log-dir=/d1,/d2,/d3", "-g"],
         3,
         "Duplicate directory ID",
     ),
     (
         "a formatted data directory, and an empty metadata log directory",
-        formatted,
+        formatted_disk,
         &["--log-dir=/d1,/d2"],
         3,
         "Log directory /d2 is already formatted.",
     ),
     (
         "a formatted data directory, and an absent metadata log directory",
-        formatted,
+        formatted_disk,
         &["--log-dir=/new,/d2"],
         3,
         "Log directory /d2 is already formatted.",
     ),
     (
         "a metadata log in a data directory, and an absent metadata log directory",
-        || formatted().file("/d2/__cluster_metadata-0/quorum-state", "{}"),
+        || formatted_disk().file("/d2/__cluster_metadata-0/quorum-state", "{}"),
         &[
             "--log-dir=/new,/d2",
             "-s",
@@ -111,10 +111,9 @@ const REFUSALS: &[Refusal] = &[
         "No node starts with these directories: pass --metadata-log-dir /d2.",
     ),
     (
-        // The metadata log directory is published last, so no interrupted run
-        // leaves this state.
+        // The metadata log directory is published last, so no interrupted run leaves this state.
         "a formatted metadata log directory, and a data directory with unfinished files",
-        || formatted().file("/d3/meta.properties.tmp", marker(3)),
+        || formatted_disk().file("/d3/meta.properties.tmp", marker(3)),
         &["--log-dir=/d2,/d3"],
         3,
         "Log directory /d2 is already formatted.",
@@ -122,7 +121,7 @@ const REFUSALS: &[Refusal] = &[
     (
         "the roles were swapped after an interrupted run",
         || {
-            formatted()
+            formatted_disk()
                 .file("/d1/meta.properties.tmp", marker(1))
                 .file("/d1/bootstrap.records.bin", "")
         },
@@ -132,14 +131,14 @@ const REFUSALS: &[Refusal] = &[
     ),
     (
         "interrupted while publishing, and resumed with another cluster id",
-        || formatted().file("/d1/meta.properties.tmp", marker(1)),
+        || formatted_disk().file("/d1/meta.properties.tmp", marker(1)),
         &["--log-dir=/d1,/d2", "-t", "AQIDBAUGBwgJCgsMDQ4PEA"],
         3,
         "Invalid cluster.id in: /d2/meta.properties.",
     ),
     (
         "interrupted while publishing, and resumed as another node",
-        || formatted().file("/d1/meta.properties.tmp", marker(1)),
+        || formatted_disk().file("/d1/meta.properties.tmp", marker(1)),
         &["--log-dir=/d1,/d2", "--node-id=7"],
         3,
         "Stored node id 1 doesn't match previous node id 7 in /d2/meta.properties.",
@@ -166,24 +165,32 @@ fn changes_nothing_in_a_refused_run() {
         let last = lines
             .find(|line| !line.starts_with("A retry "))
             .expect("a refusal says why");
-        let says_retry = platform.stderr.last() != Some(last);
-        assert_eq!(says_retry, *code == 4, "{name}: {:?}", platform.stderr);
+        let has_retry_advice = platform.stderr.last() != Some(last);
+        assert_eq!(
+            has_retry_advice,
+            *code == 4,
+            "{name}: {:?}",
+            platform.stderr
+        );
         assert_eq!(found, *code, "{name}: {last}");
         assert!(last.contains(message), "{name}: {last}");
         assert_eq!(disk.snapshot(), before, "{name}");
-        let syncs = disk
+        let only_syncs = disk
             .operations()
             .iter()
             .all(|operation| operation.starts_with("sync"));
-        let confirms = message.contains("already formatted");
-        assert!(syncs && confirms || disk.operations().is_empty(), "{name}");
-        assert_eq!(confirms, !disk.operations().is_empty(), "{name}");
+        let is_formatted = message.contains("already formatted");
+        assert!(
+            only_syncs && is_formatted || disk.operations().is_empty(),
+            "{name}"
+        );
+        assert_eq!(is_formatted, !disk.operations().is_empty(), "{name}");
     }
 }
 
 #[test]
 fn changes_nothing_over_formatted_directories_and_exits_0() {
-    let disk = formatted().file("/d1/meta.properties", marker(1));
+    let disk = formatted_disk().file("/d1/meta.properties", marker(1));
     let before = disk.snapshot();
     let mut platform = SimulatedPlatform::new(&disk);
     assert_eq!(platform.run(&["--node-id=1", "--log-dir=/d1,/d2", "-g"]), 0);
@@ -205,7 +212,7 @@ fn changes_nothing_over_formatted_directories_and_exits_0() {
 
 #[test]
 fn does_not_even_sync_in_a_dry_run() {
-    for build in [disk, formatted] {
+    for build in [disk, formatted_disk] {
         let disk = build();
         let before = disk.snapshot();
         SimulatedPlatform::new(&disk).run(&["--node-id=1", "--log-dir=/d1,/d2,/new", "--dry-run"]);
@@ -272,8 +279,8 @@ fn leaves_out_a_data_directory_that_cannot_be_read() {
             let ignored = "I/O error trying to read log directory /d2. Ignoring...";
             assert!(platform.stdout.iter().any(|line| line == ignored));
             assert_eq!(disk.bytes("/d2/meta.properties"), Some(marker(2)));
-            let elsewhere = disk.operations().iter().all(|line| !line.contains("/d2"));
-            assert!(elsewhere, "{:?}", disk.operations());
+            let is_untouched = disk.operations().iter().all(|line| !line.contains("/d2"));
+            assert!(is_untouched, "{:?}", disk.operations());
 
             let disk = build().inaccessible(inaccessible, kind.clone());
             let mut platform = SimulatedPlatform::new(&disk);
@@ -301,10 +308,10 @@ fn reports_a_directory_as_formatted_if_it_is_published_meanwhile() {
             .chain(flag)
             .collect();
         assert_eq!(platform.run(&arguments), code, "{:?}", platform.stderr);
-        let said = [platform.stderr, platform.stdout].concat();
+        let output = [platform.stderr, platform.stdout].concat();
         assert!(
-            said.iter().all(|line| line.contains("already formatted")),
-            "{said:?}"
+            output.iter().all(|line| line.contains("already formatted")),
+            "{output:?}"
         );
     }
 }
@@ -355,8 +362,7 @@ fn reports_the_lock_if_the_metadata_log_is_removed_meanwhile() {
     let disk = SimulatedFilesystem::new()
         .directory("/d1")
         .directory("/d2/__cluster_metadata-0");
-    // The next directory that is opened by its name is the directory of the
-    // metadata log.
+    // The next directory that is opened by its name is the directory of the metadata log.
     disk.meanwhile(Operation::Open, clear);
     let mut platform = SimulatedPlatform::new(&disk);
     let code = platform.run(&["--node-id=1", "--log-dir=/d1,/d2"]);

@@ -9,11 +9,13 @@ use krabka_format_tests::platform::{FIXED_MS, SimulatedPlatform};
 /// The cluster of the directories that are formatted before a run.
 pub(crate) const CLUSTER: [u8; 16] = *b"\x10cluster\x40\0\x80\0....";
 
+/// The entropy seed of a rerun. The first run has seed 1, so the two generate different ids.
+pub(crate) const RERUN_SEED: u64 = 2;
+
 const VOTERS: &str = "1@c1.example:9093:AQIDBAUGBwgJCgsMDQ4PEA,2@[::1]:9093:ERITFBUWFxgZGhscHR4fIA";
 const OTHER_VOTERS: &str = "2@c2:9093:ERITFBUWFxgZGhscHR4fIA";
 
-/// Returns a `meta.properties` of node 1, with a directory id that ends in
-/// `number`.
+/// Returns a `meta.properties` of node 1, with a directory id that ends in `number`.
 pub(crate) fn marker(number: u8) -> Vec<u8> {
     let mut directory_id = *b"\x20directo\x40\0\x80\0....";
     directory_id[15] = number;
@@ -36,12 +38,12 @@ pub(crate) fn with_directories(paths: &[&str]) -> SimulatedFilesystem {
     paths.iter().fold(disk(), |disk, path| disk.directory(path))
 }
 
-fn two() -> SimulatedFilesystem {
+pub(crate) fn two_directories() -> SimulatedFilesystem {
     with_directories(&["/d1", "/d2"])
 }
 
 /// Adds every file of an unfinished run, some of them incomplete.
-pub(crate) fn unfinished(disk: SimulatedFilesystem, path: &str) -> SimulatedFilesystem {
+pub(crate) fn with_leftovers(disk: SimulatedFilesystem, path: &str) -> SimulatedFilesystem {
     disk.file(&format!("{path}/bootstrap.json"), "{\n")
         .file(&format!("{path}/bootstrap.records.bin"), "")
         .file(&format!("{path}/meta.properties.tmp"), "#\n#Tue")
@@ -52,7 +54,7 @@ pub(crate) fn unfinished(disk: SimulatedFilesystem, path: &str) -> SimulatedFile
 }
 
 /// Adds a formatted data directory that has data.
-fn formatted(disk: SimulatedFilesystem, path: &str, number: u8) -> SimulatedFilesystem {
+fn with_formatted(disk: SimulatedFilesystem, path: &str, number: u8) -> SimulatedFilesystem {
     disk.file(&format!("{path}/meta.properties"), marker(number))
         .file(&format!("{path}/topic-0/00000000000000000000.log"), "data")
 }
@@ -60,22 +62,22 @@ fn formatted(disk: SimulatedFilesystem, path: &str, number: u8) -> SimulatedFile
 /// Returns all runs of the table.
 pub(crate) fn all() -> Vec<Run> {
     let mut runs = in_every_mode();
-    runs.extend(over_what_is_there());
+    runs.extend(in_every_directory_state());
     runs.extend([
         interrupted(),
         interrupted_in_another_role(),
         resumed(),
         resumed_again(),
     ]);
-    runs.extend(resumed_otherwise());
+    runs.extend(resumed_with_other_flags());
     runs.extend(killed());
     runs.extend(for_kafka());
     runs
 }
 
-/// Returns [`all`], a nested run, and runs with the policy of `kafka-storage`, which their names
-/// select.
-pub(crate) fn of_both_programs() -> Vec<Run> {
+/// Returns [`all`], a nested run, and runs whose names begin with `kafka-storage`, which selects
+/// the policy of that command.
+pub(crate) fn all_with_kafka_storage() -> Vec<Run> {
     let foreign = run(
         "kafka-storage, beside foreign entries",
         || {
@@ -86,7 +88,7 @@ pub(crate) fn of_both_programs() -> Vec<Run> {
         &["--log-dir=/d1,/d2", "--kafka-layout", "-r4.1", "-I", VOTERS],
         &["/d1", "/d2"],
     );
-    let left = Run {
+    let after_kafka = Run {
         name: "kafka-storage, after Kafka's tool was interrupted",
         build: || {
             disk()
@@ -111,7 +113,10 @@ pub(crate) fn of_both_programs() -> Vec<Run> {
         ],
         &["/d1", "/d1/in"],
     );
-    all().into_iter().chain([foreign, left, nested]).collect()
+    all()
+        .into_iter()
+        .chain([foreign, after_kafka, nested])
+        .collect()
 }
 
 fn run(
@@ -152,13 +157,13 @@ fn in_every_mode() -> Vec<Run> {
         ),
         run(
             "standalone, two directories",
-            two,
+            two_directories,
             &["--log-dir=/d1,/d2", "-s", "--controller-listener=c:9093"],
             &["/d1", "/d2"],
         ),
         run(
             "standalone, ids given",
-            two,
+            two_directories,
             &[
                 "--log-dir=/d1,/d2",
                 "--standalone",
@@ -170,7 +175,7 @@ fn in_every_mode() -> Vec<Run> {
         ),
         run(
             "initial controllers, a voter, a separate metadata log directory",
-            two,
+            two_directories,
             &["--log-dir=/d1", "--metadata-log-dir=/d2", "-I", VOTERS],
             &["/d2", "/d1"],
         ),
@@ -182,16 +187,15 @@ fn in_every_mode() -> Vec<Run> {
         ),
         run(
             "no initial controllers",
-            two,
+            two_directories,
             &["--log-dir=/d1,/d2", "-N"],
             &["/d1", "/d2"],
         ),
     ]
 }
 
-/// Returns runs over absent, unreadable and formatted directories, and on
-/// another platform.
-fn over_what_is_there() -> Vec<Run> {
+/// Returns runs over absent, unreadable and formatted directories, and on another platform.
+fn in_every_directory_state() -> Vec<Run> {
     vec![
         run(
             "an unreadable data directory",
@@ -207,14 +211,14 @@ fn over_what_is_there() -> Vec<Run> {
         ),
         run(
             "mixed, a data directory is formatted",
-            || formatted(with_directories(&["/d1"]), "/d2", 2),
+            || with_formatted(with_directories(&["/d1"]), "/d2", 2),
             &["--log-dir=/d1,/d2,/d3", "-N", "-g"],
             &["/d1", "/d2", "/d3"],
         ),
         run(
             "mixed, the metadata log directory is formatted",
             || {
-                formatted(disk(), "/d1", 1)
+                with_formatted(disk(), "/d1", 1)
                     .file("/d1/bootstrap.json", "{}")
                     .file("/d1/bootstrap.records.bin", "records")
             },
@@ -223,7 +227,7 @@ fn over_what_is_there() -> Vec<Run> {
         ),
         run(
             "all are formatted",
-            || formatted(formatted(disk(), "/d1", 1), "/d2", 2),
+            || with_formatted(with_formatted(disk(), "/d1", 1), "/d2", 2),
             &["--log-dir=/d1,/d2", "--ignore-formatted"],
             &["/d1", "/d2"],
         ),
@@ -235,7 +239,7 @@ fn over_what_is_there() -> Vec<Run> {
         ),
         run(
             "standalone, directories can't be synced",
-            || two().without_directory_sync(),
+            || two_directories().without_directory_sync(),
             &["--log-dir=/d1,/d2", "-s", "--controller-listener=c:9093"],
             &["/d1", "/d2"],
         ),
@@ -245,7 +249,7 @@ fn over_what_is_there() -> Vec<Run> {
 fn interrupted() -> Run {
     Run {
         name: "interrupted",
-        build: || unfinished(with_directories(&["/d2"]), "/d1"),
+        build: || with_leftovers(with_directories(&["/d2"]), "/d1"),
         arguments: &["--log-dir=/d1,/d2", "-N"],
         directories: &["/d1", "/d2"],
         leftovers: LEFTOVERS_OF_D1,
@@ -255,13 +259,14 @@ fn interrupted() -> Run {
 fn interrupted_in_another_role() -> Run {
     Run {
         name: "interrupted when a data directory was the metadata log directory",
-        build: || unfinished(with_directories(&["/d2"]), "/d1"),
+        build: || with_leftovers(with_directories(&["/d2"]), "/d1"),
         arguments: &["--log-dir=/d2,/d1"],
         directories: &["/d2", "/d1"],
         leftovers: LEFTOVERS_OF_D1,
     }
 }
 
+/// The entries that [`with_leftovers`] creates in `/d1`.
 const LEFTOVERS_OF_D1: &[&str] = &[
     "/d1/bootstrap.json",
     "/d1/bootstrap.records.bin",
@@ -276,7 +281,7 @@ fn resumed() -> Run {
     Run {
         name: "interrupted while publishing",
         build: || {
-            unfinished(disk(), "/d1")
+            with_leftovers(disk(), "/d1")
                 .file("/d2/meta.properties", marker(2))
                 .file("/d3/meta.properties.tmp", marker(3))
         },
@@ -296,11 +301,11 @@ fn resumed() -> Run {
 /// Returns a run on the leftovers of two other runs. One of them published a directory that the
 /// other had staged. This run is not in the table of [`all`], because the mutation tests also
 /// search the runs of that table for unneeded syncs.
-pub(crate) fn resumed_beside_another() -> Run {
+pub(crate) fn resumed_after_a_race() -> Run {
     Run {
         name: "interrupted while another run published",
         build: || {
-            unfinished(disk(), "/d1")
+            with_leftovers(disk(), "/d1")
                 .file("/d2/meta.properties", marker(2))
                 .file("/d2/meta.properties.tmp", marker(3))
                 .file("/d3/meta.properties", marker(4))
@@ -320,7 +325,7 @@ pub(crate) fn resumed_beside_another() -> Run {
 }
 
 /// Returns runs on the disk of [`resumed`], with other command lines.
-fn resumed_otherwise() -> [Run; 3] {
+fn resumed_with_other_flags() -> [Run; 3] {
     [
         Run {
             name: "resumed in another quorum mode",
@@ -342,9 +347,8 @@ fn resumed_otherwise() -> [Run; 3] {
     ]
 }
 
-/// Returns a run on the leftovers of two other runs. The second run resumed the
-/// first, and was interrupted. It had already removed the temporary marker of
-/// the metadata log directory.
+/// Returns a run on the leftovers of two other runs. The second run resumed the first, and was
+/// interrupted. It had already removed the temporary marker of the metadata log directory.
 fn resumed_again() -> Run {
     Run {
         name: "interrupted while resuming",
@@ -402,13 +406,13 @@ fn for_kafka() -> [Run; 4] {
     [
         run(
             "Kafka, static",
-            two,
+            two_directories,
             &["--log-dir=/d1,/d2", "--kafka-layout", "-r4.1"],
             &["/d1", "/d2"],
         ),
         run(
             "Kafka, a voter",
-            two,
+            two_directories,
             &["--log-dir=/d1,/d2", "--kafka-layout", "-r4.1", "-I", VOTERS],
             &["/d1", "/d2"],
         ),
@@ -441,9 +445,9 @@ fn for_kafka() -> [Run; 4] {
 /// machine kept running, so unsynced changes are still pending.
 fn killed_before(arguments: &[&str], line: &str) -> SimulatedFilesystem {
     let arguments: Vec<&str> = ["--node-id=1"].iter().chain(arguments).copied().collect();
-    let whole = disk();
-    assert_eq!(SimulatedPlatform::new(&whole).run(&arguments), 0);
-    let step = whole.steps().iter().position(|step| step == line);
+    let baseline = disk();
+    assert_eq!(SimulatedPlatform::new(&baseline).run(&arguments), 0);
+    let step = baseline.steps().iter().position(|step| step == line);
     let killed = disk();
     killed.crash_at(step.unwrap_or_else(|| panic!("no step is {line}")));
     assert_eq!(SimulatedPlatform::new(&killed).run(&arguments), 4);

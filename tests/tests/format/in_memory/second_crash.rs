@@ -9,7 +9,7 @@ use crate::runs;
 
 /// The maximum number of states that are visited after the first crash, for
 /// each step at which it happens.
-const FIRST_MAX: usize = 16;
+const MAX_FIRST_STATES: usize = 16;
 
 /// The runs that crash twice. The first begins without leftovers, the second
 /// clears leftovers, and the third resumes another run.
@@ -27,10 +27,10 @@ fn slow_finishes_the_job_after_a_crash_of_the_rerun() {
     assert_eq!(runs.len(), CRASHED_TWICE.len());
     for run in runs {
         let expected = Expected::record(run);
-        let mut met: BTreeSet<Contents> = BTreeSet::new();
+        let mut seen: BTreeSet<Contents> = BTreeSet::new();
         for step in 0..expected.steps.len() {
-            for first in states(&expected, None, step, FIRST_MAX) {
-                if met.insert(first.disk.contents()) {
+            for first in states(&expected, None, step, MAX_FIRST_STATES) {
+                if seen.insert(first.disk.contents()) {
                     visited += crash_again(&expected, &first);
                 }
             }

@@ -10,11 +10,10 @@ use krabka_format_tests::platform::SimulatedPlatform;
 use crate::runs;
 
 /// The maximum number of states that are visited for one crash.
-const STATES_MAX: usize = 32;
+const MAX_STATES: usize = 32;
 
-/// The syncs that can be left out without an effect after any crash, each group
-/// with its reason.
-const EQUIVALENT: [(&str, &[&str]); 5] = [
+/// The syncs that can be left out without an effect after any crash, each group with its reason.
+const REDUNDANT_SYNCS: [(&str, &[&str]); 5] = [
     (
         "the test creates the log directory as durable; the runs named `killed ...` cover the \
          other case",
@@ -126,38 +125,38 @@ const EQUIVALENT: [(&str, &[&str]); 5] = [
 
 #[test]
 fn slow_notices_every_missing_sync() {
-    let mut missed = 0;
-    let mut not_missed = BTreeSet::new();
+    let mut detected = 0;
+    let mut undetected = BTreeSet::new();
     for run in runs::all() {
         let expected = Expected::record(run);
         for (index, step) in expected.steps.iter().enumerate() {
             if !step.starts_with("sync") {
                 continue;
             }
-            if is_missed(&expected, index) {
-                missed += 1;
+            if is_detected(&expected, index) {
+                detected += 1;
             } else {
-                not_missed.insert(name(&expected, index));
+                undetected.insert(sync_label(&expected, index));
             }
         }
     }
-    println!("{missed} missing syncs are noticed");
-    let listed: BTreeSet<String> = EQUIVALENT
+    println!("{detected} missing syncs are noticed");
+    let listed: BTreeSet<String> = REDUNDANT_SYNCS
         .iter()
         .flat_map(|(_, syncs)| syncs.iter().map(|&sync| sync.to_owned()))
         .collect();
-    let unlisted: Vec<_> = not_missed.symmetric_difference(&listed).collect();
+    let unlisted: Vec<_> = undetected.symmetric_difference(&listed).collect();
     assert!(
         unlisted.is_empty(),
         "unnoticed and not listed, or noticed and listed: {unlisted:#?}"
     );
-    assert!(missed > 100, "only {missed} missing syncs are noticed");
+    assert!(detected > 100, "only {detected} missing syncs are noticed");
 }
 
-/// Returns the name of the run and the sync, with a number if the sync is
-/// repeated.
-fn name(expected: &Expected, index: usize) -> String {
-    let (before, step) = (&expected.steps[..index], &expected.steps[index]);
+/// Returns the name of the run and the sync, with a number if the sync is repeated.
+fn sync_label(expected: &Expected, index: usize) -> String {
+    let before = &expected.steps[..index];
+    let step = &expected.steps[index];
     let number = before.iter().filter(|earlier| *earlier == step).count() + 1;
     let number = if number == 1 {
         String::new()
@@ -169,18 +168,17 @@ fn name(expected: &Expected, index: usize) -> String {
 
 /// Returns whether a later crash, or a crash after the end of the run, reveals
 /// that a sync was skipped.
-fn is_missed(expected: &Expected, skipped: usize) -> bool {
+fn is_detected(expected: &Expected, skipped: usize) -> bool {
     check_end(expected, Some(skipped)).is_err()
         || (skipped + 1..expected.steps.len()).any(|step| {
-            states(expected, Some(skipped), step, STATES_MAX)
+            states(expected, Some(skipped), step, MAX_STATES)
                 .iter()
-                .any(|state| expected.check(&state.disk, 2).is_err())
+                .any(|state| expected.check(&state.disk, runs::RERUN_SEED).is_err())
         })
 }
 
-/// The first run fails at its last sync. The second run reports the directory
-/// as already formatted. So it must sync the directory itself, because a crash
-/// could otherwise undo the formatting.
+/// The first run fails at its last sync. The second run reports the directory as already formatted.
+/// So it must sync the directory itself, because a crash could otherwise undo the formatting.
 #[test]
 fn syncs_a_directory_that_a_failed_run_published() {
     let arguments = ["--node-id=1", "--log-dir=/d1"];
@@ -196,9 +194,9 @@ fn syncs_a_directory_that_a_failed_run_published() {
         // Whether the second run needs the sync of the file, and whether it
         // needs the sync of the directory.
         let needed = [!syncs_directories, syncs_directories];
-        let whole = build();
-        assert_eq!(SimulatedPlatform::new(&whole).run(&arguments), 0);
-        let steps = whole.steps().len();
+        let baseline = build();
+        assert_eq!(SimulatedPlatform::new(&baseline).run(&arguments), 0);
+        let steps = baseline.steps().len();
         for skipped in [None, Some(0), Some(1)] {
             let disk = build();
             disk.fail_at(steps - 1, ErrorKind::InputOutput);
@@ -211,8 +209,8 @@ fn syncs_a_directory_that_a_failed_run_published() {
                 disk.skip_at(steps + skipped);
             }
             assert_eq!(SimulatedPlatform::new(&disk).run(&arguments), 3);
-            let holds = skipped.is_none_or(|skipped| !needed[skipped]);
-            assert_eq!(check_durable(&disk).is_ok(), holds, "{skipped:?}");
+            let is_durable = skipped.is_none_or(|skipped| !needed[skipped]);
+            assert_eq!(check_durable(&disk).is_ok(), is_durable, "{skipped:?}");
         }
     }
 }

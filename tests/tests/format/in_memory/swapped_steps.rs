@@ -1,5 +1,4 @@
-//! Mutation tests: the crash suite must notice if two steps of a plan are
-//! swapped.
+//! Mutation tests: the crash suite must notice if two steps of a plan are swapped.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,10 +12,10 @@ use krabka_format_tests::platform::{Counting, FIXED_MS};
 use crate::runs;
 
 /// The maximum number of states that are visited for one crash.
-const STATES_MAX: usize = 24;
+const MAX_STATES: usize = 24;
 
 /// The runs in which any two steps are swapped, not only neighbours.
-const SMALL: [&str; 4] = [
+const SMALL_RUNS: [&str; 4] = [
     "an unreadable data directory",
     "static, one directory",
     "initial controllers, no voter",
@@ -25,7 +24,7 @@ const SMALL: [&str; 4] = [
 
 /// The pairs that can be swapped in some run without being noticed, each group
 /// with its reason. A pair is named by the roles of its steps.
-const EQUIVALENT: &[(&str, &[&str])] = &[
+const HARMLESS_SWAPS: &[(&str, &[&str])] = &[
     (
         "staged files have no effect before they are published, so their order does not matter",
         &["stage, stage", "sync above, stage"],
@@ -57,8 +56,8 @@ const EQUIVALENT: &[(&str, &[&str])] = &[
 ];
 
 /// The pairs whose order the invariants need in at least one run, where the swap is noticed. In
-/// another run, the order may not matter: such a pair is also in `EQUIVALENT`.
-const NEEDED: &[&str] = &[
+/// another run, the order may not matter: such a pair is also in `HARMLESS_SWAPS`.
+const HARMFUL_SWAPS: &[&str] = &[
     "publish data, publish metadata",
     "publish data, sync data",
     "publish metadata, sync metadata",
@@ -70,8 +69,7 @@ const NEEDED: &[&str] = &[
 
 const PARTITION: &str = "__cluster_metadata-0";
 
-/// Runs a command with two steps of its plan swapped, and returns the plan or
-/// the exit code.
+/// Runs a command with two steps of its plan swapped, and returns the plan or the exit code.
 fn run_swapped(
     expected: &Expected,
     disk: &SimulatedFilesystem,
@@ -94,32 +92,32 @@ fn run_swapped(
 
 /// Returns whether a run with two swapped steps fails, leaves other files, or
 /// does not survive a crash.
-fn is_caught(expected: &Expected, whole: &Contents, swapped: (usize, usize)) -> bool {
+fn is_detected(expected: &Expected, baseline: &Contents, swapped: (usize, usize)) -> bool {
     let disk = (expected.run.build)();
-    if run_swapped(expected, &disk, Some(swapped)).is_err() || disk.contents() != *whole {
+    if run_swapped(expected, &disk, Some(swapped)).is_err() || disk.contents() != *baseline {
         return true;
     }
-    let lost = |state: &CrashState| state.disk.contents() != *whole;
-    if disk.crash_states_up_to(STATES_MAX).iter().any(lost) {
+    let differs = |state: &CrashState| state.disk.contents() != *baseline;
+    if disk.crash_states_up_to(MAX_STATES).iter().any(differs) {
         return true;
     }
     (0..disk.steps().len()).any(|step| {
         let disk = (expected.run.build)();
         disk.crash_at(step);
         run_swapped(expected, &disk, Some(swapped)).expect_err("it crashed");
-        let survives_power = disk
-            .crash_states_up_to(STATES_MAX)
+        let survives_power_loss = disk
+            .crash_states_up_to(MAX_STATES)
             .iter()
-            .all(|state| expected.check(&state.disk, 2).is_ok());
+            .all(|state| expected.check(&state.disk, runs::RERUN_SEED).is_ok());
         disk.revive();
-        !survives_power || expected.check(&disk, 2).is_err()
+        !survives_power_loss || expected.check(&disk, runs::RERUN_SEED).is_err()
     })
 }
 
 /// Returns the role of a step, by which pairs are listed.
 fn role(expected: &Expected, plan: &Plan, step: &Step) -> &'static str {
     let metadata = expected.run.directories[0];
-    let of_metadata = |path: &str| path == metadata || path == format!("{metadata}/{PARTITION}");
+    let is_metadata = |path: &str| path == metadata || path == format!("{metadata}/{PARTITION}");
     match step {
         Step::CreateDirectory { .. }
         | Step::WriteFile { .. }
@@ -128,11 +126,11 @@ fn role(expected: &Expected, plan: &Plan, step: &Step) -> &'static str {
         Step::Lock { .. } => "lock",
         Step::SyncParent { .. } => "sync above",
         Step::SyncDirectory { directory, .. } => match plan.path(*directory) {
-            path if of_metadata(path) => "sync metadata",
+            path if is_metadata(path) => "sync metadata",
             path if expected.run.directories.contains(&path) => "sync data",
             _ => "sync above",
         },
-        Step::Publish { directory, .. } if of_metadata(plan.path(*directory)) => "publish metadata",
+        Step::Publish { directory, .. } if is_metadata(plan.path(*directory)) => "publish metadata",
         Step::Publish { .. } => "publish data",
         other => panic!("not a step of a plan: {other:?}"),
     }
@@ -147,20 +145,20 @@ fn slow_notices_every_swap_of_two_dependent_steps() {
         let expected = Expected::record(run);
         let disk = (expected.run.build)();
         let plan = run_swapped(&expected, &disk, None).unwrap();
-        let whole = disk.contents();
+        let baseline = disk.contents();
         let steps: Vec<usize> = (0..plan.steps.len())
             .filter(|index| !matches!(plan.steps[*index], Step::Announce(_)))
             .collect();
-        let far = if SMALL.contains(&expected.run.name) {
+        let max_distance = if SMALL_RUNS.contains(&expected.run.name) {
             steps.len()
         } else {
             1
         };
         for (position, one) in steps.iter().enumerate() {
-            for other in steps.iter().skip(position + 1).take(far) {
+            for other in steps.iter().skip(position + 1).take(max_distance) {
                 let roles = [*one, *other].map(|step| role(&expected, &plan, &plan.steps[step]));
                 let pair = roles.join(", ");
-                if is_caught(&expected, &whole, (*one, *other)) {
+                if is_detected(&expected, &baseline, (*one, *other)) {
                     *noticed.entry(pair).or_default() += 1;
                 } else {
                     unnoticed.entry(pair).or_default().insert(expected.run.name);
@@ -171,13 +169,13 @@ fn slow_notices_every_swap_of_two_dependent_steps() {
     println!("noticed: {noticed:#?}");
     println!("not noticed: {unnoticed:#?}");
     let found: BTreeSet<&str> = unnoticed.keys().map(String::as_str).collect();
-    let listed: BTreeSet<&str> = EQUIVALENT
+    let listed: BTreeSet<&str> = HARMLESS_SWAPS
         .iter()
         .flat_map(|(_, pairs)| *pairs)
         .copied()
         .collect();
     assert_eq!(found, listed);
-    for pair in NEEDED {
+    for pair in HARMFUL_SWAPS {
         assert!(noticed.contains_key(*pair), "{pair} is never noticed");
     }
 }

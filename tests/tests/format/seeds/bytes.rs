@@ -1,46 +1,45 @@
-//! The records that whole runs write, in the encodings of krabka and of Kafka.
+//! Tests the bytes of the bootstrap records, in the encodings of krabka and of Kafka.
 
 use krabka_format_core::records::krabka::record;
 use krabka_format_core::records::{MetadataRecord, Topic};
+use krabka_format_tests::cases;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 
 use super::support::{
-    ACL, CHECKPOINT, DYNAMIC, SALT, bytes, credentials, format, kafka_records, krabka_records,
-    node, users,
+    ACL, CHECKPOINT, DYNAMIC, SALT, credentials, format, kafka_records, krabka_records,
+    node_arguments, read_file, users,
 };
 
 const ACL_OF_ALICE: &str = "principal=User:alice,host=10.0.0.1,operation=Read,permission=Allow,\
     resource=Topic:team-:Prefixed";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("writes_scram_and_acl_records_like_krabka", krabka)
-        .case(
-            "writes_scram_and_acl_records_like_kafka_to_the_checkpoint",
-            kafka,
-        )
-        .case("writes_krabkas_records_for_all_kinds_of_acls", acl_rows)
-        .case(
-            "a_salted_password_gives_the_same_record_as_its_password",
-            salted_password,
-        )
-        .case("a_salt_is_16_random_bytes", random_salt)
-        .case("only_the_checkpoint_has_an_acl_id", acl_ids)
-        .case("writes_equal_acls_once", equal_acls)
-        .case_in(
-            &[Form::Native],
-            "only a program that uses the library can pass records",
-            "writes_a_callers_records_like_krabka",
-            caller,
-        )
-        .case_in(
-            &[Form::Native],
-            "only a program that uses the library can pass records",
-            "writes_a_callers_records_before_the_seeds_in_the_checkpoint",
-            caller_in_checkpoint,
-        )
+    cases!(
+        suite,
+        [
+            writes_scram_and_acl_records_like_krabka,
+            writes_scram_and_acl_records_like_kafka_to_the_checkpoint,
+            writes_krabkas_records_for_all_kinds_of_acls,
+            a_salted_password_gives_the_same_record_as_its_password,
+            a_salt_is_16_random_bytes,
+            only_the_checkpoint_has_an_acl_id,
+            writes_equal_acls_once,
+        ]
+    )
+    .case_in(
+        &[Form::Native],
+        "only a program that uses the library can pass records",
+        "writes_a_callers_records_like_krabka",
+        writes_a_callers_records_like_krabka,
+    )
+    .case_in(
+        &[Form::Native],
+        "only a program that uses the library can pass records",
+        "writes_a_callers_records_before_the_seeds_in_the_checkpoint",
+        writes_a_callers_records_before_the_seeds_in_the_checkpoint,
+    )
 }
 
 fn alice() -> String {
@@ -51,11 +50,11 @@ fn admin() -> String {
     format!("SCRAM-SHA-512=[name=admin,password=admin-secret,salt={SALT},iterations=8192]")
 }
 
-/// Returns the flags for the golden file with all kinds of records. The first
-/// flag is an ACL, to check that the order of the flags does not change the
-/// order of the kinds of records.
-fn seeds() -> Vec<String> {
-    let (alice, admin) = (alice(), admin());
+/// Returns the flags for the golden file with all kinds of records. The first flag is an ACL, to
+/// check that the order of the flags does not change the order of the kinds of records.
+fn seed_flags() -> Vec<String> {
+    let alice = alice();
+    let admin = admin();
     let flags = [
         "--add-acl",
         ACL,
@@ -75,8 +74,8 @@ fn golden_record(name: &str) -> Vec<u8> {
 
 /// Compares with the golden file of the feature levels, followed by golden files of one record
 /// each. No flag creates a topic or a partition, so these records are missing.
-fn krabka(context: &Context) {
-    let seeds = seeds();
+fn writes_scram_and_acl_records_like_krabka(context: &Context) {
+    let seeds = seed_flags();
     format(
         context,
         &seeds.iter().map(String::as_str).collect::<Vec<_>>(),
@@ -89,27 +88,27 @@ fn krabka(context: &Context) {
         "acl-prefixed-read",
     ] {
         let payload = golden_record(name);
-        let length = u32::try_from(payload.len()).expect("it is short");
+        let length = u32::try_from(payload.len()).unwrap();
         expected.extend(length.to_le_bytes());
         expected.extend(payload);
     }
-    assert_eq!(bytes(context, "bootstrap.records.bin"), expected);
+    assert_eq!(read_file(context, "bootstrap.records.bin"), expected);
 }
 
 /// Checks the values of the data batch. The expected bytes follow Kafka's
-/// `UserScramCredentialRecord.json` (API key 11) and
-/// `AccessControlEntryRecord.json` (API key 18). Both records are flexible from
-/// version 0 on.
-fn kafka(context: &Context) {
-    let seeds = seeds();
+/// `UserScramCredentialRecord.json` (API key 11) and `AccessControlEntryRecord.json` (API key 18).
+/// Both records are flexible from version 0 on.
+fn writes_scram_and_acl_records_like_kafka_to_the_checkpoint(context: &Context) {
+    let seeds = seed_flags();
     let seeds = seeds.iter().map(String::as_str);
     format(context, &seeds.chain(DYNAMIC).collect::<Vec<_>>());
-    let checkpoint = bytes(context, CHECKPOINT);
-    let place = |part: &[u8]| {
+    let checkpoint = read_file(context, CHECKPOINT);
+    let offset_of = |part: &[u8]| {
         let mut windows = checkpoint.windows(part.len());
         windows.position(|window| window == part)
     };
-    // The golden records of krabka have the same keys, at other positions.
+    // The golden records of krabka have the same keys: the stored key at byte 53, and the server
+    // key after the stored key and an 8-byte length.
     let golden = [golden_record("scram-sha256"), golden_record("scram-sha512")];
     let key = |from: &[u8], at: usize, length: usize| from[at..at + length].to_vec();
     let scram = [
@@ -140,12 +139,12 @@ fn kafka(context: &Context) {
         &b"\x04\x0ekafka-cluster\x03\x0bUser:admin\x02*\x02\x03\x00"[..],
         b"\x02\x06team-\x04\x0bUser:alice\x0910.0.0.1\x03\x03\x00",
     ];
-    let places = [&scram[0][..], &scram[1], acl[0], acl[1]].map(|part| {
+    let offsets = [&scram[0][..], &scram[1], acl[0], acl[1]].map(|part| {
         let shown = part.escape_ascii();
-        place(part).unwrap_or_else(|| panic!("no {shown}"))
+        offset_of(part).unwrap_or_else(|| panic!("no {shown}"))
     });
-    assert!(places.is_sorted(), "{places:?}");
-    for start in &places[2..] {
+    assert!(offsets.is_sorted(), "{offsets:?}");
+    for start in &offsets[2..] {
         let header = &checkpoint[start - 19..start - 16];
         assert_eq!(header, b"\x01\x12\x00");
     }
@@ -153,8 +152,8 @@ fn kafka(context: &Context) {
 
 /// Compares with golden files of one record each. Each row also has the
 /// specification that creates the record.
-fn acl_rows(context: &Context) {
-    let of_u = |operation: &str, permission: &str, resource: &str| {
+fn writes_krabkas_records_for_all_kinds_of_acls(context: &Context) {
+    let acl_of = |operation: &str, permission: &str, resource: &str| {
         format!(
             "principal=User:u,host=*,operation={operation},permission={permission},resource={resource}"
         )
@@ -162,13 +161,13 @@ fn acl_rows(context: &Context) {
     let rows = [
         ("acl-cluster-all", ACL.to_owned()),
         ("acl-prefixed-read", ACL_OF_ALICE.to_owned()),
-        ("acl-op-All", of_u("All", "Allow", "Topic:t")),
-        ("acl-op-Read", of_u("Read", "Allow", "Topic:t:Literal")),
+        ("acl-op-All", acl_of("All", "Allow", "Topic:t")),
+        ("acl-op-Read", acl_of("Read", "Allow", "Topic:t:Literal")),
         (
             "acl-op-IdempotentWrite",
-            of_u("IdempotentWrite", "Allow", "Topic:t"),
+            acl_of("IdempotentWrite", "Allow", "Topic:t"),
         ),
-        ("acl-resource-Group", of_u("All", "Deny", "Group:n")),
+        ("acl-resource-Group", acl_of("All", "Deny", "Group:n")),
     ];
     let flags: Vec<&str> = rows
         .iter()
@@ -178,27 +177,27 @@ fn acl_rows(context: &Context) {
     let records = krabka_records(context);
     let (_, entries) = records.split_at(records.len() - rows.len());
     for ((name, _), entry) in rows.iter().zip(entries) {
-        let encoded = record::encode(entry).expect("it was read");
+        let encoded = record::encode(entry).unwrap();
         assert_eq!(encoded, golden_record(name), "{name}");
     }
 }
 
-/// Checks a salted password, which needs no password. The value for alice comes
-/// from Python's `hashlib.pbkdf2_hmac("sha256", b"alice-secret",
-/// bytes(range(16)), 4096)`.
-fn salted_password(context: &Context) {
-    let specification = format!("SCRAM-SHA-256=[name=alice,saltedpassword={SALTED},salt={SALT}]");
+/// Checks a salted password, which needs no password. The value for alice comes from Python's
+/// `hashlib.pbkdf2_hmac("sha256", b"alice-secret", bytes(range(16)), 4096)`.
+fn a_salted_password_gives_the_same_record_as_its_password(context: &Context) {
+    let specification =
+        format!("SCRAM-SHA-256=[name=alice,saltedpassword={SALTED_PASSWORD},salt={SALT}]");
     format(context, &["--add-scram", &specification]);
     let last = krabka_records(context).pop().expect("there are records");
     assert_eq!(
-        record::encode(&last).expect("it was read"),
+        record::encode(&last).unwrap(),
         golden_record("scram-sha256")
     );
 }
 
-const SALTED: &str = "5sX7voImpQTUKZt1OrDfQMP9xNCdNcDaYgI0cBo6IiI=";
+const SALTED_PASSWORD: &str = "5sX7voImpQTUKZt1OrDfQMP9xNCdNcDaYgI0cBo6IiI=";
 
-fn random_salt(context: &Context) {
+fn a_salt_is_16_random_bytes(context: &Context) {
     let specification = "SCRAM-SHA-256=[name=a,password=p]";
     let salts: Vec<Vec<u8>> = (0..2)
         .flat_map(|_| {
@@ -222,7 +221,7 @@ fn random_salt(context: &Context) {
     }
 }
 
-fn acl_ids(context: &Context) {
+fn only_the_checkpoint_has_an_acl_id(context: &Context) {
     let two = ["--add-acl", ACL, "--add-acl", ACL_OF_ALICE];
     format(context, &[&two[..], &DYNAMIC].concat());
     let ids = |records: Vec<MetadataRecord>| -> Vec<String> {
@@ -232,17 +231,17 @@ fn acl_ids(context: &Context) {
         };
         records.into_iter().filter_map(id).collect()
     };
-    let drawn = ids(kafka_records(context));
-    assert_eq!(drawn.len(), 2);
-    assert_ne!(drawn[0], drawn[1]);
+    let generated = ids(kafka_records(context));
+    assert_eq!(generated.len(), 2);
+    assert_ne!(generated[0], generated[1]);
     let zero = "AAAAAAAAAAAAAAAAAAAAAA";
-    assert!(!drawn.iter().any(|id| id == zero), "{drawn:?}");
+    assert!(!generated.iter().any(|id| id == zero), "{generated:?}");
     assert_eq!(ids(krabka_records(context)), [zero, zero]);
 }
 
 /// Kafka never records two equal entries (`AclControlManager.createAcls`), and its authorizer
 /// cannot load them.
-fn equal_acls(context: &Context) {
+fn writes_equal_acls_once(context: &Context) {
     let spelled_out = format!("{ACL}:Literal");
     let three = [
         "--add-acl",
@@ -266,26 +265,23 @@ fn equal_acls(context: &Context) {
 }
 
 /// Returns a restored topic and its partition, as krabka wrote them.
-fn restored() -> Vec<MetadataRecord> {
+fn restored_records() -> Vec<MetadataRecord> {
     let read = |name| record::decode(&golden_record(name)).expect("a record");
     vec![read("topic"), read("partition")]
 }
 
-fn call(context: &Context, arguments: &[&str]) {
-    let seeds = seeds();
-    let seeds = seeds.iter().map(String::as_str);
-    let arguments = node(
-        context,
-        &seeds.chain(arguments.iter().copied()).collect::<Vec<_>>(),
-    );
-    let arguments = std::iter::once("krabka-restore".to_owned()).chain(arguments);
-    let outcome = krabka_format::run_from_args_with_records(arguments, restored());
+fn format_with_library(context: &Context, arguments: &[&str]) {
+    let mut line = node_arguments(context, &[]);
+    line.extend(seed_flags());
+    line.extend(arguments.iter().map(|&argument| argument.to_owned()));
+    let arguments = std::iter::once("krabka-restore".to_owned()).chain(line);
+    let outcome = krabka_format::run_from_args_with_records(arguments, restored_records());
     assert_eq!(outcome.exit_code.number(), 0, "{outcome:?}");
 }
 
 /// Compares byte for byte with the golden files that have all kinds of records.
-fn caller(context: &Context) {
-    call(context, &[]);
+fn writes_a_callers_records_like_krabka(context: &Context) {
+    format_with_library(context, &[]);
     for (file, golden) in [
         (
             "bootstrap.records.bin",
@@ -293,12 +289,12 @@ fn caller(context: &Context) {
         ),
         ("bootstrap.json", "krabka-1.x/bootstrap-mv30-full.json"),
     ] {
-        assert_eq!(bytes(context, file), golden::bytes(golden), "{file}");
+        assert_eq!(read_file(context, file), golden::bytes(golden), "{file}");
     }
 }
 
-fn caller_in_checkpoint(context: &Context) {
-    call(context, &DYNAMIC);
+fn writes_a_callers_records_before_the_seeds_in_the_checkpoint(context: &Context) {
+    format_with_library(context, &DYNAMIC);
     let records = kafka_records(context);
     let kinds: Vec<&str> = records
         .iter()

@@ -1,10 +1,12 @@
 //! Tests the exit codes and messages for invalid credentials and ACLs, and which check comes first
 //! (docs/reference/format.md, "Order of checks").
 
+use krabka_format_tests::cases;
 use krabka_format_tests::suite::{Context, Suite};
 
 use super::support::{
-    ACL, SALT, TABLE_FORMS, TABLE_REASON, credentials, format, krabka_records, refused, salted,
+    ACL, SALT, TABLE_FORMS, TABLE_REASON, assert_refused, credential_of, credentials, format,
+    krabka_records,
 };
 
 const UNSUPPORTED: &str = "SCRAM is only supported in metadata.version 3.5-IV2 or later.";
@@ -12,50 +14,54 @@ const UNSUPPORTED: &str = "SCRAM is only supported in metadata.version 3.5-IV2 o
 const NO_EQUALS_SIGN: &str = "Failed to find equals sign in SCRAM argument";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("scram_below_3_5_iv2_exits_5", unsupported)
-        .case("accepts_scram_from_3_5_iv2_on", supported)
-        .case("checks_in_the_documented_order", order)
-        .case_in(
-            &TABLE_FORMS,
-            TABLE_REASON,
-            "an_invalid_credential_exits_2",
-            scram_texts,
-        )
-        .case_in(
-            &TABLE_FORMS,
-            TABLE_REASON,
-            "an_invalid_acl_exits_2",
-            acl_texts,
-        )
-        .case("iterations_are_4096_to_16384", iterations)
+    cases!(
+        suite,
+        [
+            scram_below_3_5_iv2_exits_5,
+            accepts_scram_from_3_5_iv2_on,
+            checks_in_the_documented_order,
+            iterations_are_4096_to_16384,
+        ]
+    )
+    .case_in(
+        &TABLE_FORMS,
+        TABLE_REASON,
+        "an_invalid_credential_exits_2",
+        an_invalid_credential_exits_2,
+    )
+    .case_in(
+        &TABLE_FORMS,
+        TABLE_REASON,
+        "an_invalid_acl_exits_2",
+        an_invalid_acl_exits_2,
+    )
 }
 
 /// Checks that the release is refused before any credential is parsed or the file is read.
-fn unsupported(context: &Context) {
+fn scram_below_3_5_iv2_exits_5(context: &Context) {
     for flags in [
-        ["-S", &*salted("a")],
+        ["-S", &*credential_of("a")],
         ["-S", "nonsense"],
         ["--add-scram-file", "/not/there"],
     ] {
         for release in ["3.5-IV1", "3.4", "3.3-IV3"] {
             let arguments = [flags[0], flags[1], "-r", release];
-            refused(context, &arguments, 5, UNSUPPORTED);
+            assert_refused(context, &arguments, 5, UNSUPPORTED);
         }
     }
     // Every release supports access control entries.
     format(context, &["--add-acl", ACL, "-r", "3.3-IV3"]);
 }
 
-fn supported(context: &Context) {
-    format(context, &["-S", &salted("a"), "-r", "3.5-IV2"]);
+fn accepts_scram_from_3_5_iv2_on(context: &Context) {
+    format(context, &["-S", &credential_of("a"), "-r", "3.5-IV2"]);
     assert_eq!(credentials(krabka_records(context)).len(), 1);
 }
 
 /// Checks the order of the checks. Each command line also has the faults of all later rows.
-fn order(context: &Context) {
+fn checks_in_the_documented_order(context: &Context) {
     context.write("d/foreign", "x");
-    let no_listing = "--add-acl: resource required";
+    let no_resource = "--add-acl: resource required";
     let faults: [(&[&str], i32, &str); 5] = [
         (&["-f", "nonsense=1"], 5, "Unsupported feature: nonsense."),
         (
@@ -64,7 +70,7 @@ fn order(context: &Context) {
             "No @ found in dynamic voter string.",
         ),
         (&["-S", "nonsense"], 2, NO_EQUALS_SIGN),
-        (&["--add-acl", "host=*"], 2, no_listing),
+        (&["--add-acl", "host=*"], 2, no_resource),
         (&[], 3, "Log directory "),
     ];
     for (first, (_, code, message)) in faults.iter().enumerate() {
@@ -73,22 +79,22 @@ fn order(context: &Context) {
             arguments.extend(*flags);
         }
         let before = context.tree();
-        let run = context.run(&super::support::node(context, &arguments));
+        let run = context.run(&super::support::node_arguments(context, &arguments));
         run.assert_code(*code).assert_stdout("");
         // At exit code 4, the last line says whether a retry can help.
         let cause = run.stderr.lines().rev().nth(usize::from(*code == 4));
-        let is_it = cause.is_some_and(|cause| cause.starts_with(message));
-        assert!(is_it, "{message}\n{run}");
+        let is_expected = cause.is_some_and(|cause| cause.starts_with(message));
+        assert!(is_expected, "{message}\n{run}");
         context.assert_unchanged(&before);
     }
     // The flags are checked before the file, whatever their order.
     let arguments = ["--add-scram-file", "/not/there", "-S", "nonsense"];
-    refused(context, &arguments, 2, NO_EQUALS_SIGN);
+    assert_refused(context, &arguments, 2, NO_EQUALS_SIGN);
 }
 
 /// Checks the messages of Kafka's `ScramParser`, which are cut off before a possible secret, and
 /// krabka's own messages.
-fn scram_texts(context: &Context) {
+fn an_invalid_credential_exits_2(context: &Context) {
     for (specification, message) in [
         ("", NO_EQUALS_SIGN),
         (
@@ -148,12 +154,12 @@ fn scram_texts(context: &Context) {
             "The 'name' value must not hold control characters for add-scram",
         ),
     ] {
-        refused(context, &["-S", specification], 2, message);
+        assert_refused(context, &["-S", specification], 2, message);
     }
 }
 
 /// Checks the messages of krabka 1.x, in the order of its checks.
-fn acl_texts(context: &Context) {
+fn an_invalid_acl_exits_2(context: &Context) {
     for (from, to, message) in [
         (ACL, "", "malformed pair: "),
         (",host=*", ",host", "malformed pair: host"),
@@ -181,12 +187,12 @@ fn acl_texts(context: &Context) {
         let specification = ACL.replacen(from, to, 1);
         assert_ne!(specification, ACL);
         let message = format!("--add-acl: {message}");
-        refused(context, &["--add-acl", &specification], 2, &message);
+        assert_refused(context, &["--add-acl", &specification], 2, &message);
     }
 }
 
-fn iterations(context: &Context) {
-    let of = |mechanism: &str, iterations: &str| {
+fn iterations_are_4096_to_16384(context: &Context) {
+    let specification = |mechanism: &str, iterations: &str| {
         format!("SCRAM-SHA-{mechanism}=[name=a,password=p,salt={SALT},iterations={iterations}]")
     };
     for mechanism in ["256", "512"] {
@@ -200,11 +206,20 @@ fn iterations(context: &Context) {
             let message = format!(
                 "The 'iterations' value must be {bound} for add-scram using SCRAM_SHA_{mechanism}"
             );
-            refused(context, &["-S", &of(mechanism, iterations)], 2, &message);
+            assert_refused(
+                context,
+                &["-S", &specification(mechanism, iterations)],
+                2,
+                &message,
+            );
         }
     }
-    let (least, most) = (of("256", "4096"), of("512", "16384"));
-    format(context, &["-S", &least, "-S", &most, "-S", &salted("b")]);
+    let minimum = specification("256", "4096");
+    let maximum = specification("512", "16384");
+    format(
+        context,
+        &["-S", &minimum, "-S", &maximum, "-S", &credential_of("b")],
+    );
     let written = credentials(krabka_records(context)).into_iter();
     let iterations: Vec<u32> = written.map(|credential| credential.iterations).collect();
     assert_eq!(iterations, [4096, 16384, 4096]);

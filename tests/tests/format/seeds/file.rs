@@ -1,55 +1,55 @@
-//! `--add-scram-file`: the place of the file, and its content.
+//! Tests which paths, encodings and contents `--add-scram-file` accepts.
 
 use std::fs::{self, Permissions};
 use std::os::unix::fs::{PermissionsExt as _, symlink};
 
+use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::{Context, Suite};
-use krabka_format_tests::{golden, text_encodings};
+use krabka_format_tests::{cases, golden, text_encodings};
 
 use super::support::{
-    DYNAMIC, credentials, format, kafka_records, krabka_records, node, refused, salted, users,
+    DYNAMIC, assert_refused, credential_of, credentials, format, kafka_records, krabka_records,
+    node_arguments, users,
 };
 
 /// The maximum number of bytes in a file with credentials (docs/reference/format.md).
 const MAX_BYTES: usize = 1 << 20;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case(
-            "hashes_every_password_of_a_file_like_python",
-            every_password,
-        )
-        .case(
-            "adds_the_credentials_of_a_file_after_those_of_the_flags",
-            after_the_flags,
-        )
-        .case("reads_a_file_however_it_was_saved", however_saved)
-        .case("names_an_encoding_that_cannot_be_read", undecodable)
-        .case("reads_a_file_through_links", through_links)
-        .case("reads_credentials_from_standard_input", standard_input)
-        .case("a_file_without_a_credential_is_refused", nothing)
-        .case("a_file_that_cannot_be_read_exits_2", not_read)
-        .case("reads_a_file_of_up_to_1_mib", bound)
-        .case("names_the_number_of_a_bad_line", bad_line)
-        .case_in(
-            &[Form::Native, Form::Sandboxed],
-            "a foreign runtime runs as the user of the tests, who may read everything",
-            "exits_2_for_a_file_that_the_user_may_not_read",
-            somebody_elses,
-        )
-        .case_in(
-            &[Form::Node, Form::Wasmtime],
-            "the native binary reads files anywhere",
-            "reads_only_preopened_files_in_a_foreign_runtime",
-            not_preopened,
-        )
+    cases!(
+        suite,
+        [
+            hashes_every_password_of_a_file_like_python,
+            adds_the_credentials_of_a_file_after_those_of_the_flags,
+            reads_a_file_in_every_supported_encoding,
+            names_an_encoding_that_cannot_be_read,
+            reads_a_file_through_links,
+            reads_credentials_from_standard_input,
+            a_file_without_a_credential_is_refused,
+            a_file_that_cannot_be_read_exits_2,
+            reads_a_file_of_up_to_1_mib,
+            names_the_number_of_a_bad_line,
+        ]
+    )
+    .case_in(
+        &[Form::Native, Form::Sandboxed],
+        "a foreign runtime runs as the user of the tests, who may read everything",
+        "exits_2_for_a_file_that_the_user_may_not_read",
+        exits_2_for_a_file_that_the_user_may_not_read,
+    )
+    .case_in(
+        &[Form::Node, Form::Wasmtime],
+        "the native binary reads files anywhere",
+        "reads_only_preopened_files_in_a_foreign_runtime",
+        reads_only_preopened_files_in_a_foreign_runtime,
+    )
 }
 
 /// Checks each row of `scram/python-hashlib.tsv` as a credential. Together, the
 /// passwords contain every character with a special meaning. Only the password
 /// with a line end is left out, because a credential must be on one line.
-fn every_password(context: &Context) {
+fn hashes_every_password_of_a_file_like_python(context: &Context) {
     let table = golden::text("scram/python-hashlib.tsv");
     let rows: Vec<Vec<&str>> = table
         .lines()
@@ -72,10 +72,8 @@ fn every_password(context: &Context) {
                 "SCRAM-SHA-512" => "sha512",
                 other => panic!("{other}"),
             };
-            let (salt, keys) = (
-                hex(&credential.salt),
-                [&credential.stored_key, &credential.server_key],
-            );
+            let salt = hex(&credential.salt);
+            let keys = [&credential.stored_key, &credential.server_key];
             let columns = [
                 mechanism,
                 row[1],
@@ -95,7 +93,8 @@ fn specification((index, row): (usize, &Vec<&str>)) -> String {
     let mechanism = row[0].replace("sha", "SCRAM-SHA-");
     let password: String = serde_json::from_str(row[1]).expect("a JSON string");
     let password = password.replace('\\', "\\\\").replace('"', "\\\"");
-    let (salt, iterations) = (base64(row[2]), row[3]);
+    let salt = hex_to_base64(row[2]);
+    let iterations = row[3];
     format!(
         "{mechanism}=[name=u{index},password=\"{password}\",salt={salt},iterations={iterations}]"
     )
@@ -108,23 +107,14 @@ fn hex(bytes: &[u8]) -> String {
 }
 
 /// Encodes bytes, given in hex, as unpadded base64.
-fn base64(hex: &str) -> String {
-    const ALPHABET: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    let digit = |digit: char| digit.to_digit(16).expect("a hex digit");
-    let bits: Vec<u32> = hex
-        .chars()
-        .flat_map(|four| [8, 4, 2, 1].map(|mask| u32::from(digit(four) & mask != 0)))
-        .collect();
-    bits.chunks(6)
-        .map(|six| {
-            let value = six.iter().fold(0, |value, bit| value * 2 + bit) << (6 - six.len());
-            char::from(ALPHABET[usize::try_from(value).expect("6 bits")])
-        })
-        .collect()
+fn hex_to_base64(hex: &str) -> String {
+    let byte = |index: usize| u8::from_str_radix(&hex[index..index + 2], 16).expect("hex");
+    let bytes: Vec<u8> = (0..hex.len()).step_by(2).map(byte).collect();
+    BASE64_STANDARD_NO_PAD.encode(bytes)
 }
 
 /// Checks passwords of two, three and four bytes per character against Python's keys.
-fn however_saved(context: &Context) {
+fn reads_a_file_in_every_supported_encoding(context: &Context) {
     let table = golden::text("scram/python-hashlib.tsv");
     let rows = ["\"\u{e9}\"", "\"日本\"", "\"😀\""].map(|password| {
         let row = table.lines().find(|row| row.contains(password));
@@ -138,34 +128,45 @@ fn however_saved(context: &Context) {
         for (credential, row) in credentials(krabka_records(context)).iter().zip(&rows) {
             assert_eq!(hex(&credential.stored_key), row[4]);
         }
-        fs::remove_dir_all(context.dir().join("d")).expect("it is ours");
+        fs::remove_dir_all(context.dir().join("d")).unwrap();
     }
 }
 
-fn undecodable(context: &Context) {
+fn names_an_encoding_that_cannot_be_read(context: &Context) {
     let path = context.path("users");
-    for (bytes, message) in text_encodings::undecodable(&salted("a")) {
+    for (bytes, message) in text_encodings::undecodable(&credential_of("a")) {
         context.write("users", bytes);
         let message = format!("--add-scram-file {path}: {message}");
-        refused(context, &["--add-scram-file", &path], 2, &message);
+        assert_refused(context, &["--add-scram-file", &path], 2, &message);
     }
 }
 
-fn after_the_flags(context: &Context) {
-    let text = format!("# users\r\n\r\n  {}\r\n\t#\n{}", salted("c"), salted("d"));
+fn adds_the_credentials_of_a_file_after_those_of_the_flags(context: &Context) {
+    let text = format!(
+        "# users\r\n\r\n  {}\r\n\t#\n{}",
+        credential_of("c"),
+        credential_of("d")
+    );
     context.write("users", text);
     let file = format!("--add-scram-file={}", context.path("users"));
     format(
         context,
-        &[&file, "-S", &salted("a"), "-S", &salted("b"), DYNAMIC[0]],
+        &[
+            &file,
+            "-S",
+            &credential_of("a"),
+            "-S",
+            &credential_of("b"),
+            DYNAMIC[0],
+        ],
     );
     assert_eq!(users(krabka_records(context)), ["a", "b", "c", "d"]);
     assert_eq!(users(kafka_records(context)), ["a", "b", "c", "d"]);
 }
 
 /// Checks a file behind links, like a secret that is mounted into a container.
-fn through_links(context: &Context) {
-    context.write("secret/..2026_11_30/users", salted("a"));
+fn reads_a_file_through_links(context: &Context) {
+    context.write("secret/..2026_11_30/users", credential_of("a"));
     let link = |target, name: &str| symlink(target, context.dir().join(name)).expect("a link");
     link("..2026_11_30", "secret/..data");
     link("..data/users", "secret/users");
@@ -176,32 +177,37 @@ fn through_links(context: &Context) {
     assert_eq!(users(krabka_records(context)), ["a"]);
 }
 
-fn standard_input(context: &Context) {
+fn reads_credentials_from_standard_input(context: &Context) {
     let before = context.tree();
-    let dashed = context.invocation(&node(context, &["--add-scram-file=-"]));
-    let run = dashed.clone().stdin("\nx").run();
+    let from_stdin = context.invocation(&node_arguments(context, &["--add-scram-file=-"]));
+    let run = from_stdin.clone().stdin("\nx").run();
     run.assert_code(2).assert_stderr_lines(&[
         "Note: SCRAM credentials look like SCRAM-SHA-512=[name=USER,password=\"PASSWORD\"]. The double \
          quotes are required if the password contains a comma.",
         "--add-scram-file -: line 2: Failed to find equals sign in SCRAM argument",
     ]);
-    let run = dashed.clone().stdin(vec![b'#'; MAX_BYTES + 1]).run();
+    let run = from_stdin.clone().stdin(vec![b'#'; MAX_BYTES + 1]).run();
     run.assert_code(2).assert_stderr_lines(&[
         "Note: a credentials file may have at most 1 MiB.",
         "--add-scram-file: cannot read standard input: the file is too large",
     ]);
     context.assert_unchanged(&before);
-    let separate = context.invocation(&node(context, &["--add-scram-file", "-"]));
-    separate.stdin(salted("a") + "\n").run().assert_code(0);
+    let separate = context.invocation(&node_arguments(context, &["--add-scram-file", "-"]));
+    separate
+        .stdin(credential_of("a") + "\n")
+        .run()
+        .assert_code(0);
     assert_eq!(users(krabka_records(context)), ["a"]);
     // Without the flag, standard input is not read.
-    let other = context.invocation(&node(context, &["-g"])).stdin("x");
+    let other = context
+        .invocation(&node_arguments(context, &["-g"]))
+        .stdin("x");
     other.run().assert_code(0);
 }
 
 /// Checks a file without credentials, as when a secret is not mounted. The file
 /// is refused even if another flag has a credential.
-fn nothing(context: &Context) {
+fn a_file_without_a_credential_is_refused(context: &Context) {
     let path = context.path("users");
     let message = format!(
         "--add-scram-file {path}: the file holds no credential. If it is a container secret, \
@@ -209,17 +215,17 @@ fn nothing(context: &Context) {
     );
     for text in ["", "\n\n", "# nobody\n"] {
         context.write("users", text);
-        refused(context, &["--add-scram-file", &path], 2, &message);
-        let more = ["-S", &salted("a"), "--add-scram-file", &path];
-        refused(context, &more, 2, &message);
+        assert_refused(context, &["--add-scram-file", &path], 2, &message);
+        let more = ["-S", &credential_of("a"), "--add-scram-file", &path];
+        assert_refused(context, &more, 2, &message);
     }
-    let dashed = context.invocation(&node(context, &["--add-scram-file=-"]));
-    let run = dashed.stdin("").run();
+    let from_stdin = context.invocation(&node_arguments(context, &["--add-scram-file=-"]));
+    let run = from_stdin.stdin("").run();
     run.assert_code(2)
         .assert_stderr_contains("--add-scram-file -: the file holds no credential.");
 }
 
-fn not_read(context: &Context) {
+fn a_file_that_cannot_be_read_exits_2(context: &Context) {
     context.create("folder");
     context.write("file", "");
     symlink("nowhere", context.dir().join("link")).expect("a link");
@@ -232,23 +238,23 @@ fn not_read(context: &Context) {
     ] {
         let path = context.path(name);
         let message = format!("--add-scram-file: cannot read {path}: {cause}");
-        refused(context, &["--add-scram-file", &path], 2, &message);
+        assert_refused(context, &["--add-scram-file", &path], 2, &message);
     }
 }
 
-fn bound(context: &Context) {
-    let line = salted("a") + "\n";
+fn reads_a_file_of_up_to_1_mib(context: &Context) {
+    let line = credential_of("a") + "\n";
     let fill = "#".repeat(MAX_BYTES - line.len());
     let path = context.path("users");
     context.write("users", format!("{line}{fill}#"));
     let message = format!("--add-scram-file: cannot read {path}: the file is too large");
-    refused(context, &["--add-scram-file", &path], 2, &message);
+    assert_refused(context, &["--add-scram-file", &path], 2, &message);
     context.write("users", line + &fill);
     format(context, &["--add-scram-file", &path]);
     assert_eq!(users(krabka_records(context)), ["a"]);
 }
 
-fn bad_line(context: &Context) {
+fn names_the_number_of_a_bad_line(context: &Context) {
     let path = context.path("users");
     for (line, message) in [
         (
@@ -268,12 +274,12 @@ fn bad_line(context: &Context) {
             "the text is not valid UTF-8",
         ),
     ] {
-        let good = salted("a");
+        let good = credential_of("a");
         context.write(
             "users",
             [good.as_bytes(), b"\n\r\n#\n", line, b"\nx"].concat(),
         );
-        refused(
+        assert_refused(
             context,
             &["--add-scram-file", &path],
             2,
@@ -282,23 +288,23 @@ fn bad_line(context: &Context) {
     }
 }
 
-fn somebody_elses(context: &Context) {
+fn exits_2_for_a_file_that_the_user_may_not_read(context: &Context) {
     let open = Permissions::from_mode(0o777);
-    fs::set_permissions(context.dir(), open).expect("it is ours");
-    context.write("users", salted("a"));
+    fs::set_permissions(context.dir(), open).unwrap();
+    context.write("users", credential_of("a"));
     let path = context.path("users");
-    fs::set_permissions(&path, Permissions::from_mode(0o000)).expect("it is ours");
-    let invocation = context.invocation(&node(context, &["--add-scram-file", &path]));
+    fs::set_permissions(&path, Permissions::from_mode(0o000)).unwrap();
+    let invocation = context.invocation(&node_arguments(context, &["--add-scram-file", &path]));
     let message = format!("--add-scram-file: cannot read {path}: permission denied");
     let run = invocation.as_nobody().run();
     run.assert_code(2).assert_stderr_lines(&[message]);
 }
 
-fn not_preopened(context: &Context) {
+fn reads_only_preopened_files_in_a_foreign_runtime(context: &Context) {
     let other = Context::new(context.form());
-    other.write("users", salted("a"));
+    other.write("users", credential_of("a"));
     let path = other.path("users");
-    let run = context.run(&node(context, &["--add-scram-file", &path]));
+    let run = context.run(&node_arguments(context, &["--add-scram-file", &path]));
     let preopened = context.dir().display();
     run.assert_code(2).assert_stderr_contains(&format!(
         "--add-scram-file: cannot read {path}: it is not in a preopened directory (preopened: \

@@ -1,73 +1,86 @@
 //! Tests values in which a folded YAML scalar or a missing comma has joined several items. No item
 //! may be dropped silently.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::suite::{Context, Suite};
 
 use super::support::{
-    ACL, CLUSTER_ID, TABLE_FORMS, TABLE_REASON, format, krabka_records, node, refused, users,
+    ACL, CLUSTER_ID, TABLE_FORMS, TABLE_REASON, assert_refused, format, krabka_records,
+    node_arguments, users,
 };
 
-const SECOND: &str = "A second SCRAM credential begins inside a value. Give each credential its \
-    own --add-scram, or its own line in the file (in YAML, use | instead of >). If this is one \
-    value, put it in double quotes.";
+const JOINED_ERROR: &str = "A second SCRAM credential begins inside a value. Give each \
+    credential its own --add-scram, or its own line in the file (in YAML, use | instead of >). \
+    If this is one value, put it in double quotes.";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("joined_credentials_are_refused", credentials)
-        .case("a_quoted_value_may_look_like_joined_credentials", quoted)
-        .case("joined_entries_are_refused", entries)
-        .case("joined_voters_and_features_are_refused", other_lists)
-        .case("a_repeated_key_gets_a_note", repeated)
-        .case("joined_names_get_a_note", names)
-        .case_in(
-            &TABLE_FORMS,
-            TABLE_REASON,
-            "joined_log_directories_get_a_note",
-            directories,
-        )
+    cases!(
+        suite,
+        [
+            joined_credentials_are_refused,
+            a_quoted_value_may_look_like_joined_credentials,
+            joined_entries_are_refused,
+            joined_voters_and_features_are_refused,
+            a_repeated_key_gets_a_note,
+            joined_names_get_a_note,
+        ]
+    )
+    .case_in(
+        &TABLE_FORMS,
+        TABLE_REASON,
+        "joined_log_directories_get_a_note",
+        joined_log_directories_get_a_note,
+    )
 }
 
-fn credentials(context: &Context) {
+fn joined_credentials_are_refused(context: &Context) {
     let alice = "SCRAM-SHA-256=[name=alice,password=secret]";
     let bob = "SCRAM-SHA-512=[name=bob,password=other]";
-    for between in [" ", "\n", ","] {
-        refused(context, &["-S", &[alice, bob].join(between)], 2, SECOND);
+    for separator in [" ", "\n", ","] {
+        assert_refused(
+            context,
+            &["-S", &[alice, bob].join(separator)],
+            2,
+            JOINED_ERROR,
+        );
     }
     context.write("users", format!("# users\r{alice} {bob}\n"));
     let path = context.path("users");
-    let message = format!("--add-scram-file {path}: line 2: {SECOND}");
-    refused(context, &["--add-scram-file", &path], 2, &message);
+    let message = format!("--add-scram-file {path}: line 2: {JOINED_ERROR}");
+    assert_refused(context, &["--add-scram-file", &path], 2, &message);
 }
 
-fn quoted(context: &Context) {
+fn a_quoted_value_may_look_like_joined_credentials(context: &Context) {
     let name = "a] SCRAM-SHA-512=[name=b] # salt=c";
     let credential = format!("SCRAM-SHA-256=[name=\"{name}\",password=p]");
     format(context, &["-S", &credential]);
     assert_eq!(users(krabka_records(context)), [name]);
 }
 
-fn entries(context: &Context) {
+fn joined_entries_are_refused(context: &Context) {
     let deny = "host=*,resource=Topic:t,operation=All,permission=Deny,principal=User:eve";
     let message =
         "--add-acl: the value holds more than one entry. Give each entry its own --add-acl.";
-    for between in [" ", "\n", ",", ""] {
-        let both = [deny, ACL].join(between);
-        refused(context, &["--add-acl", &both], 2, message);
+    for separator in [" ", "\n", ",", ""] {
+        let both = [deny, ACL].join(separator);
+        assert_refused(context, &["--add-acl", &both], 2, message);
     }
 }
 
-fn other_lists(context: &Context) {
+fn joined_voters_and_features_are_refused(context: &Context) {
     let before = context.tree();
-    for between in [" ", "\r"] {
-        let voters = format!("7@a:1:{CLUSTER_ID}{between}8@b:1:{CLUSTER_ID}");
-        context.run(&node(context, &["-I", &voters])).assert_code(4);
+    for separator in [" ", "\r"] {
+        let voters = format!("7@a:1:{CLUSTER_ID}{separator}8@b:1:{CLUSTER_ID}");
+        context
+            .run(&node_arguments(context, &["-I", &voters]))
+            .assert_code(4);
     }
     for features in [
         "group.version=1 share.version=1",
         "group.version=1,share.version=1",
     ] {
         context
-            .run(&node(context, &["-f", features]))
+            .run(&node_arguments(context, &["-f", features]))
             .assert_code(2);
     }
     context.assert_unchanged(&before);
@@ -81,7 +94,7 @@ fn notes(context: &Context, arguments: &[&str], code: &str) -> Vec<String> {
     lines.map(str::to_owned).collect()
 }
 
-fn repeated(context: &Context) {
+fn a_repeated_key_gets_a_note(context: &Context) {
     let arguments = [
         "-SSCRAM-SHA-256=[name=a,password=hunter2,name=b,password=hunter3]",
         "-SSCRAM-SHA-256=[name=c,name=c,password=hunter2]",
@@ -97,7 +110,7 @@ fn repeated(context: &Context) {
     );
 }
 
-fn names(context: &Context) {
+fn joined_names_get_a_note(context: &Context) {
     let entries = [
         ("User:a User:b", "Topic:t"),
         ("User:a;principal=User:b", "Topic:t"),
@@ -105,8 +118,8 @@ fn names(context: &Context) {
         ("User:a", "Group:g\n"),
         ("User:CN=Ann Lee O=Shop", "Group:night shift"),
     ]
-    .map(|(who, what)| {
-        format!("--add-acl=principal={who},host=*,operation=All,permission=Deny,resource={what}")
+    .map(|(user, target)| {
+        format!("--add-acl=principal={user},host=*,operation=All,permission=Deny,resource={target}")
     });
     let arguments = entries.each_ref().map(String::as_str);
     let notes = notes(context, &arguments, "[list-as-one-value]");
@@ -116,7 +129,7 @@ fn names(context: &Context) {
     }
 }
 
-fn directories(context: &Context) {
+fn joined_log_directories_get_a_note(context: &Context) {
     for (flag, name, count) in [
         ("--log-dir", "a /b", 1),
         ("--log-dir", "a;/b", 1),

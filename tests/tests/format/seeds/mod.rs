@@ -1,10 +1,5 @@
-//! Seeds of the metadata log besides feature levels: SCRAM credentials, access control entries, and
-//! records that a program passes to the library. The cases follow the seeds from the command line
-//! or the library to the written bytes, and check that no secret is shown.
-#![expect(
-    clippy::disallowed_methods,
-    reason = "the suite makes links and pipes itself"
-)]
+//! Tests the bootstrap records ("seeds") other than feature levels: SCRAM credentials, ACLs, and
+//! records that a program passes to the library.
 
 mod bytes;
 mod checks;

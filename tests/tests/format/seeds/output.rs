@@ -1,30 +1,32 @@
 //! Tests the output that counts the bootstrap credentials and ACLs and names their users. It never
 //! shows a secret.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::support::{ACL, CLUSTER_ID, bytes, format, node, salted};
+use super::support::{ACL, CLUSTER_ID, credential_of, format, node_arguments, read_file};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("counts_and_names_the_seeds", counted)
-        .case("uses_the_singular_for_one_seed", one)
-        .case(
-            "control_characters_of_a_principal_are_shown_escaped",
-            escaped,
-        )
-        .case("lists_the_planned_seeds_in_a_dry_run", dry_run)
-        .case("a_formatted_metadata_directory_is_not_seeded", no_effect)
+    cases!(
+        suite,
+        [
+            counts_and_names_the_seeds,
+            uses_the_singular_for_one_seed,
+            control_characters_of_a_principal_are_shown_escaped,
+            lists_the_planned_seeds_in_a_dry_run,
+            a_formatted_metadata_directory_is_not_seeded,
+        ]
+    )
 }
 
-fn counted(context: &Context) {
+fn counts_and_names_the_seeds(context: &Context) {
     let sha_512 = "SCRAM-SHA-512=[name=b,password=p]";
     let other = ACL.replace("=All,", "=Read,");
     let run = format(
         context,
         &[
             "-S",
-            &salted("a"),
+            &credential_of("a"),
             "-S",
             sha_512,
             "--add-acl",
@@ -45,14 +47,14 @@ fn counted(context: &Context) {
     ]);
 }
 
-fn one(context: &Context) {
-    let run = format(context, &["-S", &salted("a"), "--add-acl", ACL]);
+fn uses_the_singular_for_one_seed(context: &Context) {
+    let run = format(context, &["-S", &credential_of("a"), "--add-acl", ACL]);
     run.assert_stdout_contains("\nSeeded 1 SCRAM credential: a (SCRAM-SHA-256).\n");
     run.assert_stdout_contains("\nSeeded 1 access control entry: User:admin.\n");
     run.assert_stdout_contains("(8 seed records)");
 }
 
-fn escaped(context: &Context) {
+fn control_characters_of_a_principal_are_shown_escaped(context: &Context) {
     let acl = ACL.replace("admin", "a\u{1b}[2Jb\nc");
     let run = format(context, &["--add-acl", &acl]);
     run.assert_stdout_contains("\nSeeded 1 access control entry: User:a");
@@ -60,9 +62,9 @@ fn escaped(context: &Context) {
     assert_eq!(run.stdout.lines().count(), 3, "{run}");
 }
 
-fn dry_run(context: &Context) {
+fn lists_the_planned_seeds_in_a_dry_run(context: &Context) {
     let before = context.tree();
-    let arguments = ["-S", &salted("a"), "--add-acl", ACL, "--dry-run"];
+    let arguments = ["-S", &credential_of("a"), "--add-acl", ACL, "--dry-run"];
     let run = format(context, &arguments);
     run.assert_stdout_contains("\nTo be added: 1 SCRAM credential: a (SCRAM-SHA-256)\n");
     run.assert_stdout_contains("\nTo be added: 1 access control entry: User:admin\n");
@@ -70,12 +72,11 @@ fn dry_run(context: &Context) {
     context.assert_unchanged(&before);
 }
 
-/// Checks a formatted metadata log directory, alone and next to a new data
-/// directory.
-fn no_effect(context: &Context) {
+/// Checks a formatted metadata log directory, alone and next to a new data directory.
+fn a_formatted_metadata_directory_is_not_seeded(context: &Context) {
     format(context, &[]);
-    let metadata = bytes(context, "bootstrap.records.bin");
-    for (directories, left) in [
+    let metadata = read_file(context, "bootstrap.records.bin");
+    for (directories, summary) in [
         (
             "d",
             "All of the log directories are already formatted.\n".to_owned(),
@@ -89,7 +90,10 @@ fn no_effect(context: &Context) {
             .split(',')
             .map(|name| context.path(name))
             .collect();
-        let mut arguments = node(context, &["-g", "-S", &salted("a"), "--add-acl", ACL]);
+        let mut arguments = node_arguments(
+            context,
+            &["-g", "-S", &credential_of("a"), "--add-acl", ACL],
+        );
         arguments[1] = paths.join(",");
         let run = context.run(&arguments);
         run.assert_code(0);
@@ -100,9 +104,13 @@ fn no_effect(context: &Context) {
             let note = format!("Note: {} was formatted {note}", context.path("d"));
             run.assert_stderr_contains(&note);
         }
-        run.assert_stdout_contains(&left);
+        run.assert_stdout_contains(&summary);
         assert!(!run.stdout.contains("eeded"), "{run}");
-        assert_eq!(bytes(context, "bootstrap.records.bin"), metadata, "{run}");
+        assert_eq!(
+            read_file(context, "bootstrap.records.bin"),
+            metadata,
+            "{run}"
+        );
     }
     // Without seeds there is no note.
     let run = format(context, &["-g"]);

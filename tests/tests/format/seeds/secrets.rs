@@ -8,17 +8,17 @@ use std::process::Command;
 use std::thread;
 use std::time::Duration;
 
+use krabka_format_tests::cases;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::support::{TABLE_FORMS, TABLE_REASON, krabka_records, node, users};
+use super::support::{TABLE_FORMS, TABLE_REASON, krabka_records, node_arguments, users};
 
-/// The secret is valid base64, so that it can also be a salt or a salted
-/// password.
+/// The secret is valid base64, so that it can also be a salt or a salted password.
 const SECRET: &str = "hunter2hunter2xx";
 
 /// Specifications that are invalid. `@` stands for the secret.
-const SPECIFICATIONS: [&str; 21] = [
+const INVALID_CREDENTIALS: [&str; 21] = [
     "@",
     "@=[name=a,password=p]",
     "SCRAM-SHA-256=@",
@@ -42,47 +42,45 @@ const SPECIFICATIONS: [&str; 21] = [
     "-@",
 ];
 
-/// Command lines with a credential that the shell split, or that is in the
-/// wrong place by mistake.
-const COMMAND_LINES: [&[&str]; 27] = [
-    &["-S", WHOLE, "@"],
-    &["-S", WHOLE, "--@"],
-    &["-S", WHOLE, "-x@"],
-    &["-S", WHOLE, "--", "@"],
-    &["-S", WHOLE, "--no-such-flag", "@"],
-    &["-S", WHOLE, "--no-such-flag=@"],
-    &["-S", WHOLE, "--sandbox=@"],
-    &["-S", WHOLE, "-f@"],
-    &["-S", WHOLE, "-t@"],
-    &["-S", WHOLE, "--directory-id", "@"],
-    &["-S", WHOLE, "-s", "--controller-listener", "@"],
-    &["-S", WHOLE, "-s", "--controller-listener-name", "@ @"],
-    &["-S", WHOLE, "--node-id", "@"],
-    &["-S", WHOLE, "-s"],
-    &["-S", WHOLE, "-N", "-I", "@"],
+/// Command lines with a credential that the shell split, or that is in the wrong place by mistake.
+const INVALID_LINES: [&[&str]; 27] = [
+    &["-S", CREDENTIAL, "@"],
+    &["-S", CREDENTIAL, "--@"],
+    &["-S", CREDENTIAL, "-x@"],
+    &["-S", CREDENTIAL, "--", "@"],
+    &["-S", CREDENTIAL, "--no-such-flag", "@"],
+    &["-S", CREDENTIAL, "--no-such-flag=@"],
+    &["-S", CREDENTIAL, "--sandbox=@"],
+    &["-S", CREDENTIAL, "-f@"],
+    &["-S", CREDENTIAL, "-t@"],
+    &["-S", CREDENTIAL, "--directory-id", "@"],
+    &["-S", CREDENTIAL, "-s", "--controller-listener", "@"],
+    &["-S", CREDENTIAL, "-s", "--controller-listener-name", "@ @"],
+    &["-S", CREDENTIAL, "--node-id", "@"],
+    &["-S", CREDENTIAL, "-s"],
+    &["-S", CREDENTIAL, "-N", "-I", "@"],
     &["-S", "SCRAM-SHA-256=[name=a,password=a", "@]"],
     &["--add-scram=[name=a,password=a", "@]"],
     &["--add-scram", "x=[name=a,password=a", "-f@]"],
     &["-gS", "x=[name=a", "@]"],
     &["-gSx=[name=a", "@]"],
-    &["--add-scam", WHOLE],
-    &[WHOLE],
-    &["--add-acl", WHOLE],
-    &["--add-scram-file", WHOLE],
-    &["--add-scram-file", WHOLE, "@"],
+    &["--add-scam", CREDENTIAL],
+    &[CREDENTIAL],
+    &["--add-acl", CREDENTIAL],
+    &["--add-scram-file", CREDENTIAL],
+    &["--add-scram-file", CREDENTIAL, "@"],
     &["-S"],
     &["-S", "", "@"],
 ];
 
-const WHOLE: &str = "SCRAM-SHA-256=[name=a,password=@]";
+const CREDENTIAL: &str = "SCRAM-SHA-256=[name=a,password=@]";
 
-/// Flags whose values are refused after the command line was parsed, with the
-/// exit codes.
-const REFUSED: [(&str, &str, i32); 10] = [
-    ("--release-version", WHOLE, 5),
+/// Flags whose values are refused after the command line was parsed, with the exit codes.
+const INVALID_VALUES: [(&str, &str, i32); 10] = [
+    ("--release-version", CREDENTIAL, 5),
     ("--release-version", "[name=a,Password=@]", 5),
     ("--release-version", "[name=a,password = @]", 5),
-    ("--initial-controllers", WHOLE, 4),
+    ("--initial-controllers", CREDENTIAL, 4),
     ("--initial-controllers", "password=@", 4),
     ("--initial-controllers", "[password = a,@]", 4),
     ("--initial-controllers", "x=[password=a,@]", 4),
@@ -92,46 +90,49 @@ const REFUSED: [(&str, &str, i32); 10] = [
 ];
 
 /// Valid command lines.
-const GOOD: [&[&str]; 6] = [
-    &["-S", WHOLE, "--help"],
-    &["-S", WHOLE, "-h", "@"],
-    &["-S", WHOLE, "--dry-run"],
+const VALID_LINES: [&[&str]; 6] = [
+    &["-S", CREDENTIAL, "--help"],
+    &["-S", CREDENTIAL, "-h", "@"],
+    &["-S", CREDENTIAL, "--dry-run"],
     &[
         "-S",
         "SCRAM-SHA-512=[name=a,saltedpassword=@,salt=@]",
         "-S",
-        WHOLE,
+        CREDENTIAL,
     ],
-    // The next two command lines run on the directory that the previous command
-    // line formatted.
-    &["-g", "-S", WHOLE],
+    // The next two command lines run on the directory that the previous command line formatted.
+    &["-g", "-S", CREDENTIAL],
     &["-g", "-S", "SCRAM-SHA-256=[name=a,password=other@]"],
 ];
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case_in(
-            &TABLE_FORMS,
-            TABLE_REASON,
-            "no_secret_of_a_bad_specification_is_shown",
-            bad,
-        )
-        .case("no_secret_of_a_bad_file_is_shown", bad_files)
-        .case_in(
-            &TABLE_FORMS,
-            TABLE_REASON,
-            "no_secret_of_a_bad_command_line_is_shown",
-            slips,
-        )
-        .case("no_secret_of_a_refused_value_is_shown", refused)
-        .case("no_secret_of_a_good_command_line_is_shown", good)
-        .case("shows_values_that_are_not_secret", no_secret)
-        .case_in(
-            &[Form::Native, Form::Sandboxed],
-            "in a foreign runtime, the list of processes shows the arguments of the runtime",
-            "no_secret_of_a_file_is_in_the_list_of_processes",
-            processes,
-        )
+    cases!(
+        suite,
+        [
+            no_secret_of_a_bad_file_is_shown,
+            no_secret_of_a_refused_value_is_shown,
+            no_secret_of_a_good_command_line_is_shown,
+            shows_values_that_are_not_secret,
+        ]
+    )
+    .case_in(
+        &TABLE_FORMS,
+        TABLE_REASON,
+        "no_secret_of_a_bad_specification_is_shown",
+        no_secret_of_a_bad_specification_is_shown,
+    )
+    .case_in(
+        &TABLE_FORMS,
+        TABLE_REASON,
+        "no_secret_of_a_bad_command_line_is_shown",
+        no_secret_of_a_bad_command_line_is_shown,
+    )
+    .case_in(
+        &[Form::Native, Form::Sandboxed],
+        "in a foreign runtime, the list of processes shows the arguments of the runtime",
+        "no_secret_of_a_file_is_in_the_list_of_processes",
+        no_secret_of_a_file_is_in_the_list_of_processes,
+    )
 }
 
 fn with_secret(text: &str) -> String {
@@ -140,98 +141,100 @@ fn with_secret(text: &str) -> String {
 
 /// Runs a command line whose secret must not be shown.
 #[track_caller]
-fn discreet(context: &Context, arguments: &[&str], code: i32) {
+fn assert_secret_hidden(context: &Context, arguments: &[&str], code: i32) {
     let arguments: Vec<String> = arguments.iter().map(|text| with_secret(text)).collect();
     let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();
-    let run = context.run(&node(context, &arguments));
+    let run = context.run(&node_arguments(context, &arguments));
     run.assert_code(code);
     // `Run` prints its own command, so only its output is searched.
-    for shown in [&run.stdout, &run.stderr] {
-        assert!(!shown.contains("hunter2"), "{arguments:?}: {shown}");
+    for output in [&run.stdout, &run.stderr] {
+        assert!(!output.contains("hunter2"), "{arguments:?}: {output}");
     }
 }
 
-fn bad(context: &Context) {
+fn no_secret_of_a_bad_specification_is_shown(context: &Context) {
     let before = context.tree();
-    for specification in SPECIFICATIONS {
-        discreet(context, &["--add-scram", specification], 2);
+    for specification in INVALID_CREDENTIALS {
+        assert_secret_hidden(context, &["--add-scram", specification], 2);
     }
     context.assert_unchanged(&before);
 }
 
-fn bad_files(context: &Context) {
+fn no_secret_of_a_bad_file_is_shown(context: &Context) {
     let path = context.path("users");
-    for specification in [SPECIFICATIONS[0], SPECIFICATIONS[6], SPECIFICATIONS[9]] {
+    for specification in [
+        INVALID_CREDENTIALS[0],
+        INVALID_CREDENTIALS[6],
+        INVALID_CREDENTIALS[9],
+    ] {
         context.write("users", with_secret(specification));
-        discreet(context, &["--add-scram-file", &path], 2);
+        assert_secret_hidden(context, &["--add-scram-file", &path], 2);
     }
 }
 
-fn slips(context: &Context) {
+fn no_secret_of_a_bad_command_line_is_shown(context: &Context) {
     let before = context.tree();
-    for arguments in COMMAND_LINES {
-        discreet(context, arguments, 2);
+    for arguments in INVALID_LINES {
+        assert_secret_hidden(context, arguments, 2);
     }
     context.assert_unchanged(&before);
 }
 
-fn refused(context: &Context) {
+fn no_secret_of_a_refused_value_is_shown(context: &Context) {
     let before = context.tree();
-    for (flag, value, code) in REFUSED {
-        discreet(context, &[flag, value], code);
+    for (flag, value, code) in INVALID_VALUES {
+        assert_secret_hidden(context, &[flag, value], code);
     }
     // A password can be a number, so it can look like a feature level.
-    let run = context.run(&node(context, &["--feature", "password=12345"]));
+    let run = context.run(&node_arguments(context, &["--feature", "password=12345"]));
     run.assert_code(5).assert_stderr_contains("--feature");
     assert!(!run.stderr.contains("12345"), "{run}");
     context.assert_unchanged(&before);
 }
 
-fn good(context: &Context) {
-    for arguments in GOOD {
-        discreet(context, arguments, 0);
+fn no_secret_of_a_good_command_line_is_shown(context: &Context) {
+    for arguments in VALID_LINES {
+        assert_secret_hidden(context, arguments, 0);
     }
 }
 
 /// Checks that mistakes without a credential are still shown with their values.
-fn no_secret(context: &Context) {
-    let run = context.run(&node(context, &["-s", "--no-such-flag"]));
+fn shows_values_that_are_not_secret(context: &Context) {
+    let run = context.run(&node_arguments(context, &["-s", "--no-such-flag"]));
     run.assert_code(2)
         .assert_stderr_contains("'--no-such-flag'");
-    let run = context.run(&node(context, &["-f", "x"]));
+    let run = context.run(&node_arguments(context, &["-f", "x"]));
     run.assert_code(2).assert_stderr_contains("'x'");
 }
 
 /// Checks the arguments and the environment of the running program. The program
 /// waits for the content of the file, which is a pipe.
-fn processes(context: &Context) {
+fn no_secret_of_a_file_is_in_the_list_of_processes(context: &Context) {
     let path = context.path("pipe");
-    let made = Command::new("mkfifo").arg(&path).status();
-    assert!(made.expect("mkfifo starts").success());
-    let invocation = context.invocation(&node(context, &["--add-scram-file", &path]));
+    let status = Command::new("mkfifo").arg(&path).status();
+    assert!(status.expect("mkfifo starts").success());
+    let invocation = context.invocation(&node_arguments(context, &["--add-scram-file", &path]));
     thread::scope(|scope| {
         let run = scope.spawn(|| invocation.run());
-        let mut pipe = once_it_is_read(&path);
+        let mut pipe = open_pipe_writer(&path);
         let seen = processes_that_name(&path);
-        let specification = with_secret(WHOLE);
-        pipe.write_all(specification.as_bytes())
-            .expect("it is read");
+        let specification = with_secret(CREDENTIAL);
+        pipe.write_all(specification.as_bytes()).unwrap();
         drop(pipe);
-        run.join().expect("it ends").assert_code(0);
+        run.join().unwrap().assert_code(0);
         assert_eq!(seen.len(), 1, "{seen:?}");
         assert!(!seen[0].contains(SECRET), "{seen:?}");
     });
     assert_eq!(users(krabka_records(context)), ["a"]);
 }
 
-/// Opens the pipe for writing as soon as another process has opened it for
-/// reading.
-fn once_it_is_read(path: &str) -> File {
-    const NONBLOCK: i32 = 0o4000;
+/// Opens the pipe for writing as soon as another process has opened it for reading.
+fn open_pipe_writer(path: &str) -> File {
+    const O_NONBLOCK: i32 = 0o4000;
     for _ in 0..3000 {
         let opened = OpenOptions::new()
             .write(true)
-            .custom_flags(NONBLOCK)
+            .custom_flags(O_NONBLOCK)
             .open(path);
         if let Ok(pipe) = opened {
             return pipe;
@@ -243,13 +246,13 @@ fn once_it_is_read(path: &str) -> File {
 
 /// Returns the arguments and the environment of each process that names `path`.
 fn processes_that_name(path: &str) -> Vec<String> {
-    let processes = fs::read_dir("/proc").expect("Linux has it").flatten();
+    let processes = fs::read_dir("/proc").unwrap().flatten();
     processes
         .filter_map(|process| {
             let read = |name| fs::read(process.path().join(name)).ok();
-            let known = [read("cmdline")?, read("environ").unwrap_or_default()].concat();
-            let known = String::from_utf8_lossy(&known).into_owned();
-            known.contains(path).then_some(known)
+            let text = [read("cmdline")?, read("environ").unwrap_or_default()].concat();
+            let text = String::from_utf8_lossy(&text).into_owned();
+            text.contains(path).then_some(text)
         })
         .collect()
 }

@@ -30,7 +30,7 @@ pub(crate) const TABLE_REASON: &str =
     "a long table: the .wasm is run in one foreign runtime, not in two";
 
 /// Returns the arguments that format `d` as node 7, followed by `arguments`.
-pub(crate) fn node(context: &Context, arguments: &[&str]) -> Vec<String> {
+pub(crate) fn node_arguments(context: &Context, arguments: &[&str]) -> Vec<String> {
     let directory = context.path("d");
     let fixed = ["--log-dir", &directory, "--node-id", "7", "-t", CLUSTER_ID];
     let all = fixed.iter().chain(arguments);
@@ -40,18 +40,17 @@ pub(crate) fn node(context: &Context, arguments: &[&str]) -> Vec<String> {
 /// Formats `d`, which must succeed.
 #[track_caller]
 pub(crate) fn format(context: &Context, arguments: &[&str]) -> Run {
-    let run = context.run(&node(context, arguments));
+    let run = context.run(&node_arguments(context, arguments));
     run.assert_code(0);
     run
 }
 
-/// Runs a command that must be refused with this message. It must print nothing
-/// on standard output, and change nothing on disk (INV-4). A note may come
-/// before the message.
+/// Runs a command that must be refused with this message. It must print nothing on standard output,
+/// and change nothing on disk (INV-4). A note may come before the message.
 #[track_caller]
-pub(crate) fn refused(context: &Context, arguments: &[&str], code: i32, message: &str) {
+pub(crate) fn assert_refused(context: &Context, arguments: &[&str], code: i32, message: &str) {
     let before = context.tree();
-    let run = context.run(&node(context, arguments));
+    let run = context.run(&node_arguments(context, arguments));
     run.assert_code(code).assert_stdout("");
     let lines = run.stderr.lines();
     let causes: Vec<&str> = lines.filter(|line| !line.starts_with("Note: ")).collect();
@@ -60,13 +59,13 @@ pub(crate) fn refused(context: &Context, arguments: &[&str], code: i32, message:
 }
 
 /// Returns a credential of `user` with the golden salt.
-pub(crate) fn salted(user: &str) -> String {
+pub(crate) fn credential_of(user: &str) -> String {
     format!("SCRAM-SHA-256=[name={user},password=p,salt={SALT}]")
 }
 
 /// Returns the bytes of a file in `d`.
 #[track_caller]
-pub(crate) fn bytes(context: &Context, name: &str) -> Vec<u8> {
+pub(crate) fn read_file(context: &Context, name: &str) -> Vec<u8> {
     let tree = context.tree();
     let bytes = tree.bytes(&format!("d/{name}"));
     let bytes = bytes.unwrap_or_else(|| panic!("no {name} in\n{tree}"));
@@ -76,13 +75,13 @@ pub(crate) fn bytes(context: &Context, name: &str) -> Vec<u8> {
 /// Returns the records in `bootstrap.records.bin`.
 #[track_caller]
 pub(crate) fn krabka_records(context: &Context) -> Vec<MetadataRecord> {
-    read_records_file(&bytes(context, "bootstrap.records.bin")).expect("records")
+    read_records_file(&read_file(context, "bootstrap.records.bin")).expect("records")
 }
 
 /// Returns the metadata records in the zero checkpoint.
 #[track_caller]
 pub(crate) fn kafka_records(context: &Context) -> Vec<MetadataRecord> {
-    let snapshot = Snapshot::decode(&bytes(context, CHECKPOINT)).expect("a snapshot");
+    let snapshot = Snapshot::decode(&read_file(context, CHECKPOINT)).expect("a snapshot");
     snapshot.into_metadata_records().collect()
 }
 

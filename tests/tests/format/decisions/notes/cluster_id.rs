@@ -1,9 +1,10 @@
-//! The notes about the id of the cluster.
+//! Tests the notes about the id of the cluster.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::suite::{Context, Suite};
 
 use crate::decisions::support::{
-    CLUSTER, DIRECTORY, OTHER_DIRECTORY, assert_notes, marker, properties, run,
+    CLUSTER, DIRECTORY, OTHER_DIRECTORY, assert_notes, properties, run, write_marker,
 };
 
 /// Sample ids from the documentation of Kafka and of its images.
@@ -21,21 +22,23 @@ const SAMPLES: [&str; 10] = [
 ];
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case(
-            "prints_a_note_that_other_nodes_need_the_generated_cluster_id",
-            generated,
-        )
-        .case("prints_no_note_for_a_single_node", alone)
-        .case("a_sample_cluster_id_is_noted_in_a_new_cluster", samples)
+    cases!(
+        suite,
+        [
+            prints_a_note_that_other_nodes_need_the_generated_cluster_id,
+            prints_no_note_for_a_single_node,
+            a_sample_cluster_id_is_noted_in_a_new_cluster,
+        ]
+    )
 }
 
 fn voters() -> String {
     format!("-I1@h1:9093:{DIRECTORY},2@h2:9093:{OTHER_DIRECTORY}")
 }
 
-fn generated(context: &Context) {
-    let (voters, another) = (voters(), format!("-I2@h2:9093:{DIRECTORY}"));
+fn prints_a_note_that_other_nodes_need_the_generated_cluster_id(context: &Context) {
+    let voters = voters();
+    let another = format!("-I2@h2:9093:{DIRECTORY}");
     for (name, mode) in [("a", "-N"), ("b", &voters)] {
         let dry = [(); 2].map(|()| run(context, &[name], &[mode, "--dry-run"]));
         assert_notes(&dry[0], &[&["--cluster-id", "all nodes"]]);
@@ -44,10 +47,10 @@ fn generated(context: &Context) {
             "the note names a generated id"
         );
 
-        let formatted = run(context, &[name], &[mode]);
-        formatted.assert_code(0);
+        let output = run(context, &[name], &[mode]);
+        output.assert_code(0);
         let id = &context.meta_properties(name)["cluster.id"];
-        assert_notes(&formatted, &[&[&format!("--cluster-id {id}")]]);
+        assert_notes(&output, &[&[&format!("--cluster-id {id}")]]);
         // A container that starts again gets no note.
         assert_notes(&run(context, &[name], &[mode, "-g"]), &[]);
         // A node with an additional disk gets no note either.
@@ -58,11 +61,11 @@ fn generated(context: &Context) {
     }
     assert_notes(&run(context, &["c"], &["-N", "-t", CLUSTER]), &[]);
     // The only voter is not this node.
-    let formatted = run(context, &["d"], &[&another]);
-    assert_notes(&formatted, &[&["node 1"], &["--cluster-id"]]);
+    let output = run(context, &["d"], &[&another]);
+    assert_notes(&output, &[&["node 1"], &["--cluster-id"]]);
 }
 
-fn alone(context: &Context) {
+fn prints_no_note_for_a_single_node(context: &Context) {
     let itself = format!("-I1@localhost:9093:{DIRECTORY}");
     for (name, mode) in [
         ("static", &[][..]),
@@ -72,26 +75,25 @@ fn alone(context: &Context) {
         ),
         ("initial", &[&itself]),
     ] {
-        for more in [&["--dry-run"][..], &[], &["-g"], &["-g", "--dry-run"]] {
-            let run = run(context, &[name], &[mode, more].concat());
-            run.assert_code(0);
-            assert_notes(&run, &[]);
+        for extra in [&["--dry-run"][..], &[], &["-g"], &["-g", "--dry-run"]] {
+            let run = run(context, &[name], &[mode, extra].concat());
+            assert_notes(run.assert_code(0), &[]);
         }
     }
 }
 
-fn samples(context: &Context) {
+fn a_sample_cluster_id_is_noted_in_a_new_cluster(context: &Context) {
     for (number, id) in SAMPLES.iter().enumerate() {
         let name = format!("d{number}");
-        let formatted = run(context, &[&name], &["-t", id]);
-        formatted.assert_code(0);
+        let output = run(context, &[&name], &["-t", id]);
+        output.assert_code(0);
         let written = &context.meta_properties(&name)["cluster.id"];
         let respelled: &[&str] = &[id, "is written as", written];
         let sample: &[&str] = &[written, "sample"];
         if written == id {
-            assert_notes(&formatted, &[sample]);
+            assert_notes(&output, &[sample]);
         } else {
-            assert_notes(&formatted, &[respelled, sample]);
+            assert_notes(&output, &[respelled, sample]);
         }
         // A cluster that already has the id keeps it, without a note.
         let again = run(
@@ -101,6 +103,6 @@ fn samples(context: &Context) {
         );
         assert_notes(&again, &[]);
     }
-    marker(context, "kept", properties(SAMPLES[0], 1, DIRECTORY));
+    write_marker(context, "kept", properties(SAMPLES[0], 1, DIRECTORY));
     assert_notes(&run(context, &["kept"], &["-g"]), &[]);
 }

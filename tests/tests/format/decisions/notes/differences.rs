@@ -1,46 +1,41 @@
-//! Notes of `--ignore-formatted` about differences between the request and the
-//! disk.
+//! Notes of `--ignore-formatted` about differences between the request and the disk.
 
 use std::fs;
 
+use krabka_format_tests::cases;
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 
 use crate::decisions::support::{
-    CHECKPOINT, CLUSTER, DIRECTORY, OTHER_DIRECTORY, assert_notes, file, notes, run,
+    CHECKPOINT, CLUSTER, DIRECTORY, OTHER_DIRECTORY, assert_notes, notes, run, write_file,
 };
 
 const ALICE: &str = "-SSCRAM-SHA-256=[name=alice,password=secret]";
 
-const ENTRY: &str = "--add-acl=principal=User:alice,host=*,operation=All,permission=Allow,\
+const ACL: &str = "--add-acl=principal=User:alice,host=*,operation=All,permission=Allow,\
     resource=Topic:orders";
 
 const LISTENER: &str = "--controller-listener=h1:9093";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("the_same_command_is_repeated_without_a_note", repeated)
-        .case(
-            "only_the_last_credential_of_a_user_is_compared",
-            several_credentials,
-        )
-        .case(
-            "prints_a_note_for_each_difference_from_the_files_on_disk",
-            different,
-        )
-        .case("notes_that_a_data_directory_has_no_first_records", data)
-        .case("compares_only_requested_values", defaults)
-        .case("names_the_voter_that_differs_in_a_long_list", long_list)
-        .case(
-            "levels_and_voters_of_a_running_node_are_not_compared",
-            running,
-        )
-        .case("compares_a_directory_that_kafka_formatted", of_kafka)
-        .case("notes_a_damaged_file_instead_of_comparing_it", unreadable)
+    cases!(
+        suite,
+        [
+            the_same_command_is_repeated_without_a_note,
+            only_the_last_credential_of_a_user_is_compared,
+            prints_a_note_for_each_difference_from_the_files_on_disk,
+            notes_that_a_data_directory_has_no_bootstrap_records,
+            compares_only_requested_values,
+            names_the_voter_that_differs_in_a_long_list,
+            levels_and_voters_of_a_running_node_are_not_compared,
+            compares_a_directory_that_kafka_formatted,
+            notes_a_damaged_file_instead_of_comparing_it,
+        ]
+    )
 }
 
 /// Repeats the command, like an init container at each start of a pod.
-fn repeated(context: &Context) {
+fn the_same_command_is_repeated_without_a_note(context: &Context) {
     let voters = format!("-I2@h2:9093:{OTHER_DIRECTORY},1@h1:9093:{DIRECTORY}");
     for (name, mode) in [
         ("static", &[][..]),
@@ -48,7 +43,7 @@ fn repeated(context: &Context) {
         ("initial", &[&voters]),
         ("none", &["-N"]),
     ] {
-        let seeds = ["-t", CLUSTER, "-r4.2", "-fgroup.version=0", ALICE, ENTRY];
+        let seeds = ["-t", CLUSTER, "-r4.2", "-fgroup.version=0", ALICE, ACL];
         let flags = [mode, &seeds].concat();
         let start = || run(context, &[name], &[&flags[..], &["-g"]].concat());
         let first: &[&[&str]] = if mode == ["-N"] {
@@ -61,7 +56,7 @@ fn repeated(context: &Context) {
     }
 }
 
-fn several_credentials(context: &Context) {
+fn only_the_last_credential_of_a_user_is_compared(context: &Context) {
     let other = "-SSCRAM-SHA-256=[name=alice,password=other]";
     let start = || run(context, &["d"], &[other, ALICE, "-g"]);
     assert_notes(start().assert_code(0), &[&["only the last one"]]);
@@ -75,10 +70,9 @@ fn several_credentials(context: &Context) {
 #[track_caller]
 fn assert_differences(context: &Context, name: &str, flags: &[&str], expected: &[&[&str]]) {
     let before = context.tree();
-    for more in [&["-g"][..], &["-g", "--dry-run"]] {
-        let run = run(context, &[name], &[flags, more].concat());
-        run.assert_code(0);
-        assert_notes(&run, expected);
+    for extra in [&["-g"][..], &["-g", "--dry-run"]] {
+        let run = run(context, &[name], &[flags, extra].concat());
+        assert_notes(run.assert_code(0), expected);
         for note in notes(&run) {
             let path = context.path(name);
             assert!(
@@ -90,16 +84,15 @@ fn assert_differences(context: &Context, name: &str, flags: &[&str], expected: &
     context.assert_unchanged(&before);
 }
 
-fn different(context: &Context) {
-    let flags = ["-t", CLUSTER, "-s", LISTENER, "-r4.2", ALICE, ENTRY];
+fn prints_a_note_for_each_difference_from_the_files_on_disk(context: &Context) {
+    let flags = ["-t", CLUSTER, "-s", LISTENER, "-r4.2", ALICE, ACL];
     let own = ["--directory-id", DIRECTORY];
     run(context, &["d"], &[&flags[..], &own].concat()).assert_code(0);
     let voter = |host: &str, id: &str| format!("1@{host}:9093:{id}");
-    let (ours, other) = (voter("h1", DIRECTORY), voter("h2", DIRECTORY));
-    let (moved, listed) = (
-        format!("-I{}", voter("h1", OTHER_DIRECTORY)),
-        format!("-I{ours}"),
-    );
+    let stored = voter("h1", DIRECTORY);
+    let other = voter("h2", DIRECTORY);
+    let moved = format!("-I{}", voter("h1", OTHER_DIRECTORY));
+    let listed = format!("-I{stored}");
     for (flags, expected) in [
         (
             &[&*moved][..],
@@ -108,7 +101,7 @@ fn different(context: &Context) {
         (&[&*listed], &[]),
         (
             &["-s", "--controller-listener=h2:9093"],
-            &[&[&ours, &other]],
+            &[&[&stored, &other]],
         ),
         (
             &["-s", LISTENER, "--controller-listener-name=ctl"],
@@ -147,7 +140,7 @@ fn different(context: &Context) {
             &[&["other passwords", "alice (SCRAM-SHA-256)"]],
         ),
         (
-            &[&*ENTRY.replace("operation=All", "operation=Read")],
+            &[&*ACL.replace("operation=All", "operation=Read")],
             &[&["User:alice", "kafka-acls"]],
         ),
     ] {
@@ -170,8 +163,8 @@ fn different(context: &Context) {
 }
 
 /// Checks a data directory that becomes the metadata log directory, since the separate metadata log
-/// directory is given up. A node would start with the default feature levels.
-fn data(context: &Context) {
+/// directory is no longer configured. A node would start with the default feature levels.
+fn notes_that_a_data_directory_has_no_bootstrap_records(context: &Context) {
     run(context, &["m", "d"], &["-r3.9", "-s", LISTENER, ALICE]).assert_code(0);
     let expected: &[&str] = &[
         "as a data directory",
@@ -182,7 +175,7 @@ fn data(context: &Context) {
         &["-N"],
         &["-s", LISTENER],
         &[ALICE],
-        &["-r3.9", "-s", LISTENER, ALICE, ENTRY],
+        &["-r3.9", "-s", LISTENER, ALICE, ACL],
     ] {
         assert_differences(context, "d", flags, &[expected]);
     }
@@ -190,7 +183,7 @@ fn data(context: &Context) {
 }
 
 /// Checks that a node gets no note if only the defaults of the release differ.
-fn defaults(context: &Context) {
+fn compares_only_requested_values(context: &Context) {
     run(context, &["d"], &["-r3.9", "-s", LISTENER, ALICE]).assert_code(0);
     for flags in [&[][..], &["--unstable-feature-versions-enable"], &["-N"]] {
         assert_differences(context, "d", flags, &[]);
@@ -202,7 +195,7 @@ fn defaults(context: &Context) {
 }
 
 /// Checks that the note shows the difference, although it shows only the first voters.
-fn long_list(context: &Context) {
+fn names_the_voter_that_differs_in_a_long_list(context: &Context) {
     let list = |host: &str| {
         let others = (2..=6).map(|id| format!("{id}@h{id}:9093:{OTHER_DIRECTORY}"));
         let voters: Vec<String> = [format!("1@h1:9093:{DIRECTORY}")]
@@ -223,32 +216,31 @@ fn long_list(context: &Context) {
     assert!(notes(&run).into_iter().any(is_shown), "{run}");
 }
 
-/// Checks that levels and voters of a running node are not compared. Kafka's
-/// tools can change them, so the bootstrap records no longer show the current
-/// values.
-fn running(context: &Context) {
+/// Checks that levels and voters of a running node are not compared. Kafka's tools can change them,
+/// so the bootstrap records no longer show the current values.
+fn levels_and_voters_of_a_running_node_are_not_compared(context: &Context) {
     run(context, &["d"], &["-r4.2", "-s", LISTENER, ALICE]).assert_code(0);
-    file(context, "d", "__cluster_metadata-0/quorum-state", "{}");
+    write_file(context, "d", "__cluster_metadata-0/quorum-state", "{}");
     let flags = ["-r4.3", "-s", "--controller-listener=h2:9093", ALICE];
     assert_differences(context, "d", &flags, &[]);
     let bob = "-SSCRAM-SHA-256=[name=bob,password=p]";
     assert_differences(context, "d", &[bob], &[&["bob", "kafka-configs"]]);
 }
 
-/// Checks a node that Kafka formatted. Kafka 4.4 writes the first records into the zero checkpoint.
-/// Kafka 4.3 writes them into `bootstrap.checkpoint`.
-fn of_kafka(context: &Context) {
+/// Checks a node that Kafka formatted. Kafka 4.4 writes the bootstrap records into the zero
+/// checkpoint. Kafka 4.3 writes them into `bootstrap.checkpoint`.
+fn compares_a_directory_that_kafka_formatted(context: &Context) {
     for (release, own, level) in [
         ("kafka-4.3.1", "-r4.3", "metadata.version=30 (4.3-IV0)"),
         ("kafka-4.4-trunk", "-r4.4", "metadata.version=33 (4.4-IV2)"),
     ] {
         let from = golden::path(&format!("{release}/standalone/d1"));
         for name in ["meta.properties", CHECKPOINT] {
-            let bytes = fs::read(from.join(name)).expect("it is golden");
-            file(context, release, name, bytes);
+            let bytes = fs::read(from.join(name)).unwrap();
+            write_file(context, release, name, bytes);
         }
         if let Ok(bytes) = fs::read(from.join("bootstrap.checkpoint")) {
-            file(context, release, "bootstrap.checkpoint", bytes);
+            write_file(context, release, "bootstrap.checkpoint", bytes);
         }
         let differs = |flags: &[&str], notes: &[&[&str]]| {
             assert_differences(
@@ -271,11 +263,11 @@ fn of_kafka(context: &Context) {
     }
 }
 
-fn unreadable(context: &Context) {
+fn notes_a_damaged_file_instead_of_comparing_it(context: &Context) {
     let flags = ["-s", LISTENER, "-r4.2"];
     run(context, &["d"], &flags).assert_code(0);
-    file(context, "d", "bootstrap.records.bin", "no records");
-    file(context, "d", CHECKPOINT, "no snapshot");
+    write_file(context, "d", "bootstrap.records.bin", "no records");
+    write_file(context, "d", CHECKPOINT, "no snapshot");
     let other = ["-s", "--controller-listener=h2:9093", "-r4.3", "-g", ALICE];
     let notes: [&[&str]; 3] = [
         &["no effect"],

@@ -1,36 +1,36 @@
 //! Tests the response to commands and flags of Kafka's own tools: `format` is accepted, and each
 //! flag gets a suggested replacement.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::decisions::support::{CLUSTER, node, refused_line};
+use crate::decisions::support::{CLUSTER, assert_line_refused, node_arguments};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case(
-            "accepts_a_command_line_with_or_without_the_verb_format",
-            format,
-        )
-        .case(
-            "suggests_a_replacement_for_each_flag_of_kafkas_tools",
-            advised,
-        )
+    cases!(
+        suite,
+        [
+            accepts_a_command_line_with_or_without_the_verb_format,
+            suggests_a_replacement_for_each_flag_of_kafkas_tools,
+        ]
+    )
 }
 
-fn format(context: &Context) {
+fn accepts_a_command_line_with_or_without_the_verb_format(context: &Context) {
     let flags = ["-t", CLUSTER, "--dry-run"];
-    let without = context.run(&node(context, &["d"], &flags));
+    let without = context.run(&node_arguments(context, &["d"], &flags));
     without.assert_code(0);
     let verb = vec!["format".to_owned()];
-    let with = context.run(&[verb, node(context, &["d"], &flags)].concat());
+    let with = context.run(&[verb, node_arguments(context, &["d"], &flags)].concat());
     with.assert_code(0).assert_stdout(&without.stdout);
     context.run(&["format", "--help"]).assert_code(0);
-    refused_line(context, &["format", "dump", "d"], 2);
-    refused_line(context, &["format", "format"], 2);
+    assert_line_refused(context, &["format", "dump", "d"], 2);
+    assert_line_refused(context, &["format", "format"], 2);
 }
 
-fn advised(context: &Context) {
-    let (node, directory) = ("--node-id=1", format!("--log-dir={}", context.path("d")));
+fn suggests_a_replacement_for_each_flag_of_kafkas_tools(context: &Context) {
+    let node = "--node-id=1";
+    let directory = format!("--log-dir={}", context.path("d"));
     for (arguments, typed, advice) in [
         (
             &["format", node, &directory, "--config", "server.properties"][..],
@@ -95,7 +95,7 @@ fn advised(context: &Context) {
             "leave out '--'",
         ),
     ] {
-        let run = refused_line(context, arguments, 2);
+        let run = assert_line_refused(context, arguments, 2);
         run.assert_stderr_contains(typed);
         let tips: Vec<&str> = run
             .stderr
@@ -110,7 +110,7 @@ fn advised(context: &Context) {
     // If a command line has a credential, the message about a wrong value does not show this value.
     // The path of a file with credentials is not a secret, so the message shows the value.
     let line = [node, &directory, "--add-scram-file=/run/scram", "-tfoo"];
-    refused_line(context, &line, 2).assert_stderr_contains("'foo'");
+    assert_line_refused(context, &line, 2).assert_stderr_contains("'foo'");
     // A command line with a credential gets the advice too. The message does
     // not show the credential.
     let line = [
@@ -121,5 +121,5 @@ fn advised(context: &Context) {
         "-S",
         "SCRAM-SHA-256=[name=a,password=p]",
     ];
-    refused_line(context, &line, 2).assert_stderr_contains("this command has no --config");
+    assert_line_refused(context, &line, 2).assert_stderr_contains("this command has no --config");
 }

@@ -1,18 +1,25 @@
-//! Refusals. They name the flag and the value that are refused. For a credential or an access
+//! Tests that refusals name the flag and the value that are refused. For a credential or an access
 //! control entry, they give its number instead of the value. If another flag would allow the value,
 //! they name that flag too. If Kafka has a message for the case, Kafka's message comes first.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::decisions::support::{assert_notes, causes, node, refused, refused_line};
+use crate::decisions::support::{
+    assert_line_refused, assert_notes, assert_refused, error_lines, node_arguments,
+};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("a_refusal_names_the_flag_and_its_value", named)
-        .case("a_usage_error_names_the_flag_and_its_value", usage)
+    cases!(
+        suite,
+        [
+            a_refusal_names_the_flag_and_its_value,
+            a_usage_error_names_the_flag_and_its_value,
+        ]
+    )
 }
 
-fn named(context: &Context) {
+fn a_refusal_names_the_flag_and_its_value(context: &Context) {
     let unstable = "--unstable-feature-versions-enable";
     for (flags, code, cause, parts) in [
         (
@@ -122,8 +129,8 @@ fn named(context: &Context) {
             &["number 1 of --add-acl"],
         ),
     ] {
-        let run = refused(context, &["d"], flags, code);
-        let [found] = causes(&run)[..] else {
+        let run = assert_refused(context, &["d"], flags, code);
+        let [found] = error_lines(&run)[..] else {
             panic!("there is not exactly one cause\n{run}")
         };
         assert!(found.starts_with(cause), "{cause}\n{run}");
@@ -142,7 +149,7 @@ const STABLE_IN_LATER_KRABKA: [&[&str]; 4] = [
     &["-fshare.version=2"],
 ];
 
-fn usage(context: &Context) {
+fn a_usage_error_names_the_flag_and_its_value(context: &Context) {
     for (flags, parts) in [
         (&["--node-id=-7"][..], &["'-7'", "--node-id"][..]),
         (&["--metadata-log-dir= "], &["' '", "--metadata-log-dir"]),
@@ -166,13 +173,13 @@ fn usage(context: &Context) {
             &["an empty path", "--add-scram-file"],
         ),
     ] {
-        let line = node(context, &["d"], flags);
+        let line = node_arguments(context, &["d"], flags);
         let is_node_id = flags[0].starts_with("--node-id");
         let line: Vec<String> = line
             .into_iter()
             .filter(|argument| !(is_node_id && argument == "--node-id=1"))
             .collect();
-        let run = refused_line(context, &line, 2);
+        let run = assert_line_refused(context, &line, 2);
         for part in parts {
             assert!(run.stderr.contains(part), "{part}\n{run}");
         }

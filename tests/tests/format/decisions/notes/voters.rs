@@ -1,28 +1,30 @@
-//! The notes about voters. Kafka formats nodes with the same voters, and prints no message about
-//! them (`command_lines_with_voters_that_cause_a_note_are_accepted_by_kafka` of the conformance
-//! tests).
+//! Tests the notes about voters. Kafka formats nodes with the same voters, and prints no message
+//! about them (`command_lines_with_voters_that_cause_a_note_are_accepted_by_kafka` of the
+//! conformance tests).
 
+use krabka_format_tests::cases;
 use krabka_format_tests::suite::{Context, Suite};
 
 use crate::decisions::support::{CLUSTER, DIRECTORY, OTHER_DIRECTORY, assert_notes, run};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("voters_that_never_form_a_quorum_are_noted", noted)
-        .case("prints_no_note_for_valid_voters", in_order)
-        .case(
-            "prints_a_note_about_a_controller_listener_without_effect",
-            listener,
-        )
+    cases!(
+        suite,
+        [
+            voters_that_never_form_a_quorum_are_noted,
+            prints_no_note_for_valid_voters,
+            prints_a_note_about_a_controller_listener_without_effect,
+        ]
+    )
 }
 
 /// Returns the flag with these voters. `A` and `B` stand for two directory ids.
-fn list(voters: &str) -> String {
+fn voters_flag(voters: &str) -> String {
     let voters = voters.replace(":A", &format!(":{DIRECTORY}"));
     format!("-I{}", voters.replace(":B", &format!(":{OTHER_DIRECTORY}")))
 }
 
-fn noted(context: &Context) {
+fn voters_that_never_form_a_quorum_are_noted(context: &Context) {
     for (number, (voters, parts)) in [
         (
             "1@h1:9093:A,2@h2:9093:A",
@@ -51,13 +53,12 @@ fn noted(context: &Context) {
     .enumerate()
     {
         let name = format!("d{number}");
-        let run = run(context, &[&name], &["-t", CLUSTER, &list(voters)]);
-        run.assert_code(0);
-        assert_notes(&run, &[parts]);
+        let run = run(context, &[&name], &["-t", CLUSTER, &voters_flag(voters)]);
+        assert_notes(run.assert_code(0), &[parts]);
     }
 }
 
-fn in_order(context: &Context) {
+fn prints_no_note_for_valid_voters(context: &Context) {
     for (number, voters) in [
         "1@h1:9093:A,2@h2:9093:B",
         "1@h:9093:A,2@h:9094:B",
@@ -69,17 +70,14 @@ fn in_order(context: &Context) {
     .enumerate()
     {
         let name = format!("d{number}");
-        let run = run(context, &[&name], &["-t", CLUSTER, &list(voters)]);
-        run.assert_code(0);
-        assert_notes(&run, &[]);
+        let run = run(context, &[&name], &["-t", CLUSTER, &voters_flag(voters)]);
+        assert_notes(run.assert_code(0), &[]);
     }
 }
 
-fn listener(context: &Context) {
-    let (voters, mode) = (
-        list("1@h1:9093:A"),
-        ["-t", CLUSTER, "--controller-listener"],
-    );
+fn prints_a_note_about_a_controller_listener_without_effect(context: &Context) {
+    let voters = voters_flag("1@h1:9093:A");
+    let mode = ["-t", CLUSTER, "--controller-listener"];
     for (number, (flags, address, is_noted)) in [
         (&[][..], "h1:9093", true),
         (&["-N"], "[::1]:9093", true),
@@ -109,8 +107,7 @@ fn listener(context: &Context) {
         );
         assert_notes(&run, &[&["--controller-listener-name X has no effect"]]);
     }
-    // The parser checks only the characters of the host. So an invalid host
-    // name gets a note.
+    // The parser checks only the characters of the host. So an invalid host name gets a note.
     let flags = [&mode[..], &["a..b:9093", "-s"]].concat();
     let run = run(context, &["dots"], &flags);
     assert_notes(&run, &[&["--controller-listener", "'a..b'"]]);
