@@ -1,6 +1,6 @@
 //! The `server.properties` of a node that is both broker and controller.
 
-use crate::storage::Home;
+use crate::storage::KafkaHome;
 
 /// The cluster id in [`FORMAT`].
 pub const ID: &str = "4L6g3nShT-eMCtK--X86sw";
@@ -23,8 +23,8 @@ pub const STATIC: &str = "controller.quorum.voters=1@localhost:9093\n";
 pub const DYNAMIC: &str = "controller.quorum.bootstrap.servers=localhost:9093\n";
 
 /// Returns a mock Kafka 4.3.1 installation whose `server.properties` ends with `lines`.
-pub fn node(lines: &[&str]) -> Home {
-    let home = Home::with_version("4.3.1");
+pub fn node(lines: &[&str]) -> KafkaHome {
+    let home = KafkaHome::with_version("4.3.1");
     home.write("server.properties", [COMBINED, &lines.concat()].concat());
     home
 }

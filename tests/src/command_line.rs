@@ -9,11 +9,11 @@ use crate::suite::Context;
 pub const CLUSTER: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
 
 /// Runs a command line, in which `@/` stands for the directory of the case.
-pub fn run_typed(context: &Context, line: &str) -> Run {
+pub fn run_line(context: &Context, line: &str) -> Run {
     invocation(context, line).run()
 }
 
-/// Returns the invocation that [`run_typed`] runs.
+/// Returns the invocation that [`run_line`] runs.
 pub fn invocation(context: &Context, line: &str) -> Invocation {
     let words = line.split_whitespace().chain(["--codes"]);
     let words: Vec<String> = words
@@ -33,7 +33,7 @@ pub fn codes(run: &Run) -> Vec<&str> {
 }
 
 /// Runs a script in the directory of the case, and returns whether it succeeded.
-pub fn paste(context: &Context, script: &str) -> bool {
+pub fn run_script(context: &Context, script: &str) -> bool {
     let bin_directory = binary().parent().expect("a parent directory").to_owned();
     let mut sh = Command::new("sh");
     sh.args(["-c", &format!("PATH=$PROGRAMS:$PATH\n{script}")]);

@@ -8,7 +8,7 @@ use crate::forms::{Form, Run};
 use crate::suite::Context;
 
 /// The forms that can see permissions and locks, which third-party WASI runtimes hide.
-pub const OURS: [Form; 2] = [Form::Native, Form::Sandboxed];
+pub const HOST_FORMS: [Form; 2] = [Form::Native, Form::Sandboxed];
 
 /// The directory into which a repair moves files.
 pub const ASIDE: &str = "__cluster_metadata-999";

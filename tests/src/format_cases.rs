@@ -8,7 +8,7 @@ use std::fs;
 use std::path::PathBuf;
 
 use crate::combined_node::ID;
-use crate::storage::Home;
+use crate::storage::KafkaHome;
 
 /// The address of all listeners. It differs from `localhost`, so a voter there is unreachable.
 pub const HOST: &str = "127.0.0.2";
@@ -217,7 +217,7 @@ pub struct Cluster {
     /// The case.
     pub case: Case,
     /// The mock Kafka installation in which the commands run.
-    pub home: Home,
+    pub home: KafkaHome,
     /// The nodes, in the order of their ids.
     pub members: Vec<Member>,
     has_added_disk: bool,
@@ -240,7 +240,7 @@ impl Cluster {
         });
         let cluster = Self {
             case,
-            home: Home::with_version(case.kafka),
+            home: KafkaHome::with_version(case.kafka),
             members: members.collect(),
             has_added_disk: false,
         };

@@ -15,16 +15,16 @@ use crate::platform::FIXED_MS;
 const PARTITION: &str = "__cluster_metadata-0";
 
 /// A survey and its plan, kept while the run applies the plan.
-pub type Planned = OnceCell<(Survey, Plan)>;
+pub type PlanCell = OnceCell<(Survey, Plan)>;
 
 /// A run that advances only when a test advances it.
 #[allow(missing_debug_implementations, reason = "it is never printed")]
-pub struct Formatter<'a> {
+pub struct SteppedFormat<'a> {
     /// The disk, as the process of this run sees it.
     disk: SimulatedFilesystem,
     request: Request,
     entropy: ProcessEntropy,
-    planned: &'a Planned,
+    planned: &'a PlanCell,
     progress: Progress<'a>,
     /// The directory of the metadata log after the last step of this run. If another run replaced
     /// it since, this run may still have a handle on the old directory.
@@ -39,14 +39,14 @@ enum Progress<'a> {
     Ended(Result<(), (u8, String)>),
 }
 
-impl<'a> Formatter<'a> {
+impl<'a> SteppedFormat<'a> {
     /// Creates a run that has not begun, in the process with this number. Each process generates
     /// its own ids.
     pub fn new(
         disk: &SimulatedFilesystem,
         process: u8,
         request: Request,
-        planned: &'a Planned,
+        planned: &'a PlanCell,
     ) -> Self {
         Self {
             disk: disk.for_process(process),

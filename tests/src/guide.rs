@@ -121,7 +121,7 @@ fn script(context: &Context, steps: &[Step]) -> String {
 }
 
 /// Runs the shell commands in `setup`, and then the commands of `page`.
-pub fn follow(context: &Context, page: &str, setup: &str) {
+pub fn run_guide(context: &Context, page: &str, setup: &str) {
     let steps = steps(page);
     assert!(steps.len() > 1, "no commands in: {page}");
     context.create(WORKSTATION);

@@ -28,7 +28,7 @@ const DEGRADED_LINES: [&str; 4] = [
 
 /// A directory of logs.
 #[derive(Debug)]
-pub struct KeptLogs(pub PathBuf);
+pub struct SavedLogs(pub PathBuf);
 
 /// The accuracy of `doctor` on a directory of logs.
 #[derive(Debug, Default)]
@@ -44,7 +44,7 @@ pub struct Score {
     pub false_alarms: Vec<String>,
 }
 
-impl KeptLogs {
+impl SavedLogs {
     /// Returns the empty directory of a suite.
     pub fn new(suite: &str) -> Self {
         let logs = Self::open(suite);

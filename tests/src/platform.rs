@@ -259,9 +259,9 @@ impl Entropy for SimulatedPlatform {
 
 /// A counter as an entropy source. Starting from 0, it returns 16 ones, then 16 twos, and so on.
 #[derive(Debug)]
-pub struct Counting(pub u8);
+pub struct CountingEntropy(pub u8);
 
-impl Entropy for Counting {
+impl Entropy for CountingEntropy {
     fn draw(&mut self) -> Result<[u8; 16], EntropyError> {
         self.0 += 1;
         Ok([self.0; 16])

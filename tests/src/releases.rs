@@ -17,7 +17,7 @@ use crate::golden;
 use crate::storage::ScriptOutput;
 
 /// The file of the recorded results, below `tests/data`.
-pub const ANSWERS: &str = "kafka-releases/answers.tsv";
+pub const RESULTS_FILE: &str = "kafka-releases/answers.tsv";
 
 /// A configuration with a command line.
 #[derive(Debug, Clone)]
@@ -33,7 +33,7 @@ pub struct Case {
 
 /// The results of one `kafka-storage` implementation for a case.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Answer {
+pub struct CaseResult {
     /// `refused`, or a summary of the files that `format` writes into empty directories.
     pub first: String,
     /// The exit code of `format --ignore-formatted` on formatted directories.
@@ -44,13 +44,13 @@ pub struct Answer {
 
 /// The recorded results of a case, and the Kafka versions that share them.
 #[derive(Debug, Clone)]
-pub struct RecordedAnswer {
+pub struct RecordedResult {
     /// The case.
     pub case: Case,
     /// The versions of the releases.
     pub versions: Vec<String>,
     /// The results.
-    pub answer: Answer,
+    pub answer: CaseResult,
 }
 
 fn rows<const CELLS: usize>(file: &str) -> Vec<[String; CELLS]> {
@@ -81,17 +81,17 @@ pub fn cases() -> Vec<Case> {
 }
 
 /// Returns all recorded results.
-pub fn recorded() -> Vec<RecordedAnswer> {
+pub fn recorded_results() -> Vec<RecordedResult> {
     let cases = cases();
-    let rows = rows(ANSWERS).into_iter();
-    rows.map(|[name, versions, restart, info, first]| RecordedAnswer {
+    let rows = rows(RESULTS_FILE).into_iter();
+    rows.map(|[name, versions, restart, info, first]| RecordedResult {
         case: cases
             .iter()
             .find(|case| case.name == name)
             .expect("a case")
             .clone(),
         versions: versions.split(' ').map(Into::into).collect(),
-        answer: Answer {
+        answer: CaseResult {
             first,
             restart: restart.parse().expect("an exit code"),
             info: info.parse().expect("an exit code"),
@@ -151,7 +151,7 @@ impl Case {
     }
 
     /// Runs a tool on empty directories, and then on formatted ones.
-    pub fn run_with(&self, tool: impl Fn(&[String]) -> ScriptOutput) -> Answer {
+    pub fn run_with(&self, tool: impl Fn(&[String]) -> ScriptOutput) -> CaseResult {
         let root = tempfile::tempdir().expect("a temporary directory");
         let node = root.path().join("node");
         let config = root.path().join("config");
@@ -178,7 +178,7 @@ impl Case {
             let meta_properties = format!("version=1\nnode.id=1\ncluster.id={CLUSTER_ID}\n");
             fs::write(directory.join("meta.properties"), meta_properties).expect("a new file");
         }
-        Answer {
+        CaseResult {
             first,
             restart: run(&format!("{format} -g")).exit,
             info: run("info").exit,

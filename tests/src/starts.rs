@@ -26,7 +26,7 @@ use krabka_format_core::config::{
 use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_disks::config_finding::Place;
 
-use crate::storage::{Home, ScriptOutput};
+use crate::storage::{KafkaHome, ScriptOutput};
 
 /// The versions whose nodes were started.
 pub const VERSIONS: [&str; 2] = ["3.9.1", "4.4.0"];
@@ -164,7 +164,7 @@ impl Case {
 #[derive(Debug)]
 pub struct CaseDirectory<'a> {
     /// The mock Kafka installation. The caller writes `key.p12` and `key.pem` there.
-    pub home: Home,
+    pub home: KafkaHome,
     case: &'a Case,
     version: &'a str,
     /// Placeholders in the case, and their values.
@@ -175,7 +175,7 @@ impl<'a> CaseDirectory<'a> {
     /// Formats the nodes. `substitutions` has values for `$KEY`, `$CERTIFICATE` and any ports to
     /// replace.
     pub fn new(case: &'a Case, version: &'a str, mut substitutions: Vec<(String, String)>) -> Self {
-        let home = Home::with_version(version);
+        let home = KafkaHome::with_version(version);
         substitutions.push(("$HERE".into(), home.path().display().to_string()));
         substitutions.push(("$IP".into(), "127.0.0.1".into()));
         substitutions.push(("$PLAIN".into(), PLAIN.into()));

@@ -51,11 +51,11 @@ impl ScriptOutput {
 /// A mock Kafka installation in a temporary directory. `bin`, which is in `PATH`, has the program
 /// under both of its names, and `krabka-format`.
 #[derive(Debug)]
-pub struct Home(TempDir);
+pub struct KafkaHome(TempDir);
 
-impl Home {
+impl KafkaHome {
     /// Creates an installation without jars.
-    pub fn bare() -> Self {
+    pub fn without_jars() -> Self {
         let home = Self(tempfile::tempdir().expect("a temporary directory"));
         let bin = home.path().join("bin");
         fs::create_dir(&bin).expect("a new directory");
@@ -72,7 +72,7 @@ impl Home {
     /// Creates an installation with an empty jar in `libs`, from whose name the program detects
     /// `version`.
     pub fn with_version(version: &str) -> Self {
-        let home = Self::bare();
+        let home = Self::without_jars();
         home.write(&format!("libs/kafka-metadata-{version}.jar"), "");
         home
     }
@@ -117,7 +117,7 @@ impl Home {
 }
 
 /// Removes SCRAM keys, salts and directory ids, so that output can be compared with Kafka's.
-pub fn comparable(output: &str) -> String {
+pub fn without_random_values(output: &str) -> String {
     let mut text = output.to_owned();
     for (begin, end) in [("salt=[", ']'), ("Key=[", ']'), ("directory.id=", ',')] {
         let mut parts = text.split(begin);

@@ -21,7 +21,7 @@ pub struct StoredRecord {
 impl StoredRecord {
     /// Returns whether a restore plan's `forecast` lists this record as set aside. For out-of-order
     /// batches (`misfits`), the forecast names only the partition.
-    pub fn is_named_in(&self, forecast: &Value, is_served: bool) -> bool {
+    pub fn is_set_aside_in(&self, forecast: &Value, is_served: bool) -> bool {
         let list = |value: &Value| value.as_array().expect("a list").clone();
         let contains_offset = |range: &Value| {
             (range["start"].as_i64()..range["end"].as_i64()).contains(&Some(self.offset))

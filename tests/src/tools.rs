@@ -2,7 +2,7 @@
 //!
 //! libtest cannot ignore a test at run time. Under `scripts/tally`, the test therefore prints a
 //! marker and returns, and the script counts it as not run. In CI and under plain `cargo test`, the
-//! test fails, so it never counts as passed. A [`Suite`](crate::suite::Suite) has `case_where`
+//! test fails, so it never counts as passed. A [`Suite`](crate::suite::Suite) has `case_requiring`
 //! instead.
 
 use std::io::{self, Write as _};

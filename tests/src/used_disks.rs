@@ -7,7 +7,7 @@ use crate::golden;
 
 /// A table row: a recorded disk, a change to it, and the outcome of starting Kafka on it.
 #[derive(Debug, Clone)]
-pub struct UsedState {
+pub struct UsedDiskCase {
     /// The name of the row.
     pub name: String,
     /// The archive of the disk.
@@ -22,7 +22,7 @@ pub struct UsedState {
     pub node: String,
 }
 
-impl UsedState {
+impl UsedDiskCase {
     /// Returns the rows of the table `states` or `more`.
     pub fn all(table: &str) -> Vec<Self> {
         let text = golden::text(&format!("used-disks/{table}.tsv"));

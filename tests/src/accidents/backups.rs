@@ -136,14 +136,15 @@ impl BackupCase {
 
     /// Checks the result of the remedies, and returns a message for each mismatch.
     pub fn check_recovery(&self, outcome: &RemedyOutcome) -> Vec<String> {
-        let mut mismatches: Vec<String> = outcome.faults.iter().map(ToString::to_string).collect();
+        let mut mismatches: Vec<String> =
+            outcome.violations.iter().map(ToString::to_string).collect();
         if self.expected != ExpectedRecovery::Partial && !outcome.is_recovered() {
-            mismatches.push(format!("not cured: {}", outcome.followed.last));
+            mismatches.push(format!("not cured: {}", outcome.remedies.last));
         }
-        if self.expected == ExpectedRecovery::Plain && outcome.used_flag {
+        if self.expected == ExpectedRecovery::Plain && outcome.accepted_old_records {
             mismatches.push("needs --accept-old-records despite the evidence on the disk".into());
         }
-        if self.expected == ExpectedRecovery::Consent && !outcome.used_flag {
+        if self.expected == ExpectedRecovery::Consent && !outcome.accepted_old_records {
             mismatches.push("a copy that is not proven current returns without consent".into());
         }
         if matches!(

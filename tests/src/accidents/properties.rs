@@ -22,17 +22,17 @@ const MAX_OFFERS: usize = 24;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Property {
     /// A batch that was intact in any file is served, or a finding says where it is.
-    ServedOrNamed,
+    ServedOrReported,
     /// A batch that was served is still served.
-    StaysInService,
+    StillServed,
     /// A batch is set aside only if its partition has it too.
-    OnlySparesAside,
+    OnlyDuplicatesSetAside,
     /// No batch gets into another partition.
     OwnPartition,
     /// The bytes of each file are still in a file.
     BytesKept,
     /// No expired, compacted, deleted or foreign batch becomes readable without consent.
-    StaysGone,
+    NoResurrection,
     /// Even with consent, no batch returns that precedes its directory's first leader epoch.
     FirstEpochKept,
     /// Settings, users and ACLs are not rolled back without consent.
@@ -44,15 +44,18 @@ pub enum Property {
     /// `--accept-old-records` leaves the files that it copies as they are.
     SourceKept,
     /// A printed command succeeds.
-    CommandsWork,
+    CommandsSucceed,
     /// If all records survive a table's accident, the node serves them all in the end.
-    Cured,
+    Recovered,
 }
 
 impl Property {
     /// Returns whether a remedy that violates the property leaves the disk worse than it was.
     pub fn violation_is_harmful(self) -> bool {
-        !matches!(self, Self::ServedOrNamed | Self::CommandsWork | Self::Cured)
+        !matches!(
+            self,
+            Self::ServedOrReported | Self::CommandsSucceed | Self::Recovered
+        )
     }
 }
 
@@ -79,30 +82,30 @@ pub struct RemedyOutcome {
     /// The disk after the remedies.
     pub after: Survey,
     /// The first and last output of `doctor`, and the commands that failed.
-    pub followed: RemedyRounds,
+    pub remedies: RemedyRounds,
     /// The violations.
-    pub faults: Vec<Violation>,
+    pub violations: Vec<Violation>,
     /// Whether a command with `--accept-old-records` was run.
-    pub used_flag: bool,
+    pub accepted_old_records: bool,
 }
 
 impl RemedyOutcome {
     /// Runs the plain remedies, and checks the properties.
     pub fn run_plain_remedies(ledger: &'static Ledger, operator: &Operator) -> Self {
         let before = operator.survey(ledger);
-        let followed = operator.follow_remedies();
+        let remedies = operator.follow_remedies();
         let after = operator.survey(ledger);
-        let mut faults = Violation::find_all(&before, &after, &followed.last);
-        faults.extend(followed.failures.iter().map(|failure| Violation {
-            property: Property::CommandsWork,
+        let mut violations = Violation::find_all(&before, &after, &remedies.last);
+        violations.extend(remedies.failures.iter().map(|failure| Violation {
+            property: Property::CommandsSucceed,
             detail: failure.clone(),
         }));
         Self {
             before,
             after,
-            followed,
-            faults,
-            used_flag: false,
+            remedies,
+            violations,
+            accepted_old_records: false,
         }
     }
 
@@ -113,7 +116,7 @@ impl RemedyOutcome {
             if self.after.has_all_in_place() {
                 self.move_backups_out(operator);
             }
-            let diagnosis = self.followed.last.clone();
+            let diagnosis = self.remedies.last.clone();
             let Some(offer) = diagnosis
                 .old_records_offer()
                 .filter(|_| !self.after.serves_all())
@@ -121,27 +124,28 @@ impl RemedyOutcome {
                 return;
             };
             let output = operator.run(offer.command);
-            self.used_flag = true;
-            self.followed.rounds += 1;
+            self.accepted_old_records = true;
+            self.remedies.rounds += 1;
             if !output.status.success() {
                 let detail = format!("{:?}: {output:?}", offer.command);
-                self.report(Property::CommandsWork, detail);
+                self.report(Property::CommandsSucceed, detail);
             }
             let next = Self::run_plain_remedies(self.after.ledger, operator);
-            let mut faults = Violation::find_all(&self.after, &next.before, &next.followed.first);
-            faults.retain(|fault| {
+            let mut violations =
+                Violation::find_all(&self.after, &next.before, &next.remedies.first);
+            violations.retain(|violation| {
                 !matches!(
-                    fault.property,
-                    Property::StaysGone | Property::SettingsKept | Property::OffsetsKept
+                    violation.property,
+                    Property::NoResurrection | Property::SettingsKept | Property::OffsetsKept
                 )
             });
-            self.faults.extend(faults);
+            self.violations.extend(violations);
             let changed = consent::changed_sources(&self.after, &next.before, &offer.sources);
             if !changed.is_empty() {
                 self.report(Property::SourceKept, abbreviate(&changed));
             }
             self.append(next);
-            if self.followed.last == diagnosis {
+            if self.remedies.last == diagnosis {
                 return;
             }
         }
@@ -150,7 +154,7 @@ impl RemedyOutcome {
     /// Moves backups out of the log directories as `doctor` advises, and reruns the plain remedies.
     pub(super) fn move_backups_out(&mut self, operator: &Operator) {
         let backups: BTreeSet<&Path> = self
-            .followed
+            .remedies
             .last
             .backups_to_move_out()
             .into_iter()
@@ -160,49 +164,50 @@ impl RemedyOutcome {
         }
         for backup in backups {
             if let Err(error) = operator.move_out(backup) {
-                self.faults.push(Violation {
-                    property: Property::CommandsWork,
+                self.violations.push(Violation {
+                    property: Property::CommandsSucceed,
                     detail: format!("cannot move {} out: {error}", backup.display()),
                 });
             }
         }
-        self.followed.rounds += 1;
+        self.remedies.rounds += 1;
         let next = Self::run_plain_remedies(self.after.ledger, operator);
         // Advice to move the wrong one of two copies resurrects records as a command would.
-        let faults =
-            Violation::find_all(&self.after, &next.before, &next.followed.first).into_iter();
-        self.faults.extend(
-            faults.filter(|fault| {
-                matches!(fault.property, Property::StaysGone | Property::OffsetsKept)
-            }),
-        );
+        let violations =
+            Violation::find_all(&self.after, &next.before, &next.remedies.first).into_iter();
+        self.violations.extend(violations.filter(|violation| {
+            matches!(
+                violation.property,
+                Property::NoResurrection | Property::OffsetsKept
+            )
+        }));
         self.append(next);
     }
 
     pub(super) fn report(&mut self, property: Property, detail: String) {
-        self.faults.push(Violation { property, detail });
+        self.violations.push(Violation { property, detail });
     }
 
     /// Merges in the outcome of later remedies on the same disk.
     pub(super) fn append(&mut self, next: Self) {
         self.after = next.after;
-        self.faults.extend(next.faults);
-        self.followed.last = next.followed.last;
-        self.followed.rounds += next.followed.rounds;
+        self.violations.extend(next.violations);
+        self.remedies.last = next.remedies.last;
+        self.remedies.rounds += next.remedies.rounds;
     }
 
     /// Returns whether a node would serve all original batches. `doctor` knows more causes of a
     /// failed start than the model does, so its verdict counts too.
     pub fn is_recovered(&self) -> bool {
-        self.after.serves_all() && !["fails", "none"].contains(&self.followed.last.verdict())
+        self.after.serves_all() && !["fails", "none"].contains(&self.remedies.last.verdict())
     }
 }
 
 impl Violation {
     /// Compares a disk before and after the remedies. `diagnosis` describes the later state.
     pub fn find_all(before: &Survey, after: &Survey, diagnosis: &DoctorOutput) -> Vec<Self> {
-        let earlier = &before.service;
-        let now = &after.service;
+        let earlier = &before.prediction;
+        let now = &after.prediction;
         let lost = before
             .files_by_batch
             .keys()
@@ -211,19 +216,22 @@ impl Violation {
             is_aside(batch, after) && !is_aside(batch, before) && !now.placed.contains(batch)
         });
         let details = [
-            (Property::ServedOrNamed, describe_batches(lost, after)),
+            (Property::ServedOrReported, describe_batches(lost, after)),
             (
-                Property::StaysInService,
+                Property::StillServed,
                 describe_batches(earlier.served.difference(&now.served), after),
             ),
-            (Property::OnlySparesAside, describe_batches(aside, after)),
+            (
+                Property::OnlyDuplicatesSetAside,
+                describe_batches(aside, after),
+            ),
             (
                 Property::OwnPartition,
                 describe_batches(now.foreign.difference(&earlier.foreign), after),
             ),
             (Property::BytesKept, vanished_files(before, after)),
             (
-                Property::StaysGone,
+                Property::NoResurrection,
                 consent::resurrected_batches(before, after),
             ),
             (
@@ -266,15 +274,15 @@ fn is_aside(batch: &Batch, survey: &Survey) -> bool {
         .any(|path| ASIDE_DIRECTORIES.iter().any(|name| path.contains(name)))
 }
 
-/// Returns whether the batch satisfies [`Property::ServedOrNamed`].
+/// Returns whether the batch satisfies [`Property::ServedOrReported`].
 fn is_accounted_for(batch: &Batch, survey: &Survey, diagnosis: &DoctorOutput) -> bool {
-    let service = &survey.service;
-    let is_placed = service.placed.contains(batch);
-    if service.served.contains(batch) || is_placed && diagnosis.verdict() == "fails" {
+    let prediction = &survey.prediction;
+    let is_placed = prediction.placed.contains(batch);
+    if prediction.served.contains(batch) || is_placed && diagnosis.verdict() == "fails" {
         return true;
     }
     // For a batch that is in its own partition, a finding need only name what blocks it.
-    let obstacle = service
+    let obstacle = prediction
         .obstacles
         .get(&survey.ledger.log_by_batch[batch])
         .filter(|_| is_placed);

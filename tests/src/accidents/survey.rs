@@ -13,7 +13,7 @@ use super::{DIRECTORIES, Ledger, StartupPrediction};
 #[derive(Debug)]
 pub struct Survey {
     /// The batches that a node would serve from this disk.
-    pub service: StartupPrediction,
+    pub prediction: StartupPrediction,
     /// The files that hold an intact copy of each original batch.
     pub(super) files_by_batch: BTreeMap<Batch, Vec<String>>,
     pub(super) ledger: &'static Ledger,
@@ -42,7 +42,7 @@ impl Survey {
             }
         }
         Self {
-            service: StartupPrediction::predict(ledger, &directories),
+            prediction: StartupPrediction::predict(ledger, &directories),
             partitions: LoadedPartition::all(ledger, &directories),
             files_by_batch,
             ledger,
@@ -57,12 +57,12 @@ impl Survey {
 
     /// Returns whether a node would serve each batch.
     pub fn serves_all(&self) -> bool {
-        self.service.served.len() == self.ledger.log_by_batch.len()
+        self.prediction.served.len() == self.ledger.log_by_batch.len()
     }
 
     /// Returns whether each batch is in its partition, even if something stops the node.
     pub(super) fn has_all_in_place(&self) -> bool {
-        self.service.placed.len() == self.ledger.log_by_batch.len()
+        self.prediction.placed.len() == self.ledger.log_by_batch.len()
     }
 
     /// Returns whether a partition has records that the unchanged disk does not serve.

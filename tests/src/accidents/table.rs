@@ -142,11 +142,11 @@ impl Row {
         let step = MANUAL_STEPS
             .iter()
             .find(|step| step.row == self.accident.name);
-        let is_healthy = outcome.is_recovered() && outcome.followed.last.verdict() == "starts";
+        let is_healthy = outcome.is_recovered() && outcome.remedies.last.verdict() == "starts";
         if let Some(step) = step.filter(|_| !is_healthy) {
-            if !outcome.followed.last.mentions(step.advice) {
+            if !outcome.remedies.last.mentions(step.advice) {
                 let detail = format!("no finding says {:?}", step.advice);
-                outcome.report(Property::Cured, detail);
+                outcome.report(Property::Recovered, detail);
             }
             golden::shell(step.command, &operator.root);
             operator.directories = step.directories.into();
@@ -154,18 +154,18 @@ impl Row {
             outcome.append(RemedyOutcome::run_plain_remedies(ledger, &operator));
         }
         outcome.accept_old_records(&operator);
-        let needs_flag = outcome.used_flag && outcome.is_recovered();
+        let needs_flag = outcome.accepted_old_records && outcome.is_recovered();
         if self.records.is_some()
             && needs_flag != ROWS_NEEDING_OLD_RECORDS.contains(&self.accident.name.as_str())
         {
             let detail = format!("ROWS_NEEDING_OLD_RECORDS should list the row: {needs_flag}");
-            outcome.report(Property::Cured, detail);
+            outcome.report(Property::Recovered, detail);
         }
         if self.must_recover(&outcome) && !outcome.is_recovered() {
-            let served = outcome.after.service.served.len();
+            let served = outcome.after.prediction.served.len();
             let all = ledger.log_by_batch.len();
             let detail = format!("the model serves {served} of {all} batches");
-            outcome.report(Property::Cured, detail);
+            outcome.report(Property::Recovered, detail);
         }
         outcome
     }

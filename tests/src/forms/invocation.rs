@@ -146,7 +146,7 @@ impl Invocation {
     #[must_use]
     pub fn as_nobody(mut self) -> Self {
         assert!(
-            !self.form.is_foreign(),
+            !self.form.is_third_party(),
             "the {} form cannot run as another user",
             self.form
         );
@@ -216,7 +216,7 @@ impl Invocation {
     fn command(&self, binary_copy: Option<&BinaryCopy>) -> Command {
         let mut command = match self.form {
             Form::Native | Form::Sandboxed => self.native_command(binary_copy),
-            Form::Node | Form::Wasmtime => self.foreign_command(),
+            Form::Node | Form::Wasmtime => self.third_party_command(),
         };
         command.args(&self.arguments);
         if let Some((program, words)) = self.wrapper.split_first() {
@@ -258,7 +258,7 @@ impl Invocation {
         command
     }
 
-    fn foreign_command(&self) -> Command {
+    fn third_party_command(&self) -> Command {
         let mut options = Vec::new();
         for (host, guest) in self.preopens() {
             options.extend(["--dir".into(), joined(&host, "::", guest.as_ref())]);

@@ -33,7 +33,7 @@ impl Form {
     pub const GUESTS: [Self; 3] = [Self::Sandboxed, Self::Node, Self::Wasmtime];
 
     /// The forms in which a third-party WASI runtime runs the guest.
-    pub const FOREIGN: [Self; 2] = [Self::Node, Self::Wasmtime];
+    pub const THIRD_PARTY: [Self; 2] = [Self::Node, Self::Wasmtime];
 
     /// Returns the form's name, as in the names of trials and in `KRABKA_FORMAT_FORMS`.
     pub const fn name(self) -> &'static str {
@@ -51,7 +51,7 @@ impl Form {
     }
 
     /// Returns whether a third-party WASI runtime runs the guest.
-    pub const fn is_foreign(self) -> bool {
+    pub const fn is_third_party(self) -> bool {
         matches!(self, Self::Node | Self::Wasmtime)
     }
 

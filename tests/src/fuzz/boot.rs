@@ -8,11 +8,11 @@ use krabka_format_core::ids::NodeId;
 use krabka_format_core::log_directories::Progress;
 
 use super::run::InjectedFault;
-use super::script::Script;
+use super::script::FuzzInput;
 use super::tree::{DIRECTORIES, Tree, check_foreign_unchanged};
 use crate::interruptions::read_meta_properties;
 use crate::memory::{Contents, SimulatedFilesystem};
-use crate::platform::{Counting, FIXED_MS};
+use crate::platform::{CountingEntropy, FIXED_MS};
 
 /// The maximum number of crash states that are tried.
 const MAX_CRASH_STATES: usize = 8;
@@ -20,10 +20,10 @@ const MAX_CRASH_STATES: usize = 8;
 /// Checks that a boot changes only its own files, that a refusal changes nothing, and that the
 /// returned ids are on the disk. After a fault, the next boot must finish the work.
 pub(super) fn check(bytes: &[u8]) {
-    let mut script = Script::new(bytes);
-    let settings = settings(&mut script);
-    let fault = InjectedFault::generate(&mut script);
-    let tree = Tree::generate(&mut script);
+    let mut input = FuzzInput::new(bytes);
+    let settings = settings(&mut input);
+    let fault = InjectedFault::generate(&mut input);
+    let tree = Tree::generate(&mut input);
 
     let disk = tree.build();
     let initial = disk.contents();
@@ -50,7 +50,7 @@ pub(super) fn check(bytes: &[u8]) {
     }
 }
 
-fn settings(script: &mut Script) -> BootSettings {
+fn settings(input: &mut FuzzInput) -> BootSettings {
     let sets: [&[&str]; 5] = [
         &["/d1"],
         &["/d1", "/d2"],
@@ -58,16 +58,16 @@ fn settings(script: &mut Script) -> BootSettings {
         &["/d1/", "/d2", "/d1", "/x/d3"],
         &["/l", "/d1"],
     ];
-    let metadata = *script.choice(&["/d1", "/d2", "/x/d3"]);
-    let node = NodeId::new(*script.choice(&[1, 2])).expect("not negative");
-    BootSettings::new(metadata, script.choice(&sets).iter().copied(), node)
+    let metadata = *input.choice(&["/d1", "/d2", "/x/d3"]);
+    let node = NodeId::new(*input.choice(&[1, 2])).expect("not negative");
+    BootSettings::new(metadata, input.choice(&sets).iter().copied(), node)
 }
 
 fn boot(settings: &BootSettings, disk: &SimulatedFilesystem) -> Result<Node, BootError> {
     let Ok(findings) = boot::observe(disk, settings) else {
         return Err(BootError::NoneReadable);
     };
-    let boot = boot::check(settings, &findings, &mut Counting(0), FIXED_MS)?;
+    let boot = boot::check(settings, &findings, &mut CountingEntropy(0), FIXED_MS)?;
     boot::apply(&boot, &findings, &mut |_: &Progress| {})
 }
 

@@ -7,26 +7,26 @@ use krabka_format_cli::Invocation;
 use krabka_format_core::format::Request;
 
 use super::run::arguments;
-use super::script::Script;
+use super::script::FuzzInput;
 use super::tree::{DIRECTORIES, Tree, check_foreign_unchanged, check_ids};
-use crate::formatter::{Formatter, Planned};
+use crate::formatter::{PlanCell, SteppedFormat};
 use crate::interruptions::read_meta_properties;
 use crate::memory::{Content, Contents, SimulatedFilesystem};
 use crate::platform::{SimulatedPlatform, inputs};
 
 /// Checks INV-1 to INV-3, INV-5 and INV-6 for two concurrent runs.
 pub(super) fn check(bytes: &[u8]) {
-    let mut script = Script::new(bytes);
-    let first = arguments(&mut script);
-    let second = if script.flag() {
-        arguments(&mut script)
+    let mut input = FuzzInput::new(bytes);
+    let first = arguments(&mut input);
+    let second = if input.flag() {
+        arguments(&mut input)
     } else {
         first.clone()
     };
-    let kill_at = script.byte();
-    let victim = usize::from(script.byte() % 2);
-    let order = script.bytes();
-    let tree = Tree::generate(&mut script);
+    let kill_at = input.byte();
+    let victim = usize::from(input.byte() % 2);
+    let order = input.bytes();
+    let tree = Tree::generate(&mut input);
     let commands =
         [&first, &second].map(|command| command.iter().map(String::as_str).collect::<Vec<&str>>());
     let [Some(first_request), Some(second_request)] =
@@ -39,10 +39,10 @@ pub(super) fn check(bytes: &[u8]) {
     let baseline_code = SimulatedPlatform::new(&baseline).run(&commands[0]);
     let disk = tree.build();
     let initial = disk.contents();
-    let planned = [Planned::new(), Planned::new()];
+    let planned = [PlanCell::new(), PlanCell::new()];
     let mut runs = [
-        Formatter::new(&disk, 1, first_request, &planned[0]),
-        Formatter::new(&disk, 2, second_request, &planned[1]),
+        SteppedFormat::new(&disk, 1, first_request, &planned[0]),
+        SteppedFormat::new(&disk, 2, second_request, &planned[1]),
     ];
     interleave(&mut runs, order, kill_at, victim);
     let successes = runs
@@ -96,7 +96,7 @@ fn request(command: &[&str]) -> Option<Request> {
 
 /// Advances both runs to their end. Each bit of `order` picks the run that takes the next step. The
 /// run `victim` is killed before step `kill_at`.
-fn interleave(runs: &mut [Formatter<'_>; 2], order: &[u8], kill_at: u8, victim: usize) {
+fn interleave(runs: &mut [SteppedFormat<'_>; 2], order: &[u8], kill_at: u8, victim: usize) {
     let mut choices = order
         .iter()
         .flat_map(|byte| (0..8).map(move |bit| usize::from(byte >> bit & 1)))
@@ -134,7 +134,7 @@ fn check_complete(before: &Contents, after: &Contents) {
 
 /// Checks INV-1: a newly published directory has all files that a run planned
 /// for it. The directory id shows which run that was.
-fn check_planned(before: &Contents, after: &Contents, planned: &[Planned; 2]) {
+fn check_planned(before: &Contents, after: &Contents, planned: &[PlanCell; 2]) {
     for directory in DIRECTORIES {
         let Some(properties) = read_meta_properties(after, directory) else {
             continue;
@@ -143,7 +143,7 @@ fn check_planned(before: &Contents, after: &Contents, planned: &[Planned; 2]) {
         if before.contains_key(&path("meta.properties")) {
             continue;
         }
-        let plans = planned.iter().filter_map(Planned::get);
+        let plans = planned.iter().filter_map(PlanCell::get);
         let mut published = plans
             .flat_map(|(_, plan)| &plan.directories)
             .filter(|planned| Some(planned.directory_id) == properties.directory_id());

@@ -10,7 +10,7 @@ use krabka_format_core::info::Info;
 
 use super::assert_printable;
 use super::dump::{assert_well_formed, fix_checksums, parse_json};
-use super::script::Script;
+use super::script::FuzzInput;
 use crate::dumped::CapturedDump;
 use crate::memory::{Content, Contents, SimulatedFilesystem};
 use crate::platform::{SimulatedPlatform, invocation};
@@ -81,11 +81,11 @@ impl Node {
 /// offset of the state. The other bytes are the file.
 pub(super) fn check(bytes: &[u8]) {
     let (choices, file) = bytes.split_at(bytes.len().min(4));
-    let mut script = Script::new(choices);
-    let node = script.choice(&*NODES);
-    let path = *script.choice(&FILES);
+    let mut input = FuzzInput::new(choices);
+    let node = input.choice(&*NODES);
+    let path = *input.choice(&FILES);
     let mut file = file.to_vec();
-    if script.flag() {
+    if input.flag() {
         fix_checksums(&mut file);
     }
     let disk = node.disk().file(path, file);
@@ -93,7 +93,7 @@ pub(super) fn check(bytes: &[u8]) {
 
     let verdicts = verify(&disk, path);
     check_records(&disk, &verdicts);
-    check_state(&disk, script.byte().checked_sub(1).map(i64::from));
+    check_state(&disk, input.byte().checked_sub(1).map(i64::from));
     let info = Info::look(&disk, &[DIRECTORY.to_owned()]);
     for problem in &info.problems {
         assert_printable(&problem.message);

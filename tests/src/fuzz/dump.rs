@@ -8,7 +8,7 @@ use krabka_format_core::records::crc32c;
 use serde_json::Value;
 
 use super::assert_printable;
-use super::script::Script;
+use super::script::FuzzInput;
 use crate::dumped::{CapturedDump, MemoryFile};
 
 const NAMES: [&str; 4] = [
@@ -28,8 +28,8 @@ const CHECKSUM: std::ops::Range<usize> = 17..21;
 /// Dumps a file. The first two bytes choose the options, and the other bytes are the file.
 pub(super) fn check(bytes: &[u8]) {
     let (choices, file) = bytes.split_at(bytes.len().min(2));
-    let mut script = Script::new(choices);
-    let choice = script.byte();
+    let mut input = FuzzInput::new(choices);
+    let choice = input.byte();
     let name = NAMES[usize::from(choice & 3)];
     let mut file = file.to_vec();
     if choice & 4 != 0 {
@@ -52,7 +52,7 @@ pub(super) fn check(bytes: &[u8]) {
     assert_eq!(records.len(), json.lines.len(), "{text:?}\n{json:?}");
     let objects: Vec<Value> = json.lines.iter().map(|line| parse_json(line)).collect();
     check_single_batches(&file, &text, &objects);
-    check_short_reads(&file, name, &text, script.byte());
+    check_short_reads(&file, name, &text, input.byte());
     check_filters(&file, name, &json, &objects, choice);
     fix_checksums(&mut file);
     check_state(&file, name, choice);

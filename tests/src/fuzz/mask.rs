@@ -5,7 +5,7 @@ use krabka_format_core::text_file::TextFile;
 use krabka_format_formatter::mask::Masked;
 
 use super::assert_printable;
-use super::script::Script;
+use super::script::FuzzInput;
 
 /// Two secrets of different lengths. Output that is equal for both leaks neither.
 const SECRETS: [&str; 2] = ["hunter2", "S3CRET-of-admin"];
@@ -26,9 +26,9 @@ const KEYS: [&str; 6] = [
 /// The first byte chooses the key of the secret, and the second its place in the other bytes.
 pub(super) fn check(bytes: &[u8]) {
     let (choices, text) = bytes.split_at(bytes.len().min(2));
-    let mut script = Script::new(choices);
-    let key = script.choice(&KEYS);
-    let (before, after) = text.split_at(usize::from(script.byte()) * text.len() / 255);
+    let mut input = FuzzInput::new(choices);
+    let key = input.choice(&KEYS);
+    let (before, after) = text.split_at(usize::from(input.byte()) * text.len() / 255);
 
     let lines = TextFile::decode(text).map_or(0, |file| file.lines().count());
     let masked = masked_lines(text);

@@ -7,7 +7,7 @@ use krabka_format_core::records::kafka::schema::ControlType;
 use krabka_format_core::records::kafka::schema::{Message, decode_control, decode_metadata};
 
 use super::assert_printable;
-use super::script::Script;
+use super::script::FuzzInput;
 use crate::dumped::CapturedDump;
 
 const CONTROL_RECORDS: [ControlType; 5] = [
@@ -21,7 +21,7 @@ const CONTROL_RECORDS: [ControlType; 5] = [
 /// Decodes a message. The first byte chooses its type: one of the control
 /// records, or a metadata record.
 pub(super) fn check(bytes: &[u8]) {
-    let kind = Script::new(bytes).byte();
+    let kind = FuzzInput::new(bytes).byte();
     let payload = bytes.get(1..).unwrap_or_default();
     let kind = CONTROL_RECORDS.get(usize::from(kind));
     let decode = |payload: &[u8]| match kind {

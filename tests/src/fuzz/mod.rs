@@ -32,7 +32,7 @@ mod storage;
 mod tree;
 mod values;
 
-pub use script::Script;
+pub use script::FuzzInput;
 
 /// A check that must hold for any bytes.
 #[derive(Debug, Clone, Copy)]

@@ -7,7 +7,7 @@ use std::sync::LazyLock;
 
 use super::assert_printable;
 use super::dump::{fix_checksums, parse_json};
-use super::script::Script;
+use super::script::FuzzInput;
 use crate::golden::unpack;
 use crate::memory::SimulatedFilesystem;
 use crate::platform::SimulatedPlatform;
@@ -46,10 +46,10 @@ fn read_files(directory: &Path, path: &str, files: &mut Vec<(String, Vec<u8>)>) 
 /// corrected, and whether the shutdown was clean. The other bytes are the change.
 pub(super) fn check(bytes: &[u8]) {
     let (choices, change) = bytes.split_at(bytes.len().min(5));
-    let mut script = Script::new(choices);
-    let (chosen, old) = &FILES[usize::from(script.byte()) % FILES.len()];
-    let mutation = script.byte() % 4;
-    let at = usize::from(script.byte()) * old.len() / 255;
+    let mut input = FuzzInput::new(choices);
+    let (chosen, old) = &FILES[usize::from(input.byte()) % FILES.len()];
+    let mutation = input.byte() % 4;
+    let at = usize::from(input.byte()) * old.len() / 255;
     let mut path = chosen.clone();
     let mut new = old.clone();
     // Replace the file, overwrite a part, replace its tail, or add a file with a fuzzed name.
@@ -64,10 +64,10 @@ pub(super) fn check(bytes: &[u8]) {
             path = format!("{directory}/0{}{inside}", name.replace(['/', '\0'], "_"));
         }
     }
-    if script.flag() {
+    if input.flag() {
         fix_checksums(&mut new);
     }
-    let is_clean = script.flag();
+    let is_clean = input.flag();
     let is_kept = |name: &String| {
         !path.starts_with(name)
             && !name.starts_with(&format!("{path}/"))

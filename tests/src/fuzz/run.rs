@@ -5,7 +5,7 @@
 use krabka_format_core::filesystem::ErrorKind;
 
 use super::assert_printable;
-use super::script::Script;
+use super::script::FuzzInput;
 use super::tree::{KAFKA_MARK, Tree, check_foreign_unchanged, check_ids};
 use crate::memory::SimulatedFilesystem;
 use crate::platform::SimulatedPlatform;
@@ -15,11 +15,11 @@ const MAX_CRASH_STATES: usize = 8;
 
 /// Checks INV-2 to INV-4 and INV-6 for any tree, command and fault.
 pub(super) fn check(bytes: &[u8]) {
-    let mut script = Script::new(bytes);
-    let arguments = arguments(&mut script);
+    let mut input = FuzzInput::new(bytes);
+    let arguments = arguments(&mut input);
     let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();
-    let fault = InjectedFault::generate(&mut script);
-    let tree = Tree::generate(&mut script);
+    let fault = InjectedFault::generate(&mut input);
+    let tree = Tree::generate(&mut input);
 
     let disk = tree.build();
     let initial = disk.contents();
@@ -68,9 +68,9 @@ fn run(disk: &SimulatedFilesystem, arguments: &[&str]) -> u8 {
 }
 
 /// Chooses a command over directories of a [`Tree`].
-pub(super) fn arguments(script: &mut Script) -> Vec<String> {
+pub(super) fn arguments(input: &mut FuzzInput) -> Vec<String> {
     let mut arguments: Vec<String> = vec!["--node-id=1".to_owned()];
-    if script.take_if(KAFKA_MARK) {
+    if input.take_if(KAFKA_MARK) {
         arguments.extend(["--kafka-layout", "--release-version=4.1"].map(str::to_owned));
     }
     let sets = [
@@ -81,7 +81,7 @@ pub(super) fn arguments(script: &mut Script) -> Vec<String> {
         "/d1,/d2,/x/d3,/x/y/d4",
         "/d1,/d1/,/l",
     ];
-    arguments.push(format!("--log-dir={}", script.choice(&sets)));
+    arguments.push(format!("--log-dir={}", input.choice(&sets)));
     let cluster = ["", "--cluster-id=AQIDBAUGBwgJCgsMDQ4PEA", "--cluster-id=x"];
     let metadata = ["", "--metadata-log-dir=/d2", "--metadata-log-dir=/x/d3"];
     let quorum = [
@@ -101,7 +101,7 @@ pub(super) fn arguments(script: &mut Script) -> Vec<String> {
         "--directory-id=ERITFBUWFxgZGhscHR4fIA",
     ];
     for choices in [&cluster[..], &metadata, &quorum, &extra_flags, &extra_flags] {
-        let chosen = script.choice(choices).split(' ').map(str::to_owned);
+        let chosen = input.choice(choices).split(' ').map(str::to_owned);
         arguments.extend(chosen.filter(|argument| !argument.is_empty()));
     }
     arguments
@@ -116,16 +116,16 @@ pub(super) enum InjectedFault {
 }
 
 impl InjectedFault {
-    pub(super) fn generate(script: &mut Script) -> Self {
-        let variant = script.byte() % 4;
-        let step = usize::from(script.byte());
+    pub(super) fn generate(input: &mut FuzzInput) -> Self {
+        let variant = input.byte() % 4;
+        let step = usize::from(input.byte());
         let kinds = [
             ErrorKind::NoSpace,
             ErrorKind::InputOutput,
             ErrorKind::PermissionDenied,
             ErrorKind::ReadOnly,
         ];
-        let kind = script.choice(&kinds).clone();
+        let kind = input.choice(&kinds).clone();
         match variant {
             0 => Self::Nothing,
             1 => Self::Fail(step, kind),

@@ -3,9 +3,9 @@
 /// The unread bytes of an input. Once they run out, every choice yields its first option, so every
 /// input is valid.
 #[derive(Debug)]
-pub struct Script<'a>(&'a [u8]);
+pub struct FuzzInput<'a>(&'a [u8]);
 
-impl<'a> Script<'a> {
+impl<'a> FuzzInput<'a> {
     /// Creates a reader of these bytes.
     pub const fn new(bytes: &'a [u8]) -> Self {
         Self(bytes)

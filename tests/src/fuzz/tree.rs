@@ -5,7 +5,7 @@ use krabka_format_core::ids::{ClusterId, DirectoryId, NodeId, Uuid};
 use krabka_format_core::log_directories::unfinished::{TELLING_BYTES, can_be_left};
 use krabka_format_core::meta_properties::MetaProperties;
 
-use super::script::Script;
+use super::script::FuzzInput;
 use crate::interruptions::read_meta_properties;
 use crate::memory::{Content, Contents, SimulatedFilesystem};
 
@@ -104,10 +104,10 @@ enum Node {
 }
 
 impl Tree {
-    pub(super) fn generate(script: &mut Script) -> Self {
+    pub(super) fn generate(input: &mut FuzzInput) -> Self {
         let mut nodes = vec![("/l".to_owned(), Node::Link("/d2".to_owned()))];
-        while !script.is_exhausted() && nodes.len() < 24 {
-            let directory = *script.choice(&DIRECTORIES);
+        while !input.is_exhausted() && nodes.len() < 24 {
+            let directory = *input.choice(&DIRECTORIES);
             let names = [
                 "",
                 "meta.properties",
@@ -121,16 +121,16 @@ impl Tree {
                 "lost+found",
                 "a\n\u{1b}[2J",
             ];
-            let name = if script.take_if(KAFKA_MARK) {
+            let name = if input.take_if(KAFKA_MARK) {
                 "bootstrap.checkpoint"
             } else {
-                *script.choice(&names)
+                *input.choice(&names)
             };
-            let node = match script.byte() % 6 {
-                0 | 1 => Node::File(plausible_content(name, meta_properties(script))),
-                2 => Node::File(script.bytes().to_vec()),
+            let node = match input.byte() % 6 {
+                0 | 1 => Node::File(plausible_content(name, meta_properties(input))),
+                2 => Node::File(input.bytes().to_vec()),
                 3 => Node::Directory,
-                4 => Node::Link(script.choice(&["/d1", "/d2", "/nowhere", "."]).to_string()),
+                4 => Node::Link(input.choice(&["/d1", "/d2", "/nowhere", "."]).to_string()),
                 _ => Node::Fifo,
             };
             let path = format!("{directory}/{name}");
@@ -175,10 +175,10 @@ fn plausible_content(name: &str, meta_properties: Vec<u8>) -> Vec<u8> {
 
 /// Returns a `meta.properties` of some node and cluster. Sometimes it has no
 /// directory id, like the files of Kafka before 3.7.
-fn meta_properties(script: &mut Script) -> Vec<u8> {
-    let cluster = ClusterId(Uuid::from_bytes([*script.choice(&[1, 2]); 16]));
-    let node = NodeId::new(*script.choice(&[1, 2])).expect("not negative");
-    let directory = script.byte();
+fn meta_properties(input: &mut FuzzInput) -> Vec<u8> {
+    let cluster = ClusterId(Uuid::from_bytes([*input.choice(&[1, 2]); 16]));
+    let node = NodeId::new(*input.choice(&[1, 2])).expect("not negative");
+    let directory = input.byte();
     if directory == u8::MAX {
         return format!("cluster.id={cluster}\nnode.id={node}\nversion=1\n").into_bytes();
     }

@@ -12,7 +12,7 @@ use krabka_format_core::voters::{
 };
 
 use super::assert_printable;
-use super::script::Script;
+use super::script::FuzzInput;
 use crate::memory::SimulatedFilesystem;
 use crate::platform::SimulatedPlatform;
 use crate::text_encodings;
@@ -88,15 +88,15 @@ pub(super) fn voters(bytes: &[u8]) {
 
 /// Checks that all resolved feature levels are supported, and that the metadata version is known.
 pub(super) fn features(bytes: &[u8]) {
-    let mut script = Script::new(bytes);
+    let mut input = FuzzInput::new(bytes);
     let mut settings = FeatureSettings::default();
-    settings.unstable = script.flag();
-    let quorum = *script.choice(&[QuorumKind::Static, QuorumKind::Dynamic]);
-    if script.flag() {
-        settings.release = Some(script.text());
+    settings.unstable = input.flag();
+    let quorum = *input.choice(&[QuorumKind::Static, QuorumKind::Dynamic]);
+    if input.flag() {
+        settings.release = Some(input.text());
     }
-    while !script.is_exhausted() {
-        match parse_feature_argument(&script.text()) {
+    while !input.is_exhausted() {
+        match parse_feature_argument(&input.text()) {
             Ok(feature) => settings.features.push(feature),
             Err(error) => assert_printable(&error.to_string()),
         }

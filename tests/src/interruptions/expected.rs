@@ -20,7 +20,7 @@ enum IdRole {
 
 /// A run, with its steps and results when no fault is injected.
 #[derive(Debug)]
-pub struct Expected {
+pub struct Baseline {
     /// The command line and the initial disk.
     pub run: Run,
     /// The parsed command line.
@@ -31,7 +31,7 @@ pub struct Expected {
     generated_ids: Vec<(IdRole, [u8; 16])>,
 }
 
-impl Expected {
+impl Baseline {
     /// Executes the run without faults, and records its steps and results.
     pub fn record(run: Run) -> Self {
         let mut invocation = invocation(&run.arguments());

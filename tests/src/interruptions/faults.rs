@@ -3,7 +3,7 @@
 
 use krabka_format_core::filesystem::{ErrorKind, Operation, join};
 
-use super::expected::Expected;
+use super::expected::Baseline;
 use crate::platform::SimulatedPlatform;
 
 /// The possible errors of each kind of step. The key is the first word of the step's line in
@@ -115,7 +115,7 @@ const fn is_transient(kind: &ErrorKind) -> bool {
 }
 
 /// Fails one step. Checks the message, and that the job can be finished.
-fn check(expected: &Expected, step: usize, kind: &ErrorKind, halfway: bool) {
+fn check(expected: &Baseline, step: usize, kind: &ErrorKind, halfway: bool) {
     let disk = (expected.run.build)();
     if halfway {
         disk.fail_halfway_at(step, kind.clone());
@@ -146,7 +146,7 @@ fn check(expected: &Expected, step: usize, kind: &ErrorKind, halfway: bool) {
 /// synced, so a formatted directory counts as durable. So does the parent of an existing directory.
 /// The run also succeeds if the user may not open a formatted directory, or a directory above a log
 /// directory.
-fn is_tolerated(expected: &Expected, step: usize, kind: &ErrorKind) -> bool {
+fn is_tolerated(expected: &Baseline, step: usize, kind: &ErrorKind) -> bool {
     if expected.steps[step].starts_with("sync_parent ") {
         return matches!(kind, ErrorKind::ReadOnly | ErrorKind::PermissionDenied);
     }
@@ -164,7 +164,7 @@ fn is_tolerated(expected: &Expected, step: usize, kind: &ErrorKind) -> bool {
 
 /// Returns whether a run creates a log directory, or the parent of a log
 /// directory, in `directory`. The directory of the metadata log does not count.
-fn is_above_log_directory(expected: &Expected, directory: &str) -> bool {
+fn is_above_log_directory(expected: &Baseline, directory: &str) -> bool {
     let mut created = expected
         .steps
         .iter()
@@ -178,7 +178,7 @@ fn is_above_log_directory(expected: &Expected, directory: &str) -> bool {
 }
 
 /// Returns the number of steps at the beginning that sync formatted directories.
-fn initial_sync_count(expected: &Expected) -> usize {
+fn initial_sync_count(expected: &Baseline) -> usize {
     let is_sync = |step: &&String| {
         let verb = step.split(' ').next();
         matches!(verb, Some("sync" | "sync_file"))
@@ -187,7 +187,7 @@ fn initial_sync_count(expected: &Expected) -> usize {
 }
 
 /// Fails each step of a run with each of its errors. Returns the number of faults.
-pub fn check_each(expected: &Expected) -> usize {
+pub fn check_each_fault(expected: &Baseline) -> usize {
     let mut checked_count = 0;
     for (step, line) in expected.steps.iter().enumerate() {
         for kind in possible_errors(line) {

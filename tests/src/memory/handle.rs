@@ -92,7 +92,7 @@ impl Handle {
         }
     }
 
-    /// Runs the callback that [`SimulatedFilesystem::meanwhile`] registered for `operation`.
+    /// Runs the callback that [`SimulatedFilesystem::before_next`] registered for `operation`.
     fn run_interference(&self, operation: Operation) {
         let mut state = self.state.borrow_mut();
         let callback = state.interference.take_if(|(at, _)| *at == operation);

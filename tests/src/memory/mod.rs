@@ -84,8 +84,8 @@ impl SimulatedFilesystem {
 
     /// Continues after a crash of the program, but not of the machine. Injected faults are cleared,
     /// and steps are counted from 0 again. Unsynced changes are still pending.
-    pub fn revive(&self) {
-        self.state.borrow_mut().revive();
+    pub fn restart_process(&self) {
+        self.state.borrow_mut().restart_process();
     }
 
     /// Makes step `step` do nothing and report success. A suite can skip a sync in this
@@ -96,7 +96,7 @@ impl SimulatedFilesystem {
 
     /// Runs `interfere` right before the next call with this `operation`. Only calls that read or
     /// lock a directory count, and the moves of a repair. `interfere` acts as another process.
-    pub fn meanwhile(&self, operation: Operation, interfere: fn(&Self)) {
+    pub fn before_next(&self, operation: Operation, interfere: fn(&Self)) {
         self.state.borrow_mut().interference = Some((operation, interfere));
     }
 

@@ -79,7 +79,7 @@ impl State {
     }
 
     /// Continues after a crash of the program, but not of the machine.
-    pub(super) fn revive(&mut self) {
+    pub(super) fn restart_process(&mut self) {
         self.has_crashed = false;
         self.injections.clear();
         self.operations.clear();

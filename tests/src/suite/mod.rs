@@ -143,13 +143,13 @@ impl Suite {
         name: &str,
         case: impl Fn(&Context) + Send + Sync + 'static,
     ) -> Self {
-        self.case_where(&Ok(()), forms, reason, name, case)
+        self.case_requiring(&Ok(()), forms, reason, name, case)
     }
 
     /// Adds a case with a further requirement, such as `strace`. If `requirement` is an error, the
     /// case is treated as if its forms were unavailable.
     #[must_use]
-    pub fn case_where(
+    pub fn case_requiring(
         mut self,
         requirement: &Result<(), Unavailable>,
         forms: &[Form],
@@ -376,7 +376,7 @@ mod tests {
             remedy: "be root".to_owned(),
         });
         let suite = |in_ci, requirement| {
-            Suite::with_forms(forms(&Form::ALL), in_ci).case_where(
+            Suite::with_forms(forms(&Form::ALL), in_ci).case_requiring(
                 requirement,
                 &Form::ALL,
                 "",

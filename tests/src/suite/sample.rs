@@ -55,7 +55,7 @@ impl Sample {
 /// Returns whether a case runs both natively and in a third-party runtime. Other cases test
 /// something specific to their forms, so sampling never skips them.
 fn is_form_independent(case_forms: &[Form]) -> bool {
-    case_forms.contains(&Form::Native) && case_forms.iter().any(|form| form.is_foreign())
+    case_forms.contains(&Form::Native) && case_forms.iter().any(|form| form.is_third_party())
 }
 
 /// Returns whether [`ALL_CASES_VARIABLE`] asks for every case in every form.
@@ -76,8 +76,8 @@ mod tests {
 
     #[test]
     fn runs_about_an_eighth_in_each_sampled_form() {
-        let sample = Sample::in_forms(&Form::FOREIGN);
-        for form in Form::FOREIGN {
+        let sample = Sample::in_forms(&Form::THIRD_PARTY);
+        for form in Form::THIRD_PARTY {
             let count = count_run(&sample, form, &Form::ALL);
             assert!((70..=130).contains(&count), "{form}: {count}");
         }
@@ -87,17 +87,17 @@ mod tests {
 
     #[test]
     fn only_repetitions_in_a_large_suite_are_slow() {
-        let sample = Sample::in_forms(&Form::FOREIGN);
+        let sample = Sample::in_forms(&Form::THIRD_PARTY);
         assert!(sample.is_slow(Form::Sandboxed, &Form::ALL));
         assert!(!sample.is_slow(Form::Native, &Form::ALL));
-        assert!(!sample.is_slow(Form::Node, &Form::FOREIGN));
+        assert!(!sample.is_slow(Form::Node, &Form::THIRD_PARTY));
         assert!(!Sample::default().is_slow(Form::Node, &Form::ALL));
     }
 
     #[test]
     fn keeps_the_cases_that_are_about_their_forms() {
         let sample = Sample::in_forms(&Form::GUESTS);
-        assert_eq!(count_run(&sample, Form::Node, &Form::FOREIGN), 800);
+        assert_eq!(count_run(&sample, Form::Node, &Form::THIRD_PARTY), 800);
         let binary_forms = [Form::Native, Form::Sandboxed];
         assert_eq!(count_run(&sample, Form::Sandboxed, &binary_forms), 800);
     }

@@ -5,7 +5,7 @@ use krabka_format_core::boot::{self, Boot, BootError, BootSettings, Findings, No
 use krabka_format_core::ids::NodeId;
 use krabka_format_core::log_directories::Progress;
 use krabka_format_tests::memory::SimulatedFilesystem;
-use krabka_format_tests::platform::Counting;
+use krabka_format_tests::platform::CountingEntropy;
 
 /// Mon Nov 30 06:10:30 UTC 2026.
 pub(crate) const NOW_MS: i64 = 1_796_019_030_000;
@@ -16,7 +16,7 @@ pub(crate) const OTHER_CLUSTER: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
 pub(crate) const ID_M: &str = "mmmmmmmmTmmmmmmmmmmmmg";
 pub(crate) const ID_A: &str = "aaaaaaaaTaaaaaaaaaaaag";
 pub(crate) const ID_B: &str = "bbbbbbbbTbbbbbbbbbbbbg";
-/// The ids that a boot generates from the first two draws of [`Counting`].
+/// The ids that a boot generates from the first two draws of [`CountingEntropy`].
 pub(crate) const NEW_ID_1: &str = "AQEBAQEBQQGBAQEBAQEBAQ";
 pub(crate) const NEW_ID_2: &str = "AgICAgICQgKCAgICAgICAg";
 
@@ -56,13 +56,13 @@ pub(crate) fn observe(disk: &SimulatedFilesystem) -> Findings {
 }
 
 pub(crate) fn check(disk: &SimulatedFilesystem) -> Result<Boot, BootError> {
-    boot::check(&settings(), &observe(disk), &mut Counting(0), NOW_MS)
+    boot::check(&settings(), &observe(disk), &mut CountingEntropy(0), NOW_MS)
 }
 
 /// Boots the node, and returns it with the lines that were logged.
 pub(crate) fn boot(disk: &SimulatedFilesystem) -> Result<(Node, Vec<String>), BootError> {
     let findings = observe(disk);
-    let boot = boot::check(&settings(), &findings, &mut Counting(0), NOW_MS)?;
+    let boot = boot::check(&settings(), &findings, &mut CountingEntropy(0), NOW_MS)?;
     let mut lines = Vec::new();
     let mut log = |progress: &Progress| lines.push(progress.to_string());
     let node = boot::apply(&boot, &findings, &mut log)?;

@@ -4,7 +4,7 @@ use krabka_format_core::boot::{self, BootError, ChangeKind, Node};
 use krabka_format_core::filesystem::{Durability, ErrorKind};
 use krabka_format_core::log_directories::Progress;
 use krabka_format_tests::memory::SimulatedFilesystem;
-use krabka_format_tests::platform::Counting;
+use krabka_format_tests::platform::CountingEntropy;
 
 use crate::broker::{
     self, CLUSTER, ID_B, ID_M, NEW_ID_1, NEW_ID_2, extra_paths, formatted_disk, legacy_properties,
@@ -50,7 +50,12 @@ fn boot_with_missing_parent(disk: &SimulatedFilesystem) -> Result<Node, BootErro
     let mut settings = broker::settings();
     settings.log_directories = vec!["/mnt/new/x".to_owned(), "/mnt/new/y".to_owned()];
     let findings = boot::observe(disk, &settings).unwrap();
-    let boot = boot::check(&settings, &findings, &mut Counting(0), broker::NOW_MS)?;
+    let boot = boot::check(
+        &settings,
+        &findings,
+        &mut CountingEntropy(0),
+        broker::NOW_MS,
+    )?;
     boot::apply(&boot, &findings, &mut |_: &Progress| {})
 }
 

@@ -6,7 +6,7 @@ use krabka_format_core::boot::{self, BootError};
 use krabka_format_core::filesystem::{Filesystem as _, Readers};
 use krabka_format_core::log_directories::{Journal, Progress};
 use krabka_format_tests::memory::SimulatedFilesystem;
-use krabka_format_tests::platform::Counting;
+use krabka_format_tests::platform::CountingEntropy;
 
 use crate::broker::{self, NEW_ID_1, NOW_MS, formatted_disk, legacy_properties, only_metadata};
 
@@ -21,7 +21,13 @@ fn cause(error: &BootError) -> String {
 fn keeps_the_directory_id_that_another_boot_added() {
     let disk = formatted_disk().file("/m/meta.properties", legacy_properties());
     let findings = broker::observe(&disk);
-    let stale_plan = boot::check(&broker::settings(), &findings, &mut Counting(7), NOW_MS).unwrap();
+    let stale_plan = boot::check(
+        &broker::settings(),
+        &findings,
+        &mut CountingEntropy(7),
+        NOW_MS,
+    )
+    .unwrap();
     let (node, _) = broker::boot(&disk).unwrap();
     assert_eq!(broker::ids(&node)[0], ("/m", NEW_ID_1.to_owned()));
     let before = disk.snapshot();
@@ -58,7 +64,13 @@ fn never_publishes_the_file_of_another_boot() {
         .file("/m/meta.properties", legacy_properties())
         .without_directory_locks();
     let findings = broker::observe(&disk);
-    let boot = boot::check(&broker::settings(), &findings, &mut Counting(0), NOW_MS).unwrap();
+    let boot = boot::check(
+        &broker::settings(),
+        &findings,
+        &mut CountingEntropy(0),
+        NOW_MS,
+    )
+    .unwrap();
     let mut other = ReplacingJournal(disk.clone(), "/m");
     let error = boot::apply(&boot, &findings, &mut other).unwrap_err();
     assert_eq!(
@@ -100,7 +112,12 @@ fn stops_if_another_boot_has_changed_a_data_directory() {
     for build in builds {
         for disk in [build(), build().without_directory_locks()] {
             let findings = broker::observe(&disk);
-            let stale_plan = boot::check(&broker::settings(), &findings, &mut Counting(7), NOW_MS);
+            let stale_plan = boot::check(
+                &broker::settings(),
+                &findings,
+                &mut CountingEntropy(7),
+                NOW_MS,
+            );
             let (node, _) = broker::boot(&disk).unwrap();
             let before = disk.snapshot();
             let error =
@@ -120,7 +137,13 @@ fn stops_if_another_boot_writes_to_a_data_directory() {
         .file("/a/meta.properties", legacy_properties())
         .without_directory_locks();
     let findings = broker::observe(&disk);
-    let boot = boot::check(&broker::settings(), &findings, &mut Counting(0), NOW_MS).unwrap();
+    let boot = boot::check(
+        &broker::settings(),
+        &findings,
+        &mut CountingEntropy(0),
+        NOW_MS,
+    )
+    .unwrap();
     let mut other = ReplacingJournal(disk.clone(), "/a");
     let error = boot::apply(&boot, &findings, &mut other).unwrap_err();
     assert_eq!(

@@ -1,7 +1,7 @@
 //! Tests that the advice of `check` about volumes and renaming is safe to follow.
 
 use krabka_format_tests::golden;
-use krabka_format_tests::storage::{Home, ScriptOutput};
+use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
 
 const DATA: &str = "/var/lib/kafka/data";
 
@@ -22,7 +22,7 @@ const IMAGES: [(&str, Option<&str>, &[&str]); 3] = [
 ];
 
 fn check(file: &str, text: &str) -> ScriptOutput {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write(file, text);
     home.bash(&format!("krabka-format check --strict {file}"))
 }

@@ -1,7 +1,7 @@
 //! Tests `check` on manifests shaped like those of Bitnami's Helm chart. The chart's own init
 //! script is not in this repository.
 
-use krabka_format_tests::storage::{Home, ScriptOutput};
+use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
 
 const MANIFESTS: &str = r#"apiVersion: v1
 kind: Service
@@ -62,7 +62,7 @@ fn check(changes: &[[&str; 2]]) -> ScriptOutput {
         assert!(text.contains(old), "{old}");
         text = text.replace(old, new);
     }
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("bus.yaml", text);
     home.bash("krabka-format check --strict bus.yaml")
 }

@@ -1,11 +1,11 @@
 //! Tests the flags of `check` for CI pipelines and Git hooks, such as `--ignore` and `--each`.
 
 use krabka_format_tests::schema::assert_valid;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 
 /// Writes the same configuration, with a log directory in `/tmp`, to the files `a` and `b`.
-fn duplicate_nodes() -> Home {
-    let home = Home::with_version("4.3.1");
+fn duplicate_nodes() -> KafkaHome {
+    let home = KafkaHome::with_version("4.3.1");
     let lines = [
         "process.roles=controller",
         "node.id=1",

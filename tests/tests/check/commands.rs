@@ -2,7 +2,7 @@
 //! compares its shell interpreter with real shells.
 
 use krabka_format_tests::combined_node::ID;
-use krabka_format_tests::storage::{Home, ScriptOutput};
+use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
 use serde_json::json;
 
 const CONFIG: &str = "process.roles=broker,controller
@@ -22,14 +22,14 @@ log.dirs=/var/lib/kafka/data
 const FORMAT: &str = "/opt/kafka/bin/kafka-storage.sh format -t $ID -c /c/node.properties";
 const START_SERVER: &str = "exec /opt/kafka/bin/kafka-server-start.sh /c/node.properties";
 
-fn project() -> Home {
-    let home = Home::bare();
+fn project() -> KafkaHome {
+    let home = KafkaHome::without_jars();
     home.write("c/node.properties", CONFIG);
     home
 }
 
 /// Checks a service of Apache's image that runs a script.
-fn check(home: &Home, script: &str) -> ScriptOutput {
+fn check(home: &KafkaHome, script: &str) -> ScriptOutput {
     let script = script.replace("$ID", ID).replace('$', "$$");
     let service = json!({
         "image": "apache/kafka:4.1.1",
@@ -144,7 +144,7 @@ fn recognises_a_client_container_by_its_command() {
 
 /// Checks a pod of Bitnami's image that has a script in a `ConfigMap`.
 fn check_pod(command: &str, mode: &str) -> ScriptOutput {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     let pod = format!(
         "apiVersion: v1
 kind: ConfigMap

@@ -1,13 +1,13 @@
 //! Tests how `check` reads Compose files: encodings, image tags, size limits and mounted files.
 
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 
 use crate::support::summary;
 
 const COMPOSE: &str = include_str!("../../data/compose/compose.yaml");
 
-fn project() -> Home {
-    let home = Home::bare();
+fn project() -> KafkaHome {
+    let home = KafkaHome::without_jars();
     home.write("compose.yaml", COMPOSE);
     home.write("kafka.env", include_str!("../../data/compose/kafka.env"));
     home

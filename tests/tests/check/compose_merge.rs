@@ -5,7 +5,7 @@ use std::os::unix::fs::symlink;
 use std::path::Path;
 
 use krabka_format_tests::random::Random;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 
 use crate::real_compose::{NODES, compose_binary, verdict};
 
@@ -125,8 +125,8 @@ fn random_overlay(group: &[&str], template_path: &str, random: &mut Random) -> [
     ]
 }
 
-fn project(compose: &Path) -> Home {
-    let home = Home::bare();
+fn project(compose: &Path) -> KafkaHome {
+    let home = KafkaHome::without_jars();
     symlink(compose, home.path().join("bin/docker-compose")).unwrap();
     home.write("compose.yaml", format!("{NODES}{BASE}"));
     home.write("broken.env", "KAFKA_NUM_IO_THREADS=many\nID=1\n");

@@ -1,6 +1,6 @@
 //! Tests which Compose files `check` merges, and what it knows about their images and variables.
 
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 
 use crate::support::findings;
 
@@ -24,14 +24,14 @@ const BASE: &str = "services:
 const INVALID_OVERLAY: &str =
     "services:\n  kafka:\n    environment: {KAFKA_NUM_PARTITIONS: many}\n";
 
-fn project() -> Home {
-    let home = Home::bare();
+fn project() -> KafkaHome {
+    let home = KafkaHome::without_jars();
     home.write("compose.yaml", BASE);
     home
 }
 
 /// Returns the file of each finding of a rule or a code.
-fn files_with(home: &Home, arguments: &str, name: &str) -> Vec<String> {
+fn files_with(home: &KafkaHome, arguments: &str, name: &str) -> Vec<String> {
     let report = home
         .bash(&format!("krabka-format check --json {arguments}"))
         .json();
@@ -83,7 +83,7 @@ fn an_overlay_finds_its_base_in_a_parent_directory() {
 #[test]
 fn a_sibling_removes_no_error() {
     let extends = "services:\n  kafka:\n    extends: {file: compose.yaml, service: kafka}\n";
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("compose.yaml", format!("{BASE}    networks: [net]\n"));
     for sibling in [BASE, extends, "services:\n  kafka: {tty: true}\n"] {
         home.write(
@@ -111,7 +111,7 @@ fn a_named_overlay_may_replace_the_image() {
 
 #[test]
 fn a_health_check_needs_its_program() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     for (image, test, is_absent) in [
         (
             "confluentinc/cp-kafka:8.1.0",
@@ -144,7 +144,7 @@ fn a_health_check_needs_its_program() {
 
 #[test]
 fn a_newer_tag_gets_the_rules_that_need_no_version() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     for image in ["apache/kafka:4.99.0", "confluentinc/cp-kafka:9.0.0"] {
         home.write("compose.yaml", BASE.replace("apache/kafka:4.3.1", image));
         home.bash("krabka-format check .").assert_output(0, "newer");
@@ -155,7 +155,7 @@ fn a_newer_tag_gets_the_rules_that_need_no_version() {
 
 #[test]
 fn an_unknown_image_of_a_broker_is_listed() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     for (service, count) in [
         ("image: 'ubuntu/kafka:3.6'", 1),
         ("image: example/queue, environment: [KAFKA_BROKER_ID=1]", 1),

@@ -3,10 +3,10 @@
 //! model-labelled.
 
 use krabka_format_tests::golden;
-use krabka_format_tests::storage::{Home, ScriptOutput};
+use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
 
-fn unpack_disks(name: &str) -> Home {
-    let home = Home::bare();
+fn unpack_disks(name: &str) -> KafkaHome {
+    let home = KafkaHome::without_jars();
     golden::unpack(&format!("dead-ends/{name}.tar.gz"), home.path());
     home
 }

@@ -3,7 +3,7 @@
 
 use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
-use krabka_format_tests::storage::{Home, ScriptOutput};
+use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
 
 use crate::support::{findings, is_error};
 
@@ -40,7 +40,7 @@ const EXPECTED_OUTPUTS: [(&str, i64, &str); 16] = [
 
 fn check(case: &str, flags: &str) -> ScriptOutput {
     let directory = golden::path(&format!("deployments/{case}"));
-    let output = Home::bare().bash(&format!(
+    let output = KafkaHome::without_jars().bash(&format!(
         "cd '{}'; krabka-format check {flags}",
         directory.display()
     ));

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use krabka_format_tests::random::Random;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 use serde_json::Value;
 
 use crate::repository::{INVALID_LINE, check, compose, manifests, properties};
@@ -104,7 +104,7 @@ fn grow_repositories(
 ) {
     let mut random = Random::new(85);
     for _ in 0..12 {
-        let home = Home::bare();
+        let home = KafkaHome::without_jars();
         let mut with_nodes = Vec::new();
         let mut before = Value::Null;
         for _ in 0..10 {
@@ -198,7 +198,7 @@ fn adding_a_compose_sibling_removes_no_error() {
 
 #[test]
 fn playbooks_and_client_charts_are_not_clusters() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("shop/compose.yaml", compose(""));
     for file in files_without_nodes() {
         home.write(file.name, file.text);
@@ -213,7 +213,7 @@ fn playbooks_and_client_charts_are_not_clusters() {
 
 #[test]
 fn a_missing_key_is_an_error_only_in_a_named_file() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     for key in [
         "node.id",
         "process.roles",
@@ -233,7 +233,7 @@ fn a_missing_key_is_an_error_only_in_a_named_file() {
 
 #[test]
 fn a_wrong_value_in_a_discovered_file_stays_an_error() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     for invalid_line in [
         "node.id=2",
         "controller.listener.names=OTHER",
@@ -248,7 +248,7 @@ fn a_wrong_value_in_a_discovered_file_stays_an_error() {
 
 #[test]
 fn an_unchecked_service_hides_no_error_in_its_mounted_file() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("server.properties", properties(1, 1, "k") + INVALID_LINE);
     for image in ["${IMAGE}", "acme/kafka:1", "apache/kafka:4.1.1"] {
         let volume = "./server.properties:/mnt/shared/config/server.properties";
@@ -263,7 +263,7 @@ fn an_unchecked_service_hides_no_error_in_its_mounted_file() {
 
 #[test]
 fn a_fragment_stands_only_for_the_voter_with_its_id() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     for id in 1..=2 {
         home.write(&format!("{id}.properties"), properties(id, 3, "k"));
     }
@@ -278,7 +278,7 @@ fn a_fragment_stands_only_for_the_voter_with_its_id() {
 
 #[test]
 fn lists_links_that_are_not_followed() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("r/a/compose.yaml", compose(""));
     home.write("outside/compose.yaml", compose(INVALID_LINE));
     home.bash(
@@ -294,7 +294,7 @@ fn lists_links_that_are_not_followed() {
 
 #[test]
 fn counts_the_paths_that_gitignore_excludes() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     for path in [
         "compose.yaml",
         "local.yaml",
@@ -311,7 +311,7 @@ fn counts_the_paths_that_gitignore_excludes() {
 
 #[test]
 fn lists_a_manifest_that_the_kustomization_leaves_out() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     let [service, map, pods] = manifests("bus", 2, "");
     home.write("net/service.yaml", service);
     home.write("net/kustomization.yaml", "resources: [service.yaml]");
@@ -332,7 +332,7 @@ fn lists_a_manifest_that_the_kustomization_leaves_out() {
 
 #[test]
 fn a_patch_fails_strict_only_if_it_may_change_the_cluster() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("all.yaml", manifests("bus", 2, "").join("---\n"));
     for name in ["bus", "shop"] {
         let patch = format!(
@@ -361,7 +361,7 @@ fn a_patch_fails_strict_only_if_it_may_change_the_cluster() {
 
 #[test]
 fn strict_refuses_a_value_that_only_kafka_3_accepts() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     for line in [
         "log.segment.bytes=4000",
         "sasl.login.callback.handler.class=org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerLoginCallbackHandler",

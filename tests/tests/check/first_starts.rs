@@ -2,7 +2,7 @@
 //! them. The expected results in `tests/data/first-starts` are model-labelled.
 
 use krabka_format_tests::golden;
-use krabka_format_tests::storage::{Home, ScriptOutput};
+use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
 
 use crate::support::run_in_copy;
 
@@ -108,7 +108,7 @@ fn a_printed_command_has_only_the_version_of_the_last_start() {
         (log, "doctor -c"),
         (with_jar, "doctor --kafka-version 4.1.1 -c"),
     ] {
-        let home = Home::bare();
+        let home = KafkaHome::without_jars();
         home.write("server.log", format!("{banner}{log}"));
         home.bash("krabka-format doctor server.log")
             .assert_output(3, command);
@@ -117,7 +117,7 @@ fn a_printed_command_has_only_the_version_of_the_last_start() {
 
 #[test]
 fn names_a_format_whose_error_the_script_has_hidden() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("out.log", "===> User\n===> Running in KRaft mode\n===> Using provided cluster id q7RbTzKxQ1e8mWc2VdYh5A ...\n\n");
     home.bash("krabka-format doctor out.log")
         .assert_output(4, "has hidden its error");

@@ -10,7 +10,7 @@ use krabka_format_core::config::{
 };
 use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_disks::config_finding::Place;
-use krabka_format_tests::storage::{Home, ScriptOutput};
+use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
 
 const CASES: &str = include_str!("../../data/images/cases.tsv");
 const RECORDED: &str = include_str!("../../data/images/answers.tsv");
@@ -208,7 +208,7 @@ fn an_unknown_variable_causes_no_error_or_wrong_value() {
 fn check(image: &str, case: &str) -> ScriptOutput {
     let line = |(name, value)| format!("      {name}: '{value}'\n");
     let lines: String = variables_of(case).into_iter().map(line).collect();
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     let head = format!("services:\n  k:\n    image: {image}\n    environment:\n");
     home.write("compose.yaml", head + &lines);
     home.bash("kafka-storage check compose.yaml")

@@ -1,6 +1,6 @@
 //! Tests `check` on Kubernetes manifests. `rules.rs` has an input for each rule.
 
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 
 use crate::support::summary;
 
@@ -8,8 +8,8 @@ const MANIFEST: &str = include_str!("../../data/manifests/kafka.yaml");
 const KAFKA_YAML: &str = include_str!("../../../deploy/kafka-statefulset.yaml");
 const KRABKA_YAML: &str = include_str!("../../../deploy/statefulset.yaml");
 
-fn project() -> Home {
-    let home = Home::bare();
+fn project() -> KafkaHome {
+    let home = KafkaHome::without_jars();
     home.write("k.yaml", MANIFEST);
     home
 }
@@ -46,7 +46,7 @@ fn files_with_the_same_objects_are_separate_clusters() {
 /// Applies the sed script `change` to a manifest, and asserts the result of `check --strict`.
 #[track_caller]
 fn assert_edit(manifest: &str, change: &str, exit: i64, text: &str) {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("k.yaml", manifest);
     home.write("edit", change);
     home.bash("sed -i -f edit k.yaml; krabka-format check --strict k.yaml")
@@ -115,7 +115,7 @@ fn compares_the_init_container_with_krabka() {
 
 #[test]
 fn reports_the_manifest_line_of_an_embedded_property() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     let manifest = KAFKA_YAML.replace("min.insync.replicas=2", "min.insync.replicas=two");
     let mut lines = (1..).zip(manifest.lines());
     let (line, _) = lines.find(|(_, line)| line.ends_with("=two")).unwrap();

@@ -1,7 +1,7 @@
 //! Tests `check` on the host names and ports by which nodes and clients reach each other. Each case
 //! edits a valid deployment with a sed script.
 
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 
 use crate::support::Expected::{Error, NotChecked, Pass};
 use crate::support::{assert_after_edit, assert_after_edits};
@@ -112,7 +112,7 @@ fn outside_name_declares_external_hosts() {
         ),
         ("", "--outside-name far:9093", Error("without a port")),
     ] {
-        let home = Home::bare();
+        let home = KafkaHome::without_jars();
         home.write("k.yaml", MANIFEST);
         assert_after_edit(&home, edit, &format!("{arguments} k.yaml"), expected);
     }
@@ -120,7 +120,7 @@ fn outside_name_declares_external_hosts() {
 
 #[test]
 fn strict_needs_the_files_of_the_other_controllers() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     let keys = "process.roles=controller\nnode.id=1\nlisteners=C://a:9093\nlog.dirs=/d\n\
                 controller.listener.names=C\n";
     for quorum in [
@@ -138,7 +138,7 @@ fn strict_needs_the_files_of_the_other_controllers() {
 /// A Kafka 4.3.1 broker exits if no controller listens on its only bootstrap server.
 #[test]
 fn compares_the_ports_of_bootstrap_servers() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     let shared = "controller.listener.names=C\nlog.dirs=/d\ncontroller.quorum.bootstrap.servers";
     let controller = "process.roles=controller\nnode.id=1\nlisteners=C://a:9093";
     home.write("c", format!("{controller}\n{shared}=a:9093\n"));
@@ -179,7 +179,7 @@ fn applies_only_the_namespace_of_a_kustomization() {
         ),
         ("resources: [web.yaml]\nnamePrefix: a-", Pass),
     ] {
-        let home = Home::bare();
+        let home = KafkaHome::without_jars();
         home.write("k.yaml", MANIFEST);
         let head = "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization";
         home.write("kustomization.yaml", format!("{head}\n{keys}\n"));
@@ -365,7 +365,7 @@ fn resolves_the_hosts_that_a_compose_file_defines() {
 
 #[test]
 fn finds_a_misspelt_flag_of_a_format_in_a_script() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("k.yaml", include_str!("../../../deploy/compose.yaml"));
     let edit = "s/--initial-controllers/--initial-controlers/";
     assert_after_edit(&home, edit, "k.yaml", Error("Write --initial-controllers."));

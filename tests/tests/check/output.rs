@@ -3,13 +3,13 @@
 use std::fmt::Write as _;
 
 use krabka_format_tests::golden;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 
 use crate::support::{findings, is_error};
 
 /// Writes compose files whose only service has an image that needs an unset variable.
-fn unchecked_services(count: usize, variable: fn(usize) -> String) -> Home {
-    let home = Home::bare();
+fn unchecked_services(count: usize, variable: fn(usize) -> String) -> KafkaHome {
+    let home = KafkaHome::without_jars();
     for number in 0..count {
         let service = format!(
             "image: '${{{}}}', environment: [KAFKA_PROCESS_ROLES=broker]",
@@ -67,7 +67,7 @@ fn the_totals_count_the_paths_that_gitignore_excludes() {
 
 #[test]
 fn prints_every_error_first_and_at_most_15_other_lines() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     let directory = golden::path("deployments");
     let check = |flags: &str| {
         home.bash(&format!(
@@ -96,7 +96,7 @@ fn prints_every_error_first_and_at_most_15_other_lines() {
 
 #[test]
 fn explains_a_rule_with_its_own_advice() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     let explain = |name: &str| home.bash(&format!("krabka-format explain {name}"));
     let claim = explain("container/claim-of-root");
     assert!(

@@ -1,7 +1,7 @@
 //! Tests the handling of the default passwords in Bitnami's image. Its `kafka-env.sh` has them in
 //! 4.1, but not in 4.3.
 
-use krabka_format_tests::storage::{Home, ScriptOutput};
+use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
 
 const SASL: &str = "KAFKA_CFG_PROCESS_ROLES=broker,controller KAFKA_CFG_NODE_ID=1 \
     KAFKA_CFG_CONTROLLER_LISTENER_NAMES=CONTROLLER \
@@ -16,14 +16,14 @@ const VARIABLES: [&str; 3] = [
     "KAFKA_CLIENT_PASSWORDS",
 ];
 
-fn properties(home: &Home, variables: &str) -> ScriptOutput {
+fn properties(home: &KafkaHome, variables: &str) -> ScriptOutput {
     let command = "kafka-storage properties --from-environment --image bitnami";
     home.bash(&format!("{SASL} {variables} {command}"))
 }
 
 #[test]
 fn notes_each_default_password_of_the_image() {
-    let output = properties(&Home::with_version("4.1.1"), "");
+    let output = properties(&KafkaHome::with_version("4.1.1"), "");
     output.assert_output(0, r#"user_user="bitnami""#);
     for name in VARIABLES {
         output.assert_output(0, &format!("{name} is not set, so a login uses"));
@@ -38,9 +38,9 @@ fn notes_each_default_password_of_the_image() {
 #[test]
 fn writes_no_default_password_that_the_image_may_lack() {
     for home in [
-        Home::with_version("4.2.0"),
-        Home::with_version("4.3.1"),
-        Home::bare(),
+        KafkaHome::with_version("4.2.0"),
+        KafkaHome::with_version("4.3.1"),
+        KafkaHome::without_jars(),
     ] {
         let output = properties(&home, "");
         for name in VARIABLES {
@@ -55,7 +55,7 @@ fn writes_no_default_password_that_the_image_may_lack() {
 #[test]
 fn adds_no_client_to_the_logins_of_brokers() {
     let output = properties(
-        &Home::with_version("4.3.1"),
+        &KafkaHome::with_version("4.3.1"),
         "KAFKA_INTER_BROKER_PASSWORD=b",
     );
     output.assert_output(0, r#"required username="user" password="b" user_user="b";"#);
@@ -70,7 +70,7 @@ fn has_no_note_if_variables_set_the_logins() {
             "KAFKA_CFG_LISTENER_NAME_CONTROLLER_PLAIN_SASL_JAAS_CONFIG=own",
         ] {
             let output = properties(
-                &Home::with_version(version),
+                &KafkaHome::with_version(version),
                 &format!("{passwords} {controllers}"),
             );
             assert_eq!(output.assert_output(0, r#"user_u="p""#).stderr, "");

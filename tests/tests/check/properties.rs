@@ -1,11 +1,11 @@
 //! Tests `check` on properties files.
 
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 use krabka_format_tests::tree::Tree;
 
 /// Returns three controllers and a broker, in the files `n1` to `n4`.
-fn cluster() -> Home {
-    let home = Home::bare();
+fn cluster() -> KafkaHome {
+    let home = KafkaHome::without_jars();
     for id in 1..=4 {
         let (role, listener) = match id {
             4 => ("broker", "PLAINTEXT://b4:9092".to_owned()),

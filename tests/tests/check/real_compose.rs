@@ -6,7 +6,7 @@ use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 
 use krabka_format_tests::random::Random;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 use krabka_format_tests::tools::report_missing;
 
 use crate::support::findings;
@@ -144,7 +144,7 @@ pub(crate) struct Verdict {
     pub(crate) codes: Vec<String>,
 }
 
-pub(crate) fn verdict(home: &Home, arguments: &str) -> Verdict {
+pub(crate) fn verdict(home: &KafkaHome, arguments: &str) -> Verdict {
     let report = home
         .bash(&format!("kafka-storage check --json {arguments}"))
         .json();
@@ -159,8 +159,8 @@ pub(crate) fn verdict(home: &Home, arguments: &str) -> Verdict {
 }
 
 /// Writes [`NODES`] and `text` to `compose.yaml`. A line `==> PATH` starts another file.
-fn project(text: &str) -> Home {
-    let home = Home::bare();
+fn project(text: &str) -> KafkaHome {
+    let home = KafkaHome::without_jars();
     for file in format!("compose.yaml\n{NODES}{text}").split("==> ") {
         let (path, text) = file.split_once('\n').unwrap();
         home.write(path, text);
@@ -278,7 +278,7 @@ fn agrees_on_random_file_combinations() {
     };
     let mut random = Random::new(85);
     for round in 0..30 {
-        let home = Home::bare();
+        let home = KafkaHome::without_jars();
         symlink(&compose, home.path().join("bin/docker-compose")).unwrap();
         let base = random.pick(&["base.yaml", "sub/base.yaml"]);
         let paths = match round % 6 {
@@ -357,7 +357,7 @@ fn an_uncertain_error_is_only_a_note() {
 
 #[test]
 fn leaves_other_yaml_alone() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write(
         "values.yaml",
         "service: {port: 1}\nservices: {api: {image: {tag: 1}, port: 1}}",

@@ -3,7 +3,7 @@
 
 use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
-use krabka_format_tests::storage::{Home, ScriptOutput};
+use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
 
 use crate::support::run_in_copy;
 
@@ -64,7 +64,8 @@ fn names_each_typing_mistake_and_no_secret() {
         let [case, command, message] = row.split('\t').collect::<Vec<_>>()[..] else {
             panic!("{row}");
         };
-        let output = Home::bare().bash(&format!("REPO='{}'; {command}", repository.display()));
+        let output =
+            KafkaHome::without_jars().bash(&format!("REPO='{}'; {command}", repository.display()));
         let printed = output.stdout + &output.stderr;
         assert!(
             printed.contains(message) && !printed.contains("secretK2"),
@@ -107,7 +108,7 @@ fn advises_no_format_for_a_node_with_data() {
     let setup = format!("{CHANGE_CLUSTER_ID} mkdir d2/orders-0;");
     run("fresh-ids-a", &setup, "quorum d1 d2").assert_output(3, "keep both directories");
     // A dedicated controller has topics, but no partitions.
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     golden::unpack("node-states/controller.tar.gz", home.path());
     let output = home.bash("krabka-format doctor --cluster-id AQIDBAUGBwgJCgsMDQ4PEA d1");
     output.assert_output(3, "Keep the directory");
@@ -166,7 +167,7 @@ fn counts_other_languages_without_changing_the_exit_code() {
 
 #[test]
 fn compares_the_real_values_of_masked_arguments() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write(
         "a.nodes",
         "--kafka-version 4.3.1 --node-id 1 --log-dir '/disk #one' --log-dir '/disk #one/Zq7PLANTED9x'\n",

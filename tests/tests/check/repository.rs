@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 
 use krabka_format_tests::random::Random;
 use krabka_format_tests::schema::assert_valid;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 use krabka_format_tests::tools::skip_without;
 use serde_json::{Value, json};
 
@@ -97,7 +97,7 @@ pub(crate) fn manifests(name: &str, replicas: usize, more_keys: &str) -> [String
     ]
 }
 
-pub(crate) fn check(home: &Home, arguments: &str) -> Value {
+pub(crate) fn check(home: &KafkaHome, arguments: &str) -> Value {
     let command = format!("timeout 100 krabka-format check --json {arguments}");
     let report = home.bash(&command).json();
     assert_valid("check", &report);
@@ -105,7 +105,7 @@ pub(crate) fn check(home: &Home, arguments: &str) -> Value {
 }
 
 /// Returns a line for each cluster, with its name, its verdict and its number of nodes.
-fn verdicts(home: &Home, arguments: &str) -> Vec<String> {
+fn verdicts(home: &KafkaHome, arguments: &str) -> Vec<String> {
     let report = check(home, arguments);
     let line = |cluster: &Value| {
         let text = |key: &str| cluster[key].as_str().unwrap().to_owned();
@@ -119,7 +119,7 @@ fn verdicts(home: &Home, arguments: &str) -> Vec<String> {
 
 #[test]
 fn finds_each_kind_of_file_and_gives_each_cluster_a_verdict() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write(
         "config/server.properties",
         properties(1, 1, "k") + INVALID_LINE,
@@ -156,7 +156,7 @@ fn finds_each_kind_of_file_and_gives_each_cluster_a_verdict() {
 
 #[test]
 fn an_unused_config_map_is_listed_as_incomplete() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("compose.yaml", compose(""));
     let map = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n";
     home.write(
@@ -171,7 +171,7 @@ fn an_unused_config_map_is_listed_as_incomplete() {
 
 #[test]
 fn finds_an_overlay_of_kustomize_through_another() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("base/all.yaml", manifests("bus", 2, "").join("---\n"));
     home.write("base/kustomization.yaml", "resources: [all.yaml]");
     home.write("stage/kustomization.yaml", "resources: [../base]");
@@ -183,7 +183,7 @@ fn finds_an_overlay_of_kustomize_through_another() {
 
 #[test]
 fn groups_properties_files_into_clusters() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     for stage in ["dev", "prod"] {
         for id in 1..=3 {
             let path = format!("{stage}/{id}/server.properties");
@@ -203,7 +203,7 @@ fn groups_properties_files_into_clusters() {
 
 #[test]
 fn finds_a_node_at_any_place_in_a_long_file() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     // The file is searched in blocks, and this key is its only sign of Kafka.
     let paddings = (32_750..32_772).chain([64_500, 100_000]);
     for padding in paddings.clone() {
@@ -216,7 +216,7 @@ fn finds_a_node_at_any_place_in_a_long_file() {
 /// `packaging/check-hooks` runs the hooks themselves, with pre-commit.
 #[test]
 fn the_command_of_the_hook_passes_a_repository_without_any_configuration() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("src/main.c", "int main() {}\n");
     let command = "kafka-storage check . --kafka-version 4.3.1";
     assert_ne!(home.bash(command).exit, 0);
@@ -228,7 +228,7 @@ fn the_command_of_the_hook_passes_a_repository_without_any_configuration() {
 /// A hook of an earlier release passes each changed file by name.
 #[test]
 fn excludes_a_named_file_by_its_directory() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("a/server.properties", properties(1, 1, "k"));
     home.write("vendor/b/server.properties", "process.roles=x\n");
     for (arguments, passes) in [
@@ -245,7 +245,7 @@ fn excludes_a_named_file_by_its_directory() {
 
 #[test]
 fn counts_a_file_once() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("a/server.properties", properties(1, 1, "k"));
     home.bash("ln -s server.properties a/link.properties");
     for paths in [
@@ -259,7 +259,7 @@ fn counts_a_file_once() {
 
 #[test]
 fn checks_an_overlay_together_with_its_base() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     let overlay = |keys| {
         format!(
             "services:\n  k1:\n    environment:\n{}",
@@ -320,7 +320,7 @@ fn applies_gitignore_as_git_does() {
         "!/b",
         "**",
     ];
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     let mut random = Random::new(67);
     for directory in [
         "", "a/", "b/", "a/b/", "a/b/c/", "b/a/", "b/c/", "!c/", "bb/",
@@ -353,7 +353,7 @@ fn applies_gitignore_as_git_does() {
 
 #[test]
 fn ignores_a_finding_by_flag_or_by_comment() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     let valid = properties(1, 1, "k");
     home.write("a.properties", format!("{valid}{INVALID_LINE}"));
     let rule = check(&home, "a.properties")["findings"][0]["rule"].clone();
@@ -403,7 +403,7 @@ fn ignores_a_finding_by_flag_or_by_comment() {
 
 #[test]
 fn strict_fails_if_an_ignored_error_leaves_a_node_unchecked() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("sound/compose.yaml", compose(""));
     for (path, text, code) in [
         (
@@ -433,7 +433,7 @@ fn strict_fails_if_an_ignored_error_leaves_a_node_unchecked() {
 
 #[test]
 fn one_mistake_is_one_annotation() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("k.yaml", manifests("bus", 2, INVALID_LINE).join("---\n"));
     for id in 1..=3 {
         let voters = if id == 1 { 2 } else { 3 };
@@ -447,7 +447,7 @@ fn one_mistake_is_one_annotation() {
 
 #[test]
 fn a_file_name_cannot_inject_a_github_workflow_command() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     for name in ["::notice::x.yaml", " ::notice::y.yaml", "a##[error]b.yaml"] {
         home.write(name, compose(INVALID_LINE));
     }
@@ -466,7 +466,7 @@ fn a_file_name_cannot_inject_a_github_workflow_command() {
 
 #[test]
 fn does_not_hang_on_a_fifo_without_a_writer() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("r/compose.yaml", compose(""));
     home.bash("cd r; mkfifo pipe.yaml .gitignore; ln -s pipe.yaml link.yaml");
     assert_eq!(verdicts(&home, "r"), ["r/compose.yaml sound 1"]);
@@ -479,7 +479,7 @@ fn does_not_hang_on_a_fifo_without_a_writer() {
 
 #[test]
 fn slow_reads_a_long_stream() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     let other = |number| {
         let data = "x".repeat(100_000);
         format!(
@@ -500,7 +500,7 @@ fn slow_reads_a_long_stream() {
 
 #[test]
 fn limits_a_stream_and_reads_concatenated_json() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.bash("head -c 67108865 /dev/zero | krabka-format check -")
         .assert_output(2, "longer than 64 MiB");
     let map = json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "bus-id"},
@@ -516,7 +516,7 @@ fn limits_a_stream_and_reads_concatenated_json() {
 
 #[test]
 fn reads_variables_only_as_compose_does() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("compose.yaml", compose("num.partitions=${B:-many}"));
     // Compose 5.5.1 reads the first, takes the second for one line, and refuses the third.
     for (bytes, verdict) in [
@@ -534,7 +534,7 @@ fn reads_variables_only_as_compose_does() {
 
 /// Writes a valid or invalid cluster of a random kind, whose paths begin with `prefix`. Its hosts
 /// and objects are named after `name`.
-fn write_cluster(home: &Home, prefix: &str, name: &str, nodes: usize, random: &mut Random) {
+fn write_cluster(home: &KafkaHome, prefix: &str, name: &str, nodes: usize, random: &mut Random) {
     let more_keys = random.pick(&["", "", INVALID_LINE]);
     match random.below(4) {
         0 => {
@@ -558,7 +558,7 @@ fn write_cluster(home: &Home, prefix: &str, name: &str, nodes: usize, random: &m
 }
 
 /// Returns the clusters of the `own-` files, with their findings inlined, and the exit code.
-fn own_clusters(home: &Home) -> (Vec<Value>, Value) {
+fn own_clusters(home: &KafkaHome) -> (Vec<Value>, Value) {
     let report = check(home, ".");
     let mut clusters = report["clusters"].as_array().unwrap().clone();
     clusters.retain(|cluster| cluster["name"].as_str().unwrap().contains("own-"));
@@ -600,7 +600,7 @@ fn an_unrelated_file_or_cluster_changes_no_verdict() {
     let mut seen = BTreeSet::new();
 
     for round in 0..40 {
-        let home = Home::bare();
+        let home = KafkaHome::without_jars();
         write_cluster(&home, "m/dev/own-", "own", 1 + random.below(2), &mut random);
         let expected = own_clusters(&home);
         assert_eq!(expected.0.len(), 1, "round {round}");

@@ -3,13 +3,13 @@
 
 use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
-use krabka_format_tests::storage::{Home, ScriptOutput};
+use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
 
 use crate::support::{findings, is_error};
 
 fn run_in(case: &str, script: &str) -> ScriptOutput {
     let directory = golden::path(&format!("repositories/{case}"));
-    Home::bare().bash(&format!("cd '{}'; {script}", directory.display()))
+    KafkaHome::without_jars().bash(&format!("cd '{}'; {script}", directory.display()))
 }
 
 /// Asserts the output of a case that `cases.tsv` describes only in prose.

@@ -1,7 +1,7 @@
 //! Tests both sides of a rule's boundary, with small edits of the inputs in `tests/data/rules`.
 
 use krabka_format_tests::golden;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 
 use crate::rules::OUTPUT_HEADING;
 use crate::support::findings;
@@ -11,7 +11,7 @@ fn reports(rule: &str, input: &str, old: &str, new: &str) -> bool {
     let text = golden::text(&format!("rules/{input}.txt"));
     let (text, _) = text.split_once(OUTPUT_HEADING).unwrap();
     assert!(text.contains(old), "{input} lacks {old}");
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     for file in text.replace(old, new).split("\n==> ").skip(1) {
         let (name, content) = file.split_once('\n').unwrap();
         home.write(name, content);
@@ -75,7 +75,7 @@ fn only_a_wasm_image_has_the_wasm_entrypoint() {
 
 #[test]
 fn indentation_separates_the_words_of_a_dockerfile() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("compose.yaml", "services:\n  kafka:\n    build: .\n");
     let variables = [
         "KAFKA_NODE_ID=1",

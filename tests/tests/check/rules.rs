@@ -22,7 +22,7 @@ use krabka_format_check::registry::{code_named, rule_explanation, rule_list};
 use krabka_format_core::Code;
 use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 use serde_json::Value;
 
 use crate::support::findings;
@@ -55,7 +55,7 @@ fn run_input(input: &str) -> String {
     let mut parts = input.split("\n==> ");
     let fields = parts.next().unwrap().lines();
     let fields: BTreeMap<&str, &str> = fields.map(|line| line.split_once(": ").unwrap()).collect();
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     for part in parts {
         let (name, lines) = part.split_once('\n').unwrap();
         home.write(name, format!("{}\n", lines.trim_end_matches('\n')));

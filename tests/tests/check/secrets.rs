@@ -7,7 +7,7 @@ use krabka_format_tests::combined_node::{FORMAT, ID, STATIC, node};
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::SimulatedPlatform;
 use krabka_format_tests::random::Random;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 
 /// Each part of a planted secret begins with these letters, which no message has.
 const MARKER: &str = "qzx";
@@ -385,7 +385,7 @@ fn never_prints_the_value_of_a_kubernetes_secret() {
 fn masks_only_the_values_that_come_from_a_secret() {
     let variables = "{name: KAFKA_NUM_PARTITIONS, value: many}, {name: KAFKA_NUM_IO_THREADS, \
                      valueFrom: {secretKeyRef: {name: s, key: a}}}";
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write(
         "pod.yaml",
         pod_with_secret("", variables, "a", "many", "data"),
@@ -444,7 +444,7 @@ fn masks_only_the_value_of_add_scram() {
 
 #[test]
 fn a_missing_yaml_dash_shows_only_the_name_of_the_joined_variable() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     let file = COMPOSE_LIST.replace('%', "hunter2");
     let file = file.replace("- KAFKA_SSL_KEYSTORE_PASS", "  KAFKA_SSL_KEYSTORE_PASS");
     home.write("compose.yaml", file);
@@ -457,7 +457,7 @@ fn a_missing_yaml_dash_shows_only_the_name_of_the_joined_variable() {
 
 #[test]
 fn names_a_variable_in_a_password_only_if_it_has_braces() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("compose.yaml", COMPOSE_LIST.replace('%', "x"));
     for (password, expected) in [
         ("pa$S3CRET", "need a variable in KAFKA_A_PASSWORD"),
@@ -478,7 +478,7 @@ fn masks_no_command_that_follows_a_credential() {
                  SCRAM-SHA-256=[name=a,password=hunter2]\n"
             )
         };
-        let home = Home::bare();
+        let home = KafkaHome::without_jars();
         home.write("flags", line(1) + &line(2));
         let output = home.bash("krabka-format check --json flags");
         assert_eq!(
@@ -547,7 +547,7 @@ fn prints_no_comment_and_no_part_of_a_joined_line() {
 
 #[test]
 fn rules_see_unmasked_values() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     let keys = crate::repository::properties(1, 1, "k")
         + "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\n";
     for first in ["CN=a,O=\"Acme, Inc.\"", "OID.x=a", "CN=a #1"] {

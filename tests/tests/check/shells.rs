@@ -5,7 +5,7 @@ use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::{env, fs};
 
 use krabka_format_tests::random::Random;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 use krabka_format_tests::tools::skip_without;
 use serde_json::json;
 
@@ -231,7 +231,7 @@ fn started_with(value: &str) -> Outcome {
 }
 
 struct Harness {
-    home: Home,
+    home: KafkaHome,
     shell: &'static Shell,
 }
 
@@ -240,7 +240,7 @@ impl Harness {
     /// and `hostname`. Scripts get no other `PATH`.
     fn new(shell: &'static Shell) -> Self {
         let harness = Self {
-            home: Home::bare(),
+            home: KafkaHome::without_jars(),
             shell,
         };
         let key = harness.key();

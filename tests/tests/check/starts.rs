@@ -7,7 +7,7 @@ use krabka_format_tests::combined_node::{FORMAT, STATIC, node};
 use krabka_format_tests::golden::unpack;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::starts::{CaseDirectory, Outcome, SECRET, VERSIONS, cases};
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 use serde_json::json;
 
 #[test]
@@ -72,8 +72,8 @@ const NOT_CHECKED: [(&str, &str); 7] = [
 ];
 
 /// Returns a directory with small configurations, and two tables of what Kafka did with them.
-fn samples() -> Home {
-    let samples = Home::bare();
+fn samples() -> KafkaHome {
+    let samples = KafkaHome::without_jars();
     unpack("starts/samples.tar.gz", samples.path());
     samples
 }
@@ -92,7 +92,7 @@ fn each_refused_sample_is_an_error_or_listed_as_not_checked() {
     let samples = samples();
     let mut failures = Vec::new();
     for [name, version, accepts, ..] in rows("cases.tsv") {
-        let home = Home::with_version(&version);
+        let home = KafkaHome::with_version(&version);
         let text = fs::read(samples.path().join(format!("{name}.properties"))).unwrap();
         home.write("server.properties", text);
         let check = home.bash("kafka-storage check server.properties");
@@ -119,7 +119,7 @@ fn doctor_predicts_a_restart_with_a_changed_configuration() {
     for [name, version, command, node, _] in rows("on-a-disk.tsv") {
         // That row changes the release, and no key.
         if name != "downgrade" {
-            let home = Home::with_version(&version);
+            let home = KafkaHome::with_version(&version);
             unpack("node-states/base.tar.gz", home.path());
             home.bash(&command).assert_output(0, "");
             let doctor = home.bash("kafka-storage doctor -c server.properties");
@@ -150,7 +150,7 @@ fn doctor_reports_the_line_of_an_error_and_the_unchecked_items() {
 
 #[test]
 fn doctor_sees_a_static_disk_whose_voters_are_no_longer_configured() {
-    let home = Home::with_version("3.9.1");
+    let home = KafkaHome::with_version("3.9.1");
     unpack("quorums/grown-voters.tar.gz", home.path());
     let change = "sed -i 's/quorum.voters=.*/quorum.bootstrap.servers=a:1/' n1.properties";
     home.bash(&format!(

@@ -3,7 +3,7 @@
 use krabka_format_core::Code;
 use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
-use krabka_format_tests::storage::{Home, ScriptOutput};
+use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
 use serde_json::Value;
 
 pub(crate) fn findings(report: &Value) -> impl Iterator<Item = &Value> {
@@ -16,7 +16,7 @@ pub(crate) fn is_error(finding: &Value) -> bool {
 }
 
 /// Returns the number of checked nodes, and the location and code of each finding.
-pub(crate) fn summary(home: &Home, script: &str) -> String {
+pub(crate) fn summary(home: &KafkaHome, script: &str) -> String {
     let report = home.bash(script).json();
     assert_valid("check", &report);
     let text = |value: &Value| value.as_str().unwrap().to_owned();
@@ -31,7 +31,7 @@ pub(crate) fn summary(home: &Home, script: &str) -> String {
 /// Runs `krabka-format` in a copy of a directory of `tests/data`. `setup` is shell text that
 /// precedes the command.
 pub(crate) fn run_in_copy(directory: &str, setup: &str, arguments: &str) -> ScriptOutput {
-    Home::bare().bash(&format!(
+    KafkaHome::without_jars().bash(&format!(
         "cp -r '{}' case; cd case; {setup} krabka-format {arguments}",
         golden::path(directory).display()
     ))
@@ -47,7 +47,7 @@ pub(crate) enum Expected {
 
 /// Applies the sed script `edit` to `k.yaml`, and runs `check --strict` with `arguments`.
 #[track_caller]
-pub(crate) fn assert_after_edit(home: &Home, edit: &str, arguments: &str, expected: Expected) {
+pub(crate) fn assert_after_edit(home: &KafkaHome, edit: &str, arguments: &str, expected: Expected) {
     home.write("edit", edit);
     // The inputs have fewer brokers than the default replication factors need.
     let check = "krabka-format check --strict --ignore too-few-brokers";
@@ -65,7 +65,7 @@ pub(crate) fn assert_after_edit(home: &Home, edit: &str, arguments: &str, expect
 #[track_caller]
 pub(crate) fn assert_after_edits(valid: &str, cases: &[(&str, Expected)]) {
     for (edit, expected) in cases {
-        let home = Home::bare();
+        let home = KafkaHome::without_jars();
         home.write("k.yaml", valid);
         assert_after_edit(&home, edit, "k.yaml", *expected);
     }

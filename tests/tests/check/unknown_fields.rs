@@ -2,7 +2,7 @@
 //! (INV-12).
 
 use krabka_format_tests::random::Random;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 use serde_json::{Value, json};
 
 /// The maps whose keys the author chooses, or that the documentation calls harmless as a whole.
@@ -83,7 +83,7 @@ fn manifest() -> Value {
 }
 
 /// Returns the exit code of `--strict`.
-fn strict_exit(home: &Home, name: &str, document: &Value) -> i64 {
+fn strict_exit(home: &KafkaHome, name: &str, document: &Value) -> i64 {
     home.write(name, serde_json::to_string_pretty(document).unwrap());
     let check = "krabka-format check --strict --ignore too-few-brokers";
     home.bash(&format!("{check} {name}")).exit
@@ -113,7 +113,7 @@ fn random_word(random: &mut Random) -> String {
 
 #[test]
 fn an_unknown_field_fails_strict() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     let mut random = Random::new(12);
     for (name, valid) in [("compose.yaml", compose()), ("bus.json", manifest())] {
         assert_eq!(strict_exit(&home, name, &valid), 0, "{name}");
@@ -132,7 +132,7 @@ fn an_unknown_field_fails_strict() {
 
 #[test]
 fn an_unknown_variable_option_or_command_fails_strict() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     let mut random = Random::new(12);
     for image in ["apache/kafka:4.3.1", "confluentinc/cp-kafka:7.9.0"] {
         let mut valid = compose();

@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use krabka_format_tests::golden;
 use krabka_format_tests::random::Random;
 use krabka_format_tests::schema::assert_valid;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 use serde_json::Value;
 
 use crate::support::{findings, is_error};
@@ -39,7 +39,7 @@ fn codes(report: &Value) -> BTreeSet<&str> {
 
 #[test]
 fn each_case_has_its_expected_result() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     let mut code_lines = Vec::new();
     for row in golden::text("check/cases.tsv").lines().skip(1) {
         let [case, expected, ..] = row.split('\t').collect::<Vec<_>>()[..] else {
@@ -72,7 +72,7 @@ fn each_case_has_its_expected_result() {
 
 #[test]
 fn says_so_if_no_node_was_checked() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("values.yaml", "replicaCount: 3\nimage:\n  tag: 4.0.0\n");
     home.write("compose.yaml", "services: {db: {image: postgres}}");
     home.write("chart/Chart.yaml", "name: kafka");
@@ -102,7 +102,7 @@ fn says_so_if_no_node_was_checked() {
 
 #[test]
 fn strict_needs_each_node_fully_checked() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write(
         "compose.yaml",
         include_str!("../../data/compose/compose.yaml"),
@@ -153,7 +153,7 @@ fn slow_the_order_of_services_changes_no_verdict() {
         ["    environment", "    profiles: [q]\n    environment"],
         ["    environment", "    scale: 2\n    environment"],
     ];
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     let mut random = Random::new(54);
     let mut seen = BTreeSet::new();
     // Messages are not compared, because their service lists and line numbers depend on the order.
@@ -193,7 +193,7 @@ fn slow_the_order_of_services_changes_no_verdict() {
 
 #[test]
 fn a_host_that_may_resolve_elsewhere_is_not_an_error() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     let path = cases_dir().join("voter-host-unknown/compose.yaml");
     home.write("compose.yaml", fs::read(path).unwrap());
     for edit in [
@@ -214,7 +214,7 @@ fn a_host_that_may_resolve_elsewhere_is_not_an_error() {
 
 #[test]
 fn following_the_volume_advice_clears_the_note() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     for case in ["unused-volume", "volume-of-root"] {
         let setting = "KAFKA_LOG_DIRS=/var/lib/kafka/data";
         home.bash(&check_command(case, ""))

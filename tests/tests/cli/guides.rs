@@ -18,7 +18,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             &format!("guide_shows_its_output_{}", name.replace('-', "_")),
             move |context| {
                 create_disks(context, &name);
-                guide::follow(context, &guide::read(&name), copy_examples(&name));
+                guide::run_guide(context, &guide::read(&name), copy_examples(&name));
             },
         )
     })

@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use krabka_format_tests::cases;
-use krabka_format_tests::command_line::{CLUSTER, codes, run_typed};
+use krabka_format_tests::command_line::{CLUSTER, codes, run_line};
 use krabka_format_tests::schema;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
-/// `run_typed` expands `@/` to the directory of the test.
+/// `run_line` expands `@/` to the directory of the test.
 const COMMAND: &str = "initial-controllers @/c1 @/c2 @/c3";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
@@ -44,11 +44,11 @@ fn entries(stdout: &str) -> (Vec<&str>, Vec<&str>) {
 
 fn builds_usable_voters_from_configurations(context: &Context) {
     write_files(context, "");
-    let run = run_typed(context, COMMAND);
+    let run = run_line(context, COMMAND);
     run.assert_code(0).assert_stderr("");
     let (addresses, directory_ids) = entries(&run.stdout);
     assert_eq!(addresses, ["1@c1:9093", "2@c2:9093", "3@c3:9093"]);
-    let again = run_typed(context, COMMAND);
+    let again = run_line(context, COMMAND);
     let all_ids: BTreeSet<&str> = entries(&again.stdout)
         .1
         .into_iter()
@@ -58,7 +58,7 @@ fn builds_usable_voters_from_configurations(context: &Context) {
     for (id, directory_id) in (1..).zip(directory_ids) {
         let flags =
             format!("--kafka-version 4.3.1 --strict -t {CLUSTER} --node-id {id} --log-dir @/d{id}");
-        run_typed(context, &format!("{flags} -I {}", run.stdout)).assert_code(0);
+        run_line(context, &format!("{flags} -I {}", run.stdout)).assert_code(0);
         assert_eq!(
             context.meta_properties(&format!("d{id}"))["directory.id"],
             directory_id
@@ -67,7 +67,7 @@ fn builds_usable_voters_from_configurations(context: &Context) {
 }
 
 fn builds_voters_from_addresses(context: &Context) {
-    let run = run_typed(
+    let run = run_line(
         context,
         "initial-controllers --json 2@[fd00::2]:9093,1@c1:19093 3@10.0.0.3:9093",
     );
@@ -94,7 +94,7 @@ fn builds_voters_from_addresses(context: &Context) {
         ("1@c1", 2),
         ("@/absent", 4),
     ] {
-        run_typed(context, &format!("initial-controllers {values}"))
+        run_line(context, &format!("initial-controllers {values}"))
             .assert_code(exit)
             .assert_stdout("");
     }
@@ -122,7 +122,7 @@ fn refuses_files_that_disagree(context: &Context) {
         ),
     ] {
         write_files(context, lines);
-        let run = run_typed(context, COMMAND);
+        let run = run_line(context, COMMAND);
         assert_ne!(run.code, 0, "{run}");
         // Each appended line gets a note if it replaces an earlier one. Only the voters are new.
         let replacing = lines
@@ -136,7 +136,7 @@ fn refuses_files_that_disagree(context: &Context) {
 
 fn names_a_controller_without_a_file(context: &Context) {
     write_files(context, "");
-    let run = run_typed(context, "initial-controllers @/c1 @/c2");
+    let run = run_line(context, "initial-controllers @/c1 @/c2");
     run.assert_code(0)
         .assert_stderr_contains("c3:9093, which is not in the list");
 }

@@ -33,22 +33,22 @@ use krabka_format_tests::suite::Suite;
 
 fn main() -> ExitCode {
     Suite::new()
-        .group("config_access", &Form::FOREIGN, config_access::cases)
-        .group("examples", &Form::FOREIGN, examples::cases)
-        .group("features", &Form::FOREIGN, features::cases)
-        .group("usability", &Form::FOREIGN, usability::cases)
+        .group("config_access", &Form::THIRD_PARTY, config_access::cases)
+        .group("examples", &Form::THIRD_PARTY, examples::cases)
+        .group("features", &Form::THIRD_PARTY, features::cases)
+        .group("usability", &Form::THIRD_PARTY, usability::cases)
         .group(
             "initial_controllers",
-            &Form::FOREIGN,
+            &Form::THIRD_PARTY,
             initial_controllers::cases,
         )
-        .group("json_results", &Form::FOREIGN, json_results::cases)
+        .group("json_results", &Form::THIRD_PARTY, json_results::cases)
         .group("same_in_all_forms", &[], same_in_all_forms::cases)
-        .group("scripts", &Form::FOREIGN, scripts::cases)
+        .group("scripts", &Form::THIRD_PARTY, scripts::cases)
         .group("smoke", &[], smoke::cases)
-        .group("guides", &Form::FOREIGN, guides::cases)
-        .group("readme", &Form::FOREIGN, readme::cases)
-        .group("terminal", &Form::FOREIGN, terminal::cases)
+        .group("guides", &Form::THIRD_PARTY, guides::cases)
+        .group("readme", &Form::THIRD_PARTY, readme::cases)
+        .group("terminal", &Form::THIRD_PARTY, terminal::cases)
         .group("wasi", &[], wasi::cases)
         .run()
 }

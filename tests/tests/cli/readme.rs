@@ -26,7 +26,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             readme_shows_what_make_run_does,
         )
         .case_in(native, reason, "readme_shows_its_output", |context| {
-            guide::follow(context, README, WASMTIME);
+            guide::run_guide(context, README, WASMTIME);
         })
         .case_in(native, "a library", "readme_has_working_rust", |context| {
             rust_example(context.path("node")).unwrap();

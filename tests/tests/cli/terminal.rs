@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_tests::command_line::{CLUSTER, paste, terminal_output, terminal_output_with};
+use krabka_format_tests::command_line::{
+    CLUSTER, run_script, terminal_output, terminal_output_with,
+};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{node_state, shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
@@ -37,7 +39,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     );
     cases_in!(
         suite,
-        &Form::FOREIGN,
+        &Form::THIRD_PARTY,
         "the native binary detects its terminal",
         [wasi_runtimes_get_the_plain_layout]
     )
@@ -403,6 +405,6 @@ fn keeps_commands_pasteable(context: &Context) {
         .lines()
         .filter(|row| row.starts_with("    "))
         .collect();
-    assert!(paste(context, &undo.join("\n")), "{repaired}");
+    assert!(run_script(context, &undo.join("\n")), "{repaired}");
     terminal_output_with(context, "1", &doctor, 3);
 }

@@ -11,7 +11,7 @@ const CLUSTER_ID: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
 pub(crate) fn cases(suite: Suite) -> Suite {
     let suite = cases_in!(
         suite,
-        &Form::FOREIGN,
+        &Form::THIRD_PARTY,
         REASON,
         [
             formats_a_preopened_directory_itself,
@@ -261,7 +261,7 @@ fn only_a_failed_module_traps_and_only_on_request(context: &Context) {
     refusal.assert_code(3);
     run("0").assert_code(3).assert_stderr(&refusal.stderr);
     let trapping = run("1");
-    if !context.form().is_foreign() || context.form().is_component() {
+    if !context.form().is_third_party() || context.form().is_component() {
         trapping.assert_code(3).assert_stderr(&refusal.stderr);
         return;
     }

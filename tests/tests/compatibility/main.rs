@@ -18,7 +18,7 @@ fn main() -> ExitCode {
     Suite::new()
         .group("divergences", &Form::GUESTS, divergences::cases)
         .group("golden_bytes", &[], golden_bytes::cases)
-        .group("newer_kafka", &Form::FOREIGN, newer_kafka::cases)
-        .group("released", &Form::FOREIGN, released::cases)
+        .group("newer_kafka", &Form::THIRD_PARTY, newer_kafka::cases)
+        .group("released", &Form::THIRD_PARTY, released::cases)
         .run()
 }

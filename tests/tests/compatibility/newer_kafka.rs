@@ -1,7 +1,7 @@
 //! Tests the commands on disks and arguments from a Kafka that is newer than the known versions.
 
 use krabka_format_tests::cases;
-use krabka_format_tests::command_line::{codes, run_typed};
+use krabka_format_tests::command_line::{codes, run_line};
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::golden::{self, shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
@@ -57,12 +57,12 @@ fn newer_kafka_features_stop_only_a_first_format(context: &Context) {
             "--kafka-layout -f metadata.version=36",
         ] {
             let flags = format!("{IDS} {kafka} -f {feature}");
-            let rerun = run_typed(context, &format!("{RERUN} {flags}"));
+            let rerun = run_line(context, &format!("{RERUN} {flags}"));
             assert!(
                 codes(rerun.assert_code(0)).contains(&"refusal-waived"),
                 "{rerun}"
             );
-            run_typed(context, &format!("-g --log-dir @/new {flags}")).assert_code(5);
+            run_line(context, &format!("-g --log-dir @/new {flags}")).assert_code(5);
         }
     }
     context.assert_unchanged(&before);
@@ -72,7 +72,7 @@ fn newer_kafka_meta_properties_need_matching_ids(context: &Context) {
     unpack_disk(context, "meta-properties-2");
     let before = context.tree();
     for kafka in NEWER_OR_UNNAMED {
-        let run = |ids: &str| run_typed(context, &format!("{RERUN} {kafka} {ids}"));
+        let run = |ids: &str| run_line(context, &format!("{RERUN} {kafka} {ids}"));
         assert_eq!(codes(run(IDS).assert_code(0)), ["newer-format"]);
         run("--node-id 2")
             .assert_code(3)
@@ -82,14 +82,14 @@ fn newer_kafka_meta_properties_need_matching_ids(context: &Context) {
             .assert_stderr_contains("[cluster-id-mismatch]");
     }
     for broker in ["--kafka-version 4.3.1", "--krabka-version 1.0"] {
-        run_typed(context, &format!("{RERUN} {IDS} {broker}"))
+        run_line(context, &format!("{RERUN} {IDS} {broker}"))
             .assert_code(3)
             .assert_stderr_contains("Unknown meta.properties version number 2")
             .assert_stderr_contains("Keep the file");
     }
     context.assert_unchanged(&before);
     shell("sed -i /cluster.id/d d/meta.properties", context.dir());
-    run_typed(context, &format!("{RERUN} {IDS} --kafka-layout -r 4.3")).assert_code(3);
+    run_line(context, &format!("{RERUN} {IDS} --kafka-layout -r 4.3")).assert_code(3);
 }
 
 /// Runs the optional `doctor` init container of `deploy/kafka-statefulset.yaml`.
@@ -100,22 +100,22 @@ fn run_init_container(context: &Context) -> Run {
         .expect("the init container");
     let (flags, _) = rest.split_once("/data/node]").expect("its directory");
     let flags = flags.replace(", ", " ").replace('"', "");
-    run_typed(context, &format!("doctor {flags} --log-dir @/d"))
+    run_line(context, &format!("doctor {flags} --log-dir @/d"))
 }
 
 fn newer_kafka_passes_the_doctor_init_container(context: &Context) {
     for name in DISKS {
         unpack_disk(context, name);
         run_init_container(context).assert_code(0);
-        run_typed(context, "doctor --log-dir @/d").assert_code(4);
-        run_typed(
+        run_line(context, "doctor --log-dir @/d").assert_code(4);
+        run_line(
             context,
             "doctor --ignore newer-format --kafka-version 4.3.1 --log-dir @/d",
         )
         .assert_code(3);
     }
     // An init container that was written for 0.4.0 accepts unknown records with this code.
-    run_typed(context, "doctor --ignore files-not-read --log-dir @/d").assert_code(0);
+    run_line(context, "doctor --ignore files-not-read --log-dir @/d").assert_code(0);
 }
 
 fn doctor_init_container_still_finds_damage(context: &Context) {
@@ -172,7 +172,7 @@ fn newer_kafka_files_stop_a_known_kafka(context: &Context) {
         };
         unpack("node-states/base.tar.gz", context.dir());
         shell(change, context.dir());
-        let run = run_typed(context, "doctor --kafka-version 4.3.1 --log-dir @/d1,@/d2");
+        let run = run_line(context, "doctor --kafka-version 4.3.1 --log-dir @/d1,@/d2");
         assert_eq!(run.stdout.lines().next(), Some(verdict), "{run}");
     }
 }
@@ -192,10 +192,10 @@ fn newer_kafka_restarts_with_kafka_storage(context: &Context) {
             "--kafka-version 4.99.0",
             "--kafka-version v4.5.0 -f mirror.version=1",
         ] {
-            run_typed(context, &format!("{format} 4L6g3nShT-eMCtK--X86sw {flags}")).assert_code(0);
-            run_typed(context, &format!("{format} other {flags}")).assert_code(1);
+            run_line(context, &format!("{format} 4L6g3nShT-eMCtK--X86sw {flags}")).assert_code(0);
+            run_line(context, &format!("{format} other {flags}")).assert_code(1);
         }
-        run_typed(context, "kafka-storage info -c server.properties").assert_code(0);
+        run_line(context, "kafka-storage info -c server.properties").assert_code(0);
         context.assert_unchanged(&before);
     }
 }
@@ -203,7 +203,7 @@ fn newer_kafka_restarts_with_kafka_storage(context: &Context) {
 fn newer_kafka_is_not_restored(context: &Context) {
     for name in DISKS {
         unpack_disk(context, name);
-        run_typed(context, "restore collect @/kit @/d")
+        run_line(context, "restore collect @/kit @/d")
             .assert_code(3)
             .assert_stderr_contains("[node-unfit]");
     }

@@ -1,7 +1,7 @@
 //! Tests that this version accepts the log directories that earlier releases wrote, and the command
 //! lines that wrote them.
 
-use krabka_format_tests::command_line::{CLUSTER, run_typed};
+use krabka_format_tests::command_line::{CLUSTER, run_line};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::schema::assert_valid;
@@ -127,7 +127,7 @@ fn assert_archive_is_accepted(context: &Context, archive: &str, run_count: usize
 /// Asserts that a rerun of the command `line`, `info` and `dump` read the node and change nothing.
 fn assert_node_is_accepted(context: &Context, name: &str, line: &str) {
     let run_json = |schema, line: &str, exit| {
-        let run = run_typed(context, &format!("{line} --json"));
+        let run = run_line(context, &format!("{line} --json"));
         let value: Value = serde_json::from_str(&run.assert_code(exit).stdout).expect("JSON");
         assert_valid(schema, &value);
         value
@@ -165,7 +165,7 @@ fn assert_node_is_accepted(context: &Context, name: &str, line: &str) {
     assert_eq!(host == "c1", line.contains("c1:9093"), "{name}");
 
     run_json("verify", &format!("dump --verify {directories}"), 0);
-    run_typed(context, &format!("dump @/{name}/a"))
+    run_line(context, &format!("dump @/{name}/a"))
         .assert_code(0)
         .assert_stdout_contains("\"ops\"");
     context.assert_unchanged(&before);

@@ -10,12 +10,12 @@ use std::path::Path;
 use std::time::SystemTime;
 use std::{env, fs};
 
-use krabka_format_tests::command_line::paste;
+use krabka_format_tests::command_line::run_script;
 use krabka_format_tests::doctor::{ASIDE, findings, json};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
-use krabka_format_tests::used_disks::UsedState;
+use krabka_format_tests::used_disks::UsedDiskCase;
 use serde_json::Value;
 
 use crate::tables::{NodeState, TABLES, case_name};
@@ -37,7 +37,7 @@ fn read_table(table: &'static str) -> Vec<NodeState> {
         return NodeState::all(table);
     };
     let is_directory = |word: &String| !word.starts_with('-');
-    let state = |used: UsedState| NodeState {
+    let state = |used: UsedDiskCase| NodeState {
         table,
         name: used.name,
         archive: format!("used-disks/{}", used.archive),
@@ -45,7 +45,10 @@ fn read_table(table: &'static str) -> Vec<NodeState> {
         directories: Some(used.arguments.into_iter().filter(is_directory).collect()),
         outcome: used.node,
     };
-    UsedState::all(used_table).into_iter().map(state).collect()
+    UsedDiskCase::all(used_table)
+        .into_iter()
+        .map(state)
+        .collect()
 }
 
 fn assert_commands_agree(context: &Context, table: &'static str) {
@@ -300,7 +303,7 @@ impl Disk {
             assert!(command.starts_with("krabka-format "), "{command}");
             assert!(command.len() <= 100 + paths.len(), "{command}");
             assert!(
-                paste(&self.context, &format!("MOUNTED=yes; {command}")),
+                run_script(&self.context, &format!("MOUNTED=yes; {command}")),
                 "{command}"
             );
         }

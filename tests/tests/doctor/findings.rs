@@ -1,12 +1,12 @@
 //! Tests individual findings of `doctor`, and `--ignore`.
 
 use krabka_format_tests::cases;
-use krabka_format_tests::command_line::{CLUSTER, run_typed};
+use krabka_format_tests::command_line::{CLUSTER, run_line};
 use krabka_format_tests::doctor::{doctor, findings, json};
 use krabka_format_tests::golden::{node_state, shell};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
-use krabka_format_tests::used_disks::UsedState;
+use krabka_format_tests::used_disks::UsedDiskCase;
 use serde_json::Value;
 
 use crate::verdicts::apply_remedies;
@@ -52,7 +52,7 @@ fn doctor_lets_an_operator_accept_a_loss(context: &Context) {
 }
 
 fn doctor_hides_no_loss_behind_an_accepted_one(context: &Context) {
-    UsedState::named("txnindex-removed").unpack(context.dir());
+    UsedDiskCase::named("txnindex-removed").unpack(context.dir());
     shell("rm d2/tx-0/*23.*", context.dir());
     let [gap, aborted] = [
         "--ignore=records-missing",
@@ -77,7 +77,7 @@ fn doctor_names_the_stray_directories(context: &Context) {
 
 /// `tests/kafka/tests/doctor/used_disks.rs` starts a node after the same commands.
 fn doctor_keeps_the_log_cleaner_alive(context: &Context) {
-    UsedState::named("killed-during-dir-move").unpack(context.dir());
+    UsedDiskCase::named("killed-during-dir-move").unpack(context.dir());
     apply_remedies(context, &json(context, &["d1", "d2"]));
     doctor(context, &["d1", "d2"]).assert_code(0);
     assert!(!context.dir().join("d2/cleaner-offset-checkpoint").exists());
@@ -86,14 +86,14 @@ fn doctor_keeps_the_log_cleaner_alive(context: &Context) {
 /// Kafka 4.3.1 finds no controller to register with, and exits.
 fn a_standalone_voter_without_its_checkpoint_fails(context: &Context) {
     let flags = "--kafka-layout -r4.3 -s --controller-listener=h:1 --node-id=1 --log-dir=@/a";
-    run_typed(context, &format!("{flags} -t {CLUSTER}")).assert_code(0);
+    run_line(context, &format!("{flags} -t {CLUSTER}")).assert_code(0);
     shell("rm a/__cluster_metadata-0/*.checkpoint", context.dir());
     assert_eq!(json(context, &["a"])["verdict"], "fails");
 }
 
 fn doctor_advises_a_format_with_kafka_version(context: &Context) {
     let flags = "-r4.1 -s --controller-listener=h:1 --node-id=1 --log-dir=@/a";
-    run_typed(context, &format!("{flags} -t {CLUSTER}")).assert_code(0);
+    run_line(context, &format!("{flags} -t {CLUSTER}")).assert_code(0);
     for (flag, expected) in [
         ("--kafka-version=4.3.1", "add --kafka-version 4.3.1."),
         (
@@ -110,7 +110,7 @@ fn doctor_advises_a_format_with_kafka_version(context: &Context) {
 /// The fields are those that krabka's `save_quorum_state` writes.
 fn doctor_reads_quorum_state_as_krabka_does(context: &Context) {
     let flags = format!("-s --controller-listener=h:1 --node-id=1 -t {CLUSTER} --log-dir=@/a");
-    run_typed(context, &flags).assert_code(0);
+    run_line(context, &flags).assert_code(0);
     let election = r#""leaderId":1,"leaderEpoch":2,"votedId":1"#;
     let dynamic = format!(r#"{election},"votedDirectoryId":"{CLUSTER}","data_version":1"#);
     let voters = r#""appliedOffset":0,"currentVoters":[{"voterId":1}],"data_version":0"#;
@@ -135,7 +135,7 @@ fn doctor_reads_quorum_state_as_krabka_does(context: &Context) {
 
 /// Kafka has renamed the first segments of `ret-0`, but not yet written its shorter list of epochs.
 fn retention_interrupted_by_a_kill_is_not_a_loss(context: &Context) {
-    UsedState::named("rich-killed").unpack(context.dir());
+    UsedDiskCase::named("rich-killed").unpack(context.dir());
     context.write("d1/ret-0/leader-epoch-checkpoint", "0\n1\n0 0\n");
     doctor(context, &["d1", "d2"]).assert_code(0);
     shell("rm d1/ret-0/*.deleted", context.dir());

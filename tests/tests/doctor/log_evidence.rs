@@ -3,7 +3,7 @@
 use std::fs;
 
 use krabka_format_tests::forms::Form;
-use krabka_format_tests::kept_logs::{KeptLogs, codes};
+use krabka_format_tests::kept_logs::{SavedLogs, codes};
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::{cases, golden};
 
@@ -78,11 +78,11 @@ fn labelled_logs_get_the_expected_diagnosis(context: &Context) {
 
 fn slow_tails_of_real_logs_get_no_wrong_cause(context: &Context) {
     golden::unpack("kept-logs.tar.gz", context.dir());
-    let log_sets = KeptLogs(context.dir().into()).paths();
+    let log_sets = SavedLogs(context.dir().into()).paths();
     let mut failures = Vec::new();
     for path in log_sets
         .into_iter()
-        .flat_map(|log_set| KeptLogs(log_set).paths())
+        .flat_map(|log_set| SavedLogs(log_set).paths())
     {
         let name = path.file_name().unwrap().to_str().unwrap();
         let expected_codes: Vec<&str> = name.split('.').nth(1).unwrap().split('+').collect();

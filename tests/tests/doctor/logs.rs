@@ -5,7 +5,7 @@ use std::fs;
 use krabka_format_core::Code;
 use krabka_format_tests::command_line::terminal_output;
 use krabka_format_tests::forms::{Form, Run};
-use krabka_format_tests::kept_logs::{KeptLogs, codes};
+use krabka_format_tests::kept_logs::{SavedLogs, codes};
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::{cases, golden, schema};
 use serde_json::{Value, json};
@@ -113,8 +113,8 @@ fn log_names_the_cause_from_a_file_and_a_pipe(context: &Context) {
 
 fn slow_logs_of_real_nodes_get_their_causes(context: &Context) {
     unpack(context);
-    for log_set in KeptLogs(context.dir().into()).paths() {
-        let score = KeptLogs(log_set).score();
+    for log_set in SavedLogs(context.dir().into()).paths() {
+        let score = SavedLogs(log_set).score();
         assert!(score.failed > 0);
         score.assert_acceptable();
     }

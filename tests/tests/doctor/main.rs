@@ -33,18 +33,18 @@ fn main() -> ExitCode {
     Suite::new()
         .group(
             "misplaced_records",
-            &Form::FOREIGN,
+            &Form::THIRD_PARTY,
             misplaced_records::cases,
         )
-        .group("findings", &Form::FOREIGN, findings::cases)
-        .group("log_evidence", &Form::FOREIGN, log_evidence::cases)
-        .group("log_formats", &Form::FOREIGN, log_formats::cases)
-        .group("logs", &Form::FOREIGN, logs::cases)
-        .group("consistency", &Form::FOREIGN, consistency::cases)
-        .group("stale_state", &Form::FOREIGN, stale_state::cases)
-        .group("next_steps", &Form::FOREIGN, next_steps::cases)
-        .group("old_records", &Form::FOREIGN, old_records::cases)
-        .group("used_disks", &Form::FOREIGN, used_disks::cases)
-        .group("verdicts", &Form::FOREIGN, verdicts::cases)
+        .group("findings", &Form::THIRD_PARTY, findings::cases)
+        .group("log_evidence", &Form::THIRD_PARTY, log_evidence::cases)
+        .group("log_formats", &Form::THIRD_PARTY, log_formats::cases)
+        .group("logs", &Form::THIRD_PARTY, logs::cases)
+        .group("consistency", &Form::THIRD_PARTY, consistency::cases)
+        .group("stale_state", &Form::THIRD_PARTY, stale_state::cases)
+        .group("next_steps", &Form::THIRD_PARTY, next_steps::cases)
+        .group("old_records", &Form::THIRD_PARTY, old_records::cases)
+        .group("used_disks", &Form::THIRD_PARTY, used_disks::cases)
+        .group("verdicts", &Form::THIRD_PARTY, verdicts::cases)
         .run()
 }

@@ -2,8 +2,8 @@
 //! consent (INV-11). `repair/accidents` counts the recovered records.
 
 use krabka_format_tests::cases;
-use krabka_format_tests::command_line::paste;
-use krabka_format_tests::doctor::{ASIDE, OURS, doctor, findings, json, while_running};
+use krabka_format_tests::command_line::run_script;
+use krabka_format_tests::doctor::{ASIDE, HOST_FORMS, doctor, findings, json, while_running};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{node_state, shell, unpack};
 use krabka_format_tests::schema::assert_valid;
@@ -33,7 +33,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     );
     suite
         .case_in(
-            &OURS,
+            &HOST_FORMS,
             "WASI shows no lock",
             "search_works_on_a_running_node",
             search_works_on_a_running_node,
@@ -86,7 +86,7 @@ fn assert_no_command(answer: &Value) {
 #[track_caller]
 pub(crate) fn run_command(context: &Context, command: &Value) {
     let command = command.as_str().expect("a command");
-    assert!(paste(context, command), "{command}");
+    assert!(run_script(context, command), "{command}");
 }
 
 /// Runs the combined repair command, and compares every segment with the undamaged copy.
@@ -95,7 +95,7 @@ fn assert_repairs(context: &Context, answer: &Value) {
     let command = answer["command"]
         .as_str()
         .unwrap_or_else(|| panic!("{answer:#}"));
-    assert!(paste(context, command), "{answer:#}");
+    assert!(run_script(context, command), "{answer:#}");
     let script = "for f in was/d?/*/*.log; do cmp $f ${f#was/} || exit; done";
     shell(script, context.dir());
     doctor(context, &LOG_DIRS).assert_code(0);
@@ -198,16 +198,16 @@ fn repair_sets_records_aside_only_if_that_loss_is_accepted(context: &Context) {
         .as_str()
         .unwrap();
     let before = context.tree();
-    assert!(!paste(
+    assert!(!run_script(
         context,
         &loss_command.replace("--accept-loss", "--finding")
     ));
     context.assert_unchanged(&before);
     // The consent expires if the same move would lose more records.
     shell(&format!("mv d1/orders-0/{FIRST_SEGMENT} ."), context.dir());
-    assert!(!paste(context, loss_command));
+    assert!(!run_script(context, loss_command));
     shell(&format!("mv {FIRST_SEGMENT} d1/orders-0"), context.dir());
-    assert!(paste(context, loss_command), "{loss_command}");
+    assert!(run_script(context, loss_command), "{loss_command}");
     // The search covers what is set aside.
     assert_repairs(context, &json(context, &LOG_DIRS));
 }

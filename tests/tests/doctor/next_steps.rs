@@ -6,11 +6,11 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use krabka_format_tests::command_line::paste;
-use krabka_format_tests::doctor::{OURS, doctor, findings, json};
+use krabka_format_tests::command_line::run_script;
+use krabka_format_tests::doctor::{HOST_FORMS, doctor, findings, json};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{node_state, shell, unpack};
-use krabka_format_tests::kept_logs::{HEALTHY, KeptLogs};
+use krabka_format_tests::kept_logs::{HEALTHY, SavedLogs};
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
@@ -33,7 +33,7 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
             slow_advice_ends_for_each_log,
         )
         .case_in(
-            &OURS,
+            &HOST_FORMS,
             reason,
             "a_copy_is_advised_until_a_current_one_exists",
             a_copy_is_advised_until_a_current_one_exists,
@@ -67,7 +67,7 @@ impl NodeState {
                 return Err(format!("advised again: {command}"));
             }
             // The operator confirms that a new disk is mounted.
-            if !paste(context, &format!("MOUNTED=yes\n{command}")) {
+            if !run_script(context, &format!("MOUNTED=yes\n{command}")) {
                 return Err(format!("failed: {command}"));
             }
         }
@@ -91,10 +91,10 @@ fn assert_advice_ends(table: &'static str) {
 fn slow_advice_ends_for_each_log(context: &Context) {
     unpack("kept-logs.tar.gz", context.dir());
     let disks: Vec<NodeState> = TABLES.into_iter().flat_map(NodeState::all).collect();
-    let log_sets = KeptLogs(context.dir().into()).paths();
+    let log_sets = SavedLogs(context.dir().into()).paths();
     let logs = log_sets
         .into_iter()
-        .flat_map(|log_set| KeptLogs(log_set).paths());
+        .flat_map(|log_set| SavedLogs(log_set).paths());
     let mut failures = Vec::new();
     let mut followed_disks = 0;
     for log in logs {
@@ -135,7 +135,7 @@ fn a_copy_is_advised_until_a_current_one_exists(context: &Context) {
     shell(flip, context.dir());
     let command = || findings(&json(context, &["--deep", "d1", "d2"]))[0]["command"].clone();
     let copy = command();
-    assert!(paste(context, copy.as_str().unwrap()));
+    assert!(run_script(context, copy.as_str().unwrap()));
     assert_eq!(command(), Value::Null);
     doctor(context, &["--deep", "d1", "d2"])
         .assert_code(3)

@@ -4,7 +4,7 @@
 //! another cluster whose `idle-0` has the same offsets.
 
 use krabka_format_tests::cases;
-use krabka_format_tests::command_line::paste;
+use krabka_format_tests::command_line::run_script;
 use krabka_format_tests::doctor::{ASIDE, findings, json};
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::schema::assert_valid;
@@ -66,12 +66,12 @@ fn records_without_evidence_need_consent(context: &Context) {
         let before = context.tree();
         for flag in ["--finding", "--accept-loss"] {
             assert!(
-                !paste(context, &command.replace("--accept-old-records", flag)),
+                !run_script(context, &command.replace("--accept-old-records", flag)),
                 "{accident}"
             );
         }
         context.assert_unchanged(&before);
-        assert!(paste(context, command), "{accident}");
+        assert!(run_script(context, command), "{accident}");
         shell("diff -r d1/x source", context.dir());
     }
 }
@@ -92,7 +92,7 @@ fn records_with_evidence_need_no_consent(context: &Context) {
         let command = answer["command"]
             .as_str()
             .unwrap_or_else(|| panic!("{accident}: {answer:#}"));
-        assert!(paste(context, command), "{accident}");
+        assert!(run_script(context, command), "{accident}");
         let same_segments =
             "sums() { cksum d?/*-[0-9]/*.log; }; test \"$(sums)\" = \"$(cd was; sums)\"";
         shell(&format!("{same_segments} # {accident}"), context.dir());

@@ -1,7 +1,7 @@
 //! Tests that `doctor` detects disks on which a node starts without an error, but from an older
 //! state.
 
-use krabka_format_tests::command_line::paste;
+use krabka_format_tests::command_line::run_script;
 use krabka_format_tests::doctor::{findings, json};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{shell, unpack};
@@ -106,7 +106,7 @@ fn doctor_finds_start_offsets_left_behind(context: &Context) {
     );
     let answer = diagnose(context, WITH_BACKUP, &moved);
     assert_degraded(&answer, FINDING);
-    assert!(paste(context, answer["command"].as_str().unwrap()));
+    assert!(run_script(context, answer["command"].as_str().unwrap()));
     let script = format!(r"printf '0\n2\norders 1 3\nerased 0 15\n' | cmp - d2/{FILE}");
     shell(&script, context.dir());
     assert_eq!(json(context, &["d1", "d2"])["verdict"], "starts");

@@ -1,17 +1,17 @@
 //! Compares the verdicts of `doctor` with what real nodes did on the disks of
 //! `tests/data/used-disks`.
 
-use krabka_format_tests::doctor::{OURS, json};
+use krabka_format_tests::doctor::{HOST_FORMS, json};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
-use krabka_format_tests::used_disks::UsedState;
+use krabka_format_tests::used_disks::UsedDiskCase;
 
 use crate::findings::codes;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     cases_in!(
         suite,
-        &OURS,
+        &HOST_FORMS,
         "the same guest takes long to start elsewhere",
         [
             slow_doctor_agrees_on_used_disks,
@@ -32,7 +32,7 @@ fn slow_doctor_agrees_on_large_segments(context: &Context) {
 /// Runs `doctor` with the arguments of each row, and also with `--deep`.
 fn assert_verdicts_match(context: &Context, table: &str) {
     let mut failures = Vec::new();
-    for state in UsedState::all(table) {
+    for state in UsedDiskCase::all(table) {
         let context = &Context::new(context.form());
         state.unpack(context.dir());
         let expected = &state.node;

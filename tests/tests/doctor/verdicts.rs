@@ -6,8 +6,8 @@ use std::fs;
 use std::process::Command;
 
 use krabka_format_tests::cases;
-use krabka_format_tests::command_line::{CLUSTER, documented_output, paste, run_typed};
-use krabka_format_tests::doctor::{ASIDE, OURS, doctor, findings, json, while_running};
+use krabka_format_tests::command_line::{CLUSTER, documented_output, run_line, run_script};
+use krabka_format_tests::doctor::{ASIDE, HOST_FORMS, doctor, findings, json, while_running};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{node_state, shell, unpack};
 use krabka_format_tests::schema::assert_valid;
@@ -27,7 +27,7 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
         suite = match table {
             "states" => suite.case(&name, case),
             _ => suite.case_in(
-                &OURS,
+                &HOST_FORMS,
                 "the same guest takes long to start elsewhere",
                 &name,
                 case,
@@ -54,7 +54,7 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
     );
     cases_in!(
         suite,
-        &OURS,
+        &HOST_FORMS,
         NO_PERMISSIONS,
         [doctor_sees_a_running_node, doctor_sees_missing_permissions]
     )
@@ -82,7 +82,7 @@ pub(crate) fn apply_remedies(context: &Context, answer: &Value) {
         let command = finding["command"]
             .as_str()
             .unwrap_or_else(|| panic!("{finding:#}"));
-        assert!(paste(context, command), "{command}");
+        assert!(run_script(context, command), "{command}");
     }
     assert!(checksums().is_superset(&before), "{answer:#}");
 }
@@ -127,7 +127,7 @@ fn doctor_accepts_new_nodes_of_every_kind(context: &Context) {
         for (layout, broker) in [("", "krabka"), ("--kafka-layout -r4.3", "kafka")] {
             let [a, b] = ["a", "b"].map(|disk| format!("{broker}{number}{disk}"));
             let flags = format!("{layout} {mode} --node-id=1 -t {CLUSTER} --log-dir=@/{a},@/{b}");
-            run_typed(context, &flags).assert_code(0);
+            run_line(context, &flags).assert_code(0);
             let answer = json(context, &[&a, &b]);
             assert_eq!(answer["verdict"], "starts", "{answer:#}");
             assert_eq!(findings(&answer), [] as [Value; 0]);
@@ -288,7 +288,7 @@ fn doctor_groups_1200_foreign_names_into_one_finding(context: &Context) {
     assert!(doctor(context, &["d1", "d2"]).stdout.lines().count() < 50);
     let command = names["command"].as_str().expect("a command");
     assert_eq!(command.lines().count(), 1);
-    assert!(paste(context, command));
+    assert!(run_script(context, command));
     assert_eq!(findings(&json(context, &["d1", "d2"])).len(), 1);
 }
 
@@ -330,7 +330,7 @@ fn doctor_reads_the_middle_of_a_segment_only_with_deep(context: &Context) {
 
 fn doctor_applies_no_rule_of_kafka_to_krabka(context: &Context) {
     let flags = format!("-s --controller-listener=h:1 --node-id=1 -t {CLUSTER} --log-dir=@/a");
-    run_typed(context, &flags).assert_code(0);
+    run_line(context, &flags).assert_code(0);
     context.create("a/audit-spool");
     context.create("b/lost+found");
     doctor(context, &["a", "b"])
@@ -343,10 +343,10 @@ fn doctor_applies_no_rule_of_kafka_to_krabka(context: &Context) {
 
 fn doctor_is_named_by_info_and_verify(context: &Context) {
     node_state("lost-found", context.dir());
-    run_typed(context, "info @/d1 @/d2")
+    run_line(context, "info @/d1 @/d2")
         .assert_code(0)
         .assert_stdout_contains("krabka-format doctor");
-    run_typed(context, "dump --verify @/d1 @/d2").assert_stderr_contains("krabka-format doctor");
+    run_line(context, "dump --verify @/d1 @/d2").assert_stderr_contains("krabka-format doctor");
 }
 
 fn doctor_prints_what_the_documents_show(context: &Context) {
@@ -354,7 +354,7 @@ fn doctor_prints_what_the_documents_show(context: &Context) {
     let printed = doctor(context, &["d1", "d2"]).stdout;
     let document = include_str!("../../../docs/guide/diagnose.md");
     for line in documented_output(document, "doctor d1 d2") {
-        let is_platform_specific = context.form().is_foreign() && line.starts_with("Assumed");
+        let is_platform_specific = context.form().is_third_party() && line.starts_with("Assumed");
         assert!(
             line.split('…').all(|part| printed.contains(part)) || is_platform_specific,
             "{line}\n{printed}"
@@ -400,7 +400,7 @@ fn doctor_prints_commands_that_work_one_after_another(context: &Context) {
         rm d2/recovery-point-offset-checkpoint; mkdir d2/recovery-point-offset-checkpoint";
     shell(change, context.dir());
     for finding in json(context, &["d1", "d2"])["findings"].as_array().unwrap() {
-        assert!(paste(
+        assert!(run_script(
             context,
             finding["command"].as_str().unwrap_or("true")
         ));

@@ -30,7 +30,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             dumps_the_other_files_if_a_node_removes_one
         ]
     );
-    suite.case_where(
+    suite.case_requiring(
         &forms::require_root("root owns /proc/self/mem of a process that is not dumpable"),
         &[forms::Form::Native, forms::Form::Sandboxed],
         "a foreign runtime follows no link out of its directories",
@@ -224,7 +224,7 @@ fn a_file_that_a_node_removes_is_not_missing() {
     ];
     for (last, removal) in removals {
         let disk = partition();
-        disk.meanwhile(Operation::Open, removal);
+        disk.before_next(Operation::Open, removal);
         let (code, outcomes) = verify_partition(&disk);
         let expected = "not read: it was removed after the directory was listed";
         assert_eq!(outcomes[last], expected);
@@ -243,7 +243,7 @@ fn dumps_the_other_files_if_a_node_removes_one() {
         let options = options_for(form);
         let dump_during = |removal: Removal| {
             let disk = partition().file(&name, snapshot.as_slice());
-            disk.meanwhile(Operation::Open, removal);
+            disk.before_next(Operation::Open, removal);
             let output = dump_directory(&disk, PARTITION, &options);
             (output.code, output.diagnosis.join("\n"))
         };

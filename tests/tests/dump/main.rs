@@ -66,7 +66,7 @@ fn main() -> ExitCode {
         unreadable::cases,
     ]
     .into_iter()
-    .fold(Suite::sampled_in(&Form::FOREIGN), |suite, cases| {
+    .fold(Suite::sampled_in(&Form::THIRD_PARTY), |suite, cases| {
         cases(suite)
     })
     .run()

@@ -7,10 +7,10 @@ macro_rules! cases_in {
     };
 }
 
-/// Like `cases!`, but for [`Suite::case_where`].
+/// Like `cases!`, but for [`Suite::case_requiring`].
 macro_rules! cases_where {
     ($suite:expr, $needed:expr, $forms:expr, $reason:expr, [$($case:ident),+ $(,)?]) => {
-        $suite$(.case_where($needed, $forms, $reason, stringify!($case), $case))+
+        $suite$(.case_requiring($needed, $forms, $reason, stringify!($case), $case))+
     };
 }
 

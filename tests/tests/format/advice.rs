@@ -2,7 +2,7 @@
 //! records how the node behaved in each state.
 
 use krabka_format_tests::cases;
-use krabka_format_tests::command_line::{codes, run_typed};
+use krabka_format_tests::command_line::{codes, run_line};
 use krabka_format_tests::golden::{node_state, shell};
 use krabka_format_tests::suite::{Context, Suite};
 
@@ -36,7 +36,7 @@ fn advice_keeps_a_directory_with_partitions(context: &Context) {
     ] {
         let context = context_in_state(context, state);
         let before = context.tree();
-        let run = run_typed(&context, &format!("{RERUN} {STANDALONE}"));
+        let run = run_line(&context, &format!("{RERUN} {STANDALONE}"));
         assert_eq!(codes(run.assert_code(exit)), expected, "{state}");
         assert!(!run.stderr.contains("empty"), "{run}");
         context.assert_unchanged(&before);
@@ -44,13 +44,13 @@ fn advice_keeps_a_directory_with_partitions(context: &Context) {
 }
 
 fn advises_emptying_only_an_unused_directory(context: &Context) {
-    run_typed(context, &format!("{RERUN} {STANDALONE}")).assert_code(0);
+    run_line(context, &format!("{RERUN} {STANDALONE}")).assert_code(0);
     let other = format!("{RERUN} --node-id=1 -s --controller-listener=h:1");
-    run_typed(context, &other)
+    run_line(context, &other)
         .assert_stderr_contains("empty the directory to reformat it. [voters-differ]");
     for file in ["d1/keystore.p12", "d2/.lock"] {
         context.write(file, "");
-        let run = run_typed(context, &other);
+        let run = run_line(context, &other);
         assert_eq!(codes(&run), ["voters-differ"]);
         assert!(!run.stderr.contains("empty"), "{run}");
         shell(&format!("rm {file}"), context.dir());
@@ -71,11 +71,11 @@ fn advice_warns_of_a_new_cluster_beside_partitions(context: &Context) {
         let context = context_in_state(context, "metadata-disk-replaced");
         let line = format!("{RERUN} {flags}");
         let expected = [&["new-directory"], expected].concat();
-        assert_eq!(codes(run_typed(&context, &line).assert_code(0)), expected);
+        assert_eq!(codes(run_line(&context, &line).assert_code(0)), expected);
         if flags == STANDALONE {
             // The danger lasts until the node starts.
-            assert_eq!(codes(&run_typed(&context, &line)), NEW_CLUSTER);
-            let info = run_typed(&context, "info @/d1 @/d2");
+            assert_eq!(codes(&run_line(&context, &line)), NEW_CLUSTER);
+            let info = run_line(&context, "info @/d1 @/d2");
             info.assert_stderr_contains("2 partitions of orders, users");
             assert_eq!(codes(&info), NEW_CLUSTER);
         }
@@ -90,7 +90,7 @@ fn advice_on_a_torn_tail_depends_on_the_shutdown(context: &Context) {
         ),
         ("topic-torn-tail-unclean", &["start-not-checked"]),
     ] {
-        let run = run_typed(&context_in_state(context, state), "dump --verify @/d1 @/d2");
+        let run = run_line(&context_in_state(context, state), "dump --verify @/d1 @/d2");
         assert_eq!(codes(run.assert_code(3)), expected, "{state}");
     }
 }

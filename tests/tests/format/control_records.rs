@@ -6,7 +6,7 @@ use krabka_format_core::records::ControlRecord::{
 };
 use krabka_format_core::records::kafka::Snapshot;
 use krabka_format_tests::cases;
-use krabka_format_tests::command_line::{CLUSTER, codes, run_typed};
+use krabka_format_tests::command_line::{CLUSTER, codes, run_line};
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 
@@ -51,9 +51,9 @@ fn control_records_are_in_krabkas_order_in_every_mode(context: &Context) {
         ("joiner", "-N", Some(0), None),
     ] {
         let line = format!("--node-id=1 -r4.3 {mode} --log-dir=@/{name}");
-        run_typed(context, &line).assert_code(0);
+        run_line(context, &line).assert_code(0);
         assert_eq!(voter_count(context, name), krabka);
-        run_typed(context, &format!("{line}-k --kafka-layout")).assert_code(0);
+        run_line(context, &format!("{line}-k --kafka-layout")).assert_code(0);
         assert_eq!(voter_count(context, &format!("{name}-k")), kafka);
     }
 }
@@ -65,19 +65,19 @@ fn notes_a_missing_voters_record_until_it_is_added(context: &Context) {
     let assert_notes = |expected: &[&str]| {
         let before = context.tree();
         for command in [&format!("{flags} -g --log-dir"), "info", "dump --verify"] {
-            let run = run_typed(context, &format!("{command} @/7f3c32c-joiner/a"));
+            let run = run_line(context, &format!("{command} @/7f3c32c-joiner/a"));
             assert_eq!(codes(run.assert_code(0)), expected, "{command}");
         }
         context.assert_unchanged(&before);
     };
     assert_notes(&["voters-record-missing"]);
 
-    run_typed(context, &format!("{flags} --log-dir=@/new")).assert_code(0);
+    run_line(context, &format!("{flags} --log-dir=@/new")).assert_code(0);
     let script = "cp -r new/bootstrap.* new/__cluster_metadata-0 7f3c32c-joiner/a";
     shell(script, context.dir());
     assert_notes(&[]);
 
     let line = format!("{flags} --log-dir=@/7f3c32c-interrupted/a");
-    run_typed(context, &line).assert_code(0);
+    run_line(context, &line).assert_code(0);
     assert_eq!(voter_count(context, "7f3c32c-interrupted/a"), Some(0));
 }

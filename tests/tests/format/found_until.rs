@@ -2,7 +2,7 @@
 //! `tests/kafka/tests/quorum/manifests.rs` starts real nodes on such directories.
 
 use krabka_format_tests::cases;
-use krabka_format_tests::command_line::{CLUSTER, codes, run_typed};
+use krabka_format_tests::command_line::{CLUSTER, codes, run_line};
 use krabka_format_tests::suite::{Context, Suite};
 
 /// The directory id of node 1 in `--initial-controllers`.
@@ -101,7 +101,7 @@ fn refuses_an_empty_volume_unless_its_node_is_replaced(context: &Context) {
         format!("{late} --log-dir=@/early,@/d --replaced-nodes="),
     ] {
         let line = format!("-g --node-id=1 -r4.3 -t {CLUSTER} {flags}");
-        let run = run_typed(context, &line);
+        let run = run_line(context, &line);
         run.assert_code(3)
             .assert_stderr_contains("add 1 to that list");
         assert_eq!(codes(&run), ["node-not-replaced"]);
@@ -128,7 +128,7 @@ fn refuses_an_invalid_or_ineffective_deadline(context: &Context) {
             "cannot be used with",
         ),
     ] {
-        let run = run_typed(context, &format!("--node-id=1 --log-dir=@/d {flags}"));
+        let run = run_line(context, &format!("--node-id=1 --log-dir=@/d {flags}"));
         run.assert_code(2).assert_stderr_contains(message);
     }
     context.assert_unchanged(&before);

@@ -3,7 +3,7 @@
 
 use krabka_format_core::meta_properties::KafkaMetaProperties;
 use krabka_format_tests::cases;
-use krabka_format_tests::command_line::{CLUSTER, codes, run_typed};
+use krabka_format_tests::command_line::{CLUSTER, codes, run_line};
 use krabka_format_tests::golden::{self, node_state, shell};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
@@ -39,11 +39,11 @@ fn kafka_disks_are_accepted_if_a_node_accepts_them(context: &Context) {
             .and_then(|(_, ids)| ids.split_once(" dir=")?.0.split_once(" cluster="));
         let directories = format!("--log-dir=@/{name}/a,@/{name}/b");
         let Some((node, cluster)) = ids.filter(|(node, id)| ![*node, *id].contains(&"null")) else {
-            run_typed(context, &format!("{KAFKA} --node-id=0 {directories}")).assert_code(3);
+            run_line(context, &format!("{KAFKA} --node-id=0 {directories}")).assert_code(3);
             continue;
         };
-        run_typed(context, &format!("{KAFKA} --node-id={node} {directories}")).assert_code(0);
-        run_typed(context, &format!("info @/{name}/a @/{name}/b")).assert_code(0);
+        run_line(context, &format!("{KAFKA} --node-id={node} {directories}")).assert_code(0);
+        run_line(context, &format!("info @/{name}/a @/{name}/b")).assert_code(0);
         let added = std::fs::read(context.path(&format!("{name}/b/meta.properties")));
         let added = KafkaMetaProperties::parse(&added.expect(name)).expect(name);
         assert_eq!(added.cluster_id(), Some(cluster), "{name}");
@@ -57,24 +57,24 @@ fn reports_an_unmigrated_zookeeper_directory(context: &Context) {
     let directories = "--log-dir=@/d1,@/d2,@/d3";
     let rerun = format!("{KAFKA} --node-id=1 {directories}");
     let info = "info @/d1 @/d2 @/d3";
-    run_typed(context, &format!("-g --node-id=1 {directories}")).assert_code(3);
+    run_line(context, &format!("-g --node-id=1 {directories}")).assert_code(3);
     assert_eq!(
-        codes(run_typed(context, &rerun).assert_code(0)),
+        codes(run_line(context, &rerun).assert_code(0)),
         ["new-directory"]
     );
-    run_typed(context, info)
+    run_line(context, info)
         .assert_code(0)
         .assert_stdout_contains("{broker.id=1, cluster.id=gTBb85_WRXu6oQgq-brTQw, ");
 
     let script = "rm -r d1/__cluster_metadata-0 d*/bootstrap.checkpoint";
     shell(script, context.dir());
-    let run = run_typed(context, &rerun);
+    let run = run_line(context, &rerun);
     run.assert_code(0).assert_stderr_contains("-stray");
     assert!(
         codes(&run).contains(&"not-migrated") && !run.stderr.contains("empty"),
         "{run}"
     );
-    run_typed(context, info)
+    run_line(context, info)
         .assert_code(3)
         .assert_stdout_contains("[not-migrated]");
 }
@@ -86,24 +86,24 @@ fn accepts_a_free_text_cluster_id(context: &Context) {
         "Mk3OEYBSD34fcwNTJENDM2Qk",
     ] {
         let flags = format!("--node-id=1 --log-dir=@/{id} -t {id}");
-        run_typed(context, &flags).assert_code(2);
-        let run = run_typed(context, &format!("{KAFKA} {flags} --json"));
+        run_line(context, &flags).assert_code(2);
+        let run = run_line(context, &format!("{KAFKA} {flags} --json"));
         assert_eq!(codes(run.assert_code(0)), ["cluster-id-text"]);
         let report: Value = serde_json::from_str(&run.stdout).expect("JSON");
         assert_valid("report", &report);
         assert_eq!(report["clusterIdText"], id);
         assert_eq!(report["clusterId"], Value::Null);
         assert_eq!(context.meta_properties(id)["cluster.id"], id);
-        let run = run_typed(context, &format!("format {KAFKA} {flags}"));
+        let run = run_line(context, &format!("format {KAFKA} {flags}"));
         assert_eq!(codes(run.assert_code(0)), [""; 0]);
-        run_typed(context, &format!("{KAFKA} {flags}x"))
+        run_line(context, &format!("{KAFKA} {flags}x"))
             .assert_code(3)
             .assert_stderr_contains(&format!("Expected {id}x, but read {id} "));
     }
     // krabka does not start with such a text beside its own files.
-    run_typed(context, "--node-id=1 --log-dir=@/k").assert_code(0);
+    run_line(context, "--node-id=1 --log-dir=@/k").assert_code(0);
     shell("cp my-cluster/meta.properties k", context.dir());
-    run_typed(context, "info @/k")
+    run_line(context, "info @/k")
         .assert_code(3)
         .assert_stdout_contains("as krabka requires");
 }
@@ -111,7 +111,7 @@ fn accepts_a_free_text_cluster_id(context: &Context) {
 fn kafka_disks_keep_a_hyphenated_id(context: &Context) {
     let run = |directories| {
         let line = format!("{KAFKA} --node-id=1 -t {HYPHENATED} --log-dir={directories}");
-        run_typed(context, &line)
+        run_line(context, &line)
     };
     run("@/new")
         .assert_code(0)
@@ -124,7 +124,7 @@ fn kafka_disks_keep_a_hyphenated_id(context: &Context) {
     assert_eq!(codes(run("@/new,@/third").assert_code(0)), [""; 0]);
     assert_eq!(context.meta_properties("third")["cluster.id"], HYPHENATED);
     run("@/new,@/added").assert_code(3);
-    run_typed(context, "info @/new @/added").assert_code(3);
+    run_line(context, "info @/new @/added").assert_code(3);
 }
 
 /// `Properties.load` reads each byte as a character of ISO 8859-1.
@@ -133,7 +133,7 @@ fn copies_a_non_ascii_cluster_id_to_a_new_directory(context: &Context) {
         "a/meta.properties",
         b"version=1\nnode.id=1\ncluster.id=caf\xc3\xa9\n",
     );
-    run_typed(context, &format!("{KAFKA} --node-id=1 --log-dir=@/a,@/b")).assert_code(0);
+    run_line(context, &format!("{KAFKA} --node-id=1 --log-dir=@/a,@/b")).assert_code(0);
     assert_eq!(
         context.meta_properties("b")["cluster.id"],
         "caf\\u00C3\\u00A9"
@@ -179,7 +179,7 @@ fn kafka_disks_get_release_4_4_without_a_flag(context: &Context) {
         ("-r4.4", 5),
     ] {
         let line = format!("--dry-run --node-id=1 --log-dir=@/a {flags}");
-        let run = run_typed(context, &line);
+        let run = run_line(context, &line);
         assert_eq!(
             run.assert_code(exit).stdout.contains("4.4-IV2"),
             exit == 0,

@@ -2,9 +2,9 @@
 //! tool.
 
 use krabka_format_tests::cases;
-use krabka_format_tests::command_line::{CLUSTER, codes, run_typed};
+use krabka_format_tests::command_line::{CLUSTER, codes, run_line};
 use krabka_format_tests::forms::{Form, Run};
-use krabka_format_tests::releases::{RecordedAnswer, recorded};
+use krabka_format_tests::releases::{RecordedResult, recorded_results};
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
@@ -20,7 +20,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     .case(
         "kafka_version_has_the_defaults_of_each_release",
         |context| {
-            let mut rows = recorded();
+            let mut rows = recorded_results();
             rows.retain(|row| row.case.name == "plain-combined");
             assert_eq!(assert_matches_recordings(context, &rows), 10);
         },
@@ -29,7 +29,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         &[Form::Native],
         "the table has hundreds of runs",
         "slow_kafka_version_writes_and_refuses_as_each_release",
-        |context| assert!(assert_matches_recordings(context, &recorded()) > 400),
+        |context| assert!(assert_matches_recordings(context, &recorded_results()) > 400),
     )
 }
 
@@ -42,10 +42,10 @@ fn is_documented(case: &str, version: &str) -> bool {
 
 /// Asserts that each format has the recorded levels or is refused too. Returns the number of
 /// formats.
-fn assert_matches_recordings(context: &Context, rows: &[RecordedAnswer]) -> usize {
+fn assert_matches_recordings(context: &Context, rows: &[RecordedResult]) -> usize {
     let mut count = 0;
     let mut differences = Vec::new();
-    for RecordedAnswer {
+    for RecordedResult {
         case,
         versions,
         answer,
@@ -62,7 +62,7 @@ fn assert_matches_recordings(context: &Context, rows: &[RecordedAnswer]) -> usiz
             }
             count += 1;
             let flags = flags.replace("~/", &format!("@/{count}"));
-            let run = run_typed(context, &format!("--kafka-version {version} {flags}"));
+            let run = run_line(context, &format!("--kafka-version {version} {flags}"));
             let actual = levels(context, &format!("{count}a"));
             if actual != expected {
                 differences.push(format!(
@@ -87,7 +87,7 @@ fn levels(context: &Context, directory: &str) -> Vec<String> {
             .join("bootstrap.checkpoint")
             .exists()
     );
-    let run = run_typed(context, &format!("info --json @/{directory}"));
+    let run = run_line(context, &format!("info --json @/{directory}"));
     let info: Value = serde_json::from_str(&run.stdout).expect("JSON");
     let levels = info["metadata"]["features"].as_object().expect("levels");
     levels
@@ -98,7 +98,7 @@ fn levels(context: &Context, directory: &str) -> Vec<String> {
 
 fn format(context: &Context, flags: &str) -> Run {
     let line = format!("--log-dir @/d --node-id 1 -t {CLUSTER} {flags}");
-    run_typed(context, &line)
+    run_line(context, &line)
 }
 
 fn kafka_version_says_why_it_refuses(context: &Context) {

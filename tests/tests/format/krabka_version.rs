@@ -2,7 +2,7 @@
 //! krabka's own formatter, before and after release 4.4 became stable there.
 
 use krabka_format_tests::cases;
-use krabka_format_tests::command_line::{CLUSTER, codes, run_typed};
+use krabka_format_tests::command_line::{CLUSTER, codes, run_line};
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
@@ -21,12 +21,12 @@ pub(crate) fn cases(suite: Suite) -> Suite {
 
 fn format(context: &Context, name: &str, flags: &str) -> Run {
     let line = format!("--log-dir @/{name} --node-id 1 -t {CLUSTER} {flags}");
-    run_typed(context, &line)
+    run_line(context, &line)
 }
 
 /// Returns `metadata.version` and `share.version`.
 fn written_levels(context: &Context, name: &str) -> Value {
-    let run = run_typed(context, &format!("info --json @/{name}"));
+    let run = run_line(context, &format!("info --json @/{name}"));
     let info: Value = serde_json::from_str(&run.assert_code(0).stdout).expect("JSON");
     let features = &info["metadata"]["features"];
     json!([features["metadata.version"], features["share.version"]])

@@ -30,22 +30,26 @@ use krabka_format_tests::suite::Suite;
 
 fn main() -> ExitCode {
     Suite::new()
-        .group("advice", &Form::FOREIGN, advice::cases)
-        .group("wrong_layout", &Form::FOREIGN, wrong_layout::cases)
+        .group("advice", &Form::THIRD_PARTY, advice::cases)
+        .group("wrong_layout", &Form::THIRD_PARTY, wrong_layout::cases)
         .group("decisions", &Form::GUESTS, decisions::cases)
-        .group("found_until", &Form::FOREIGN, found_until::cases)
-        .group("control_records", &Form::FOREIGN, control_records::cases)
-        .group("kafka_disks", &Form::FOREIGN, kafka_disks::cases)
-        .group("kafka_layout", &Form::FOREIGN, kafka_layout::cases)
-        .group("kafka_version", &Form::FOREIGN, kafka_version::cases)
-        .group("krabka_version", &Form::FOREIGN, krabka_version::cases)
+        .group("found_until", &Form::THIRD_PARTY, found_until::cases)
+        .group(
+            "control_records",
+            &Form::THIRD_PARTY,
+            control_records::cases,
+        )
+        .group("kafka_disks", &Form::THIRD_PARTY, kafka_disks::cases)
+        .group("kafka_layout", &Form::THIRD_PARTY, kafka_layout::cases)
+        .group("kafka_version", &Form::THIRD_PARTY, kafka_version::cases)
+        .group("krabka_version", &Form::THIRD_PARTY, krabka_version::cases)
         .group("owners", &[], owners::cases)
-        .group("parallel", &Form::FOREIGN, parallel::cases)
-        .group("pasted_text", &Form::FOREIGN, pasted_text::cases)
+        .group("parallel", &Form::THIRD_PARTY, parallel::cases)
+        .group("pasted_text", &Form::THIRD_PARTY, pasted_text::cases)
         .group("regressions", &[], regressions::cases)
         .group("report", &[], report::cases)
-        .group("reruns", &Form::FOREIGN, reruns::cases)
+        .group("reruns", &Form::THIRD_PARTY, reruns::cases)
         .group("seeds", &Form::GUESTS, seeds::cases)
-        .group("warnings", &Form::FOREIGN, warnings::cases)
+        .group("warnings", &Form::THIRD_PARTY, warnings::cases)
         .run()
 }

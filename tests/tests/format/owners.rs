@@ -6,7 +6,7 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
 use krabka_format::{NodeId, RunOptions, Settings};
-use krabka_format_tests::command_line::{invocation, run_typed};
+use krabka_format_tests::command_line::{invocation, run_line};
 use krabka_format_tests::forms::{Form, require_root};
 use krabka_format_tests::golden::shell;
 use krabka_format_tests::schema::assert_valid;
@@ -40,10 +40,10 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
         ("warns_of_a_locked_out_node", warns_of_a_locked_out_node),
     ];
     for (name, case) in cases {
-        suite = suite.case_where(&root, &forms, "WASI has no owners", name, case);
+        suite = suite.case_requiring(&root, &forms, "WASI has no owners", name, case);
     }
     let name = "the_library_sets_owners_only_on_request";
-    suite.case_where(
+    suite.case_requiring(
         &root,
         &[Form::Native],
         "a library",
@@ -127,7 +127,7 @@ fn no_link_is_followed(context: &Context) {
     {
         create_volume(context, &format!("v{number}"), "1000:1000", "755");
         shell(&format!("cd v{number}; {link}"), context.dir());
-        run_typed(context, &format!("{KAFKA} {VOTER} --log-dir @/v{number}"));
+        run_line(context, &format!("{KAFKA} {VOTER} --log-dir @/v{number}"));
         assert_tree_belongs_to(&context.dir().join("target"), ROOT);
         assert_eq!(owner(&context.dir().join("file")), ROOT, "{link}");
     }
@@ -136,7 +136,7 @@ fn no_link_is_followed(context: &Context) {
     let temporary = krabka_format_formatter::layout::temporary_directory_name("data");
     let script = format!("ln -s ../target volume/{temporary}");
     shell(&script, context.dir());
-    run_typed(context, &format!("{KAFKA} --log-dir @/volume/data")).assert_code(4);
+    run_line(context, &format!("{KAFKA} --log-dir @/volume/data")).assert_code(4);
     assert_tree_belongs_to(&context.dir().join("target"), ROOT);
 }
 
@@ -144,10 +144,10 @@ fn a_dry_run_names_the_owner(context: &Context) {
     create_volume(context, "volume", "1000:2000", "755");
     let before = context.tree();
     let line = format!("{KAFKA} --log-dir @/volume/data --strict --dry-run");
-    run_typed(context, &line)
+    run_line(context, &line)
         .assert_code(0)
         .assert_stdout_contains("owned by user 1000 and group 2000");
-    let run = run_typed(context, &format!("{line} --json"));
+    let run = run_line(context, &format!("{line} --json"));
     let report: Value = serde_json::from_str(&run.stdout).unwrap();
     assert_valid("report", &report);
     let expected = json!({"user": 1000, "group": 2000});

@@ -7,7 +7,7 @@ use krabka_format_core::format::plan;
 use krabka_format_core::log_directories::{Progress, apply, observe};
 use krabka_format_tests::cases;
 use krabka_format_tests::memory::SimulatedFilesystem;
-use krabka_format_tests::platform::{Counting, invocation};
+use krabka_format_tests::platform::{CountingEntropy, invocation};
 use krabka_format_tests::suite::{Context, Suite};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
@@ -32,7 +32,7 @@ fn syncs_a_parent_of_several_log_directories_once() {
     let arguments: Vec<&str> = line.split(' ').collect();
     let request = invocation(&arguments).settings.check().unwrap();
     let survey = observe(&disk, request.log_directories(), request.layout()).unwrap();
-    let plan = plan(&request, &survey, &mut Counting(0), 0).unwrap();
+    let plan = plan(&request, &survey, &mut CountingEntropy(0), 0).unwrap();
     apply(&plan.steps, &plan.places, &survey, &mut |_: &Progress| {}).unwrap();
     let operations = disk.operations();
     let mut synced: Vec<&str> = operations

@@ -2,7 +2,7 @@
 //! that each refusal names the next step.
 
 use krabka_format_tests::cases;
-use krabka_format_tests::command_line::{codes, run_typed};
+use krabka_format_tests::command_line::{codes, run_line};
 use krabka_format_tests::golden::shell;
 use krabka_format_tests::suite::{Context, Suite};
 
@@ -24,7 +24,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
 fn reruns_do_not_need_the_credentials_file(context: &Context) {
     let run = |path| {
         let line = format!("{FORMAT} --add-scram-file @/users --log-dir @/{path}");
-        run_typed(context, &line)
+        run_line(context, &line)
     };
     context.write("users", "SCRAM-SHA-256=[name=alice,password=example]");
     run("d").assert_code(0);
@@ -42,7 +42,7 @@ fn reruns_do_not_need_the_credentials_file(context: &Context) {
 }
 
 fn reruns_check_only_the_identity(context: &Context) {
-    run_typed(context, &format!("{FORMAT} --log-dir @/d")).assert_code(0);
+    run_line(context, &format!("{FORMAT} --log-dir @/d")).assert_code(0);
     let before = context.tree();
     for invalid in [
         "-S SCRAM-SHA-256=[name=alice,password=ab,cd]",
@@ -57,39 +57,39 @@ fn reruns_check_only_the_identity(context: &Context) {
         "-N --found-until yesterday",
         "--replaced-nodes 1;2",
     ] {
-        let run = |path| run_typed(context, &format!("{FORMAT} {invalid} --log-dir @/{path}"));
+        let run = |path| run_line(context, &format!("{FORMAT} {invalid} --log-dir @/{path}"));
         let rerun = run("d");
         assert_eq!(codes(rerun.assert_code(0)), ["refusal-waived"], "{rerun}");
         let first = run("new");
         assert_ne!(first.code, 0, "{first}");
         let line = format!("{FORMAT} {invalid} --log-dir @/d -t other");
-        run_typed(context, &line).assert_code(3);
+        run_line(context, &line).assert_code(3);
     }
-    run_typed(context, &format!("{FORMAT} --log-dir @/d --unknown")).assert_code(2);
+    run_line(context, &format!("{FORMAT} --log-dir @/d --unknown")).assert_code(2);
     // `--replaced-nodes` must be valid for a new disk, although the disk gets no bootstrap records.
     let line = format!("{FORMAT} --log-dir @/d,@/new --replaced-nodes 1;2");
-    run_typed(context, &line).assert_code(2);
+    run_line(context, &line).assert_code(2);
     context.assert_unchanged(&before);
 }
 
 fn reruns_for_krabka_refuse_invalid_releases_and_voters(context: &Context) {
     let format = "--krabka-version 1.0 -g --node-id 1 --log-dir @/d";
-    run_typed(context, format).assert_code(0);
+    run_line(context, format).assert_code(0);
     for (flags, exit) in [
         ("-r 9.9", 5),
         ("-I 1@c1", 4),
         ("--replaced-nodes 1;2 --strict", 0),
     ] {
-        run_typed(context, &format!("{format} {flags}")).assert_code(exit);
+        run_line(context, &format!("{format} {flags}")).assert_code(exit);
     }
 }
 
 fn reruns_with_other_ids_name_the_next_step(context: &Context) {
-    run_typed(context, &format!("{FORMAT} --log-dir @/d")).assert_code(0);
-    run_typed(context, &format!("{FORMAT} --log-dir @/d -t other"))
+    run_line(context, &format!("{FORMAT} --log-dir @/d")).assert_code(0);
+    run_line(context, &format!("{FORMAT} --log-dir @/d -t other"))
         .assert_code(3)
         .assert_stderr_contains("pass the stored id");
-    run_typed(
+    run_line(
         context,
         "--kafka-version 4.3.1 -g --node-id 2 --log-dir @/d",
     )
@@ -104,7 +104,7 @@ fn reruns_with_a_malformed_credential_get_an_example(context: &Context) {
         "SCRAM-SHA-256=[name=alice,password=a,hunter2=]",
     ] {
         context.write("users", line);
-        let run = run_typed(
+        let run = run_line(
             context,
             &format!("{FORMAT} --log-dir @/d --add-scram-file @/users"),
         );

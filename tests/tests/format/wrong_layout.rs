@@ -2,7 +2,7 @@
 //! `layouts.rs` in `tests/kafka` does the same with real nodes.
 
 use krabka_format_tests::cases;
-use krabka_format_tests::command_line::{CLUSTER, run_typed};
+use krabka_format_tests::command_line::{CLUSTER, run_line};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
@@ -30,7 +30,7 @@ fn doctor_names_the_bootstrap_records_that_kafka_ignores(context: &Context) {
         ("kafkas", format!("-r 3.9 {USER} --kafka-layout")),
     ] {
         let line = format!("--log-dir @/{name} --node-id 1 -t {CLUSTER} {flags}");
-        run_typed(context, &line).assert_code(0);
+        run_line(context, &line).assert_code(0);
     }
     for (name, flags, verdict, expected) in [
         (
@@ -75,7 +75,7 @@ fn doctor_names_the_bootstrap_records_that_kafka_ignores(context: &Context) {
         ("kafkas", "--kafka-version 4.3.1", "starts", ""),
     ] {
         let line = format!("doctor --json --log-dir @/{name} {flags}");
-        let run = run_typed(context, &line);
+        let run = run_line(context, &line);
         let report: Value = serde_json::from_str(&run.stdout).expect("JSON");
         assert_valid("doctor", &report);
         assert_eq!(report["verdict"], verdict, "{name} {flags}: {report:#}");
@@ -90,8 +90,8 @@ fn doctor_names_the_bootstrap_records_that_kafka_ignores(context: &Context) {
 
 fn a_rerun_with_kafka_layout_suggests_doctor(context: &Context) {
     let format = format!("--log-dir @/d --node-id 1 -t {CLUSTER} -g -r 4.3");
-    run_typed(context, &format).assert_code(0);
-    run_typed(context, &format!("{format} --kafka-layout"))
+    run_line(context, &format).assert_code(0);
+    run_line(context, &format!("{format} --kafka-layout"))
         .assert_code(0)
         .assert_stderr_contains("doctor --broker kafka");
 }

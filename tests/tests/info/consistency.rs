@@ -1,7 +1,7 @@
 //! Tests that `info`, `dump --verify` and `--ignore-formatted` agree about disks that were damaged
 //! before the first start.
 
-use krabka_format_tests::command_line::{CLUSTER, run_typed};
+use krabka_format_tests::command_line::{CLUSTER, run_line};
 use krabka_format_tests::golden::shell;
 use krabka_format_tests::suite::{Context, Suite};
 
@@ -71,12 +71,12 @@ fn assert_commands_agree(context: &Context, layout: &str, damage: &str, code: &s
          -S SCRAM-SHA-256=[name=ops,password=example]"
     );
     let rerun = format!("{flags} --log-dir=@/a,@/b");
-    run_typed(context, &rerun).assert_code(0);
+    run_line(context, &rerun).assert_code(0);
     let id = context.meta_properties("a")["directory.id"].clone();
     shell(damage, context.dir());
     let before = context.tree();
     let message_of = |line: &str, exit| {
-        let run = run_typed(context, line);
+        let run = run_line(context, line);
         run.assert_code(exit);
         let mut lines = run.stdout.lines().chain(run.stderr.lines());
         let line = lines.find(|line| line.ends_with(&format!("[{code}]")));
@@ -86,7 +86,7 @@ fn assert_commands_agree(context: &Context, layout: &str, damage: &str, code: &s
     };
     let info = message_of("info @/a @/b", 3);
     assert_eq!(message_of("dump --verify @/a @/b", 3), info);
-    let json = run_typed(context, "dump --verify --json @/a @/b").stdout;
+    let json = run_line(context, "dump --verify --json @/a @/b").stdout;
     let json: serde_json::Value = serde_json::from_str(&json).expect("JSON");
     krabka_format_tests::schema::assert_valid("verify", &json);
     assert_eq!(json["findings"][0]["code"], code);
@@ -101,13 +101,13 @@ fn assert_commands_agree(context: &Context, layout: &str, damage: &str, code: &s
     context.assert_unchanged(&before);
 
     if info.contains("To replace the bootstrap files") {
-        run_typed(
+        run_line(
             context,
             &format!("{flags} --log-dir=@/new --directory-id={id}"),
         )
         .assert_code(0);
         shell("cp -r new/boot* new/__* a", context.dir());
-        run_typed(context, "info @/a @/b")
+        run_line(context, "info @/a @/b")
             .assert_code(0)
             .assert_stdout_contains("SCRAM credential: ops");
     }

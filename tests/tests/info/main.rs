@@ -14,7 +14,7 @@ use krabka_format_tests::suite::Suite;
 
 fn main() -> ExitCode {
     Suite::new()
-        .group("consistency", &Form::FOREIGN, consistency::cases)
-        .group("output", &Form::FOREIGN, output::cases)
+        .group("consistency", &Form::THIRD_PARTY, consistency::cases)
+        .group("output", &Form::THIRD_PARTY, output::cases)
         .run()
 }

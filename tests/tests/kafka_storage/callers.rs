@@ -2,13 +2,13 @@
 //! tool. Each runs twice, as at a first start and at a restart.
 
 use krabka_format_tests::combined_node::{DYNAMIC, FORMAT, ID, STATIC, node};
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 use serde_json::{Value, json};
 
 /// Runs a script twice, asserts that the second run keeps `meta.properties`, and returns the
 /// bootstrap metadata.
 #[track_caller]
-fn run_twice(home: &Home, script: &str) -> Value {
+fn run_twice(home: &KafkaHome, script: &str) -> Value {
     let script = format!("set -e; ID={ID}; {script}");
     home.bash(&script).assert_output(0, "");
     let meta_properties = home.bash("cat d1/meta.properties");

@@ -4,7 +4,7 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 
 use krabka_format_tests::combined_node::{FORMAT, ID, STATIC, node};
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 
 /// Exports the variables of a broker, with the prefix of an image.
 fn broker_exports(prefix: &str) -> String {
@@ -27,7 +27,7 @@ fn formats_and_examines_the_node_of_each_image() {
         ("cp-kafka", "KAFKA_", "CLUSTER_ID"),
         ("bitnami", "KAFKA_CFG_", "KAFKA_KRAFT_CLUSTER_ID"),
     ] {
-        let home = Home::with_version("4.3.1");
+        let home = KafkaHome::with_version("4.3.1");
         let run = |command: &str, cluster: &str| {
             home.bash(&format!(
                 "{} {id}={cluster} kafka-storage {command} --from-environment --image {image}",
@@ -46,7 +46,7 @@ fn formats_and_examines_the_node_of_each_image() {
 
 #[test]
 fn needs_a_cluster_id_unless_the_image_has_one() {
-    let home = Home::with_version("4.3.1");
+    let home = KafkaHome::with_version("4.3.1");
     let run = |line: &str| {
         home.bash(&format!(
             "{} kafka-storage {line}",
@@ -100,7 +100,7 @@ fn keeps_the_meaning_of_kafkas_abbreviations() {
 
 #[test]
 fn refuses_a_value_that_it_cannot_know() {
-    let home = Home::with_version("4.3.1");
+    let home = KafkaHome::with_version("4.3.1");
     let properties = "kafka-storage properties --from-environment";
     home.bash(&format!("KAFKA_A=$'\\xff' OTHER=$'\\xff' {properties}"))
         .assert_output(2, "the variable for a is not UTF-8");
@@ -113,7 +113,7 @@ fn refuses_a_value_that_it_cannot_know() {
 
 #[test]
 fn names_the_variable_of_a_note() {
-    Home::with_version("4.3.1")
+    KafkaHome::with_version("4.3.1")
         .bash("KAFKA_LOG_DIRS='\"d\"' kafka-storage info --from-environment")
         .assert_output(1, "Note: KAFKA_LOG_DIRS: log.dirs has quotation marks");
 }
@@ -121,7 +121,7 @@ fn names_the_variable_of_a_note() {
 /// The escapes are those that `java.util.Properties.load` documents.
 #[test]
 fn prints_a_file_that_java_loads() {
-    let home = Home::with_version("4.3.1");
+    let home = KafkaHome::with_version("4.3.1");
     home.write("f", "b = PLAINTEXT://:1\n");
     let printed = home.bash("kafka-storage properties -c f --override $'#a b:= \\\\é\\n😀 '");
     let expected = "\\#a\\ b\\:=\\ \\\\\\u00E9\\n\\uD83D\\uDE00 \nb=PLAINTEXT://:1\n";
@@ -130,7 +130,7 @@ fn prints_a_file_that_java_loads() {
 
 #[test]
 fn replaces_a_file_with_one_that_only_its_owner_reads() {
-    let home = Home::with_version("4.3.1");
+    let home = KafkaHome::with_version("4.3.1");
     home.write("etc/file", "old=1\n");
     let write = |path: &str| {
         let command = "KAFKA_A=1 kafka-storage properties --from-environment";
@@ -152,7 +152,7 @@ fn replaces_a_file_with_one_that_only_its_owner_reads() {
 fn checks_the_nodes_of_the_compose_example() {
     let example = include_str!("../../../deploy/compose.yaml");
     let check = |text: &str| {
-        let home = Home::bare();
+        let home = KafkaHome::without_jars();
         home.write("compose.yaml", text);
         home.bash("CLUSTER_ID=c FOUND_UNTIL=t kafka-storage check compose.yaml")
     };

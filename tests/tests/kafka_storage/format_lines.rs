@@ -3,7 +3,7 @@
 
 use krabka_format_tests::combined_node::{DYNAMIC, FORMAT, STATIC, node};
 use krabka_format_tests::golden;
-use krabka_format_tests::storage::{Home, ScriptOutput};
+use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
 
 /// Asserts the output of a row that `cases.tsv` describes only in prose.
 fn assert_expected_output(name: &str, output: &ScriptOutput) {
@@ -34,7 +34,7 @@ fn each_row_has_its_expected_result() {
         let [name, command, expected, why, _basis] = row.split('\t').collect::<Vec<_>>()[..] else {
             panic!("{row}");
         };
-        let output = Home::bare().bash(command);
+        let output = KafkaHome::without_jars().bash(command);
         match expected {
             "pass" => assert_eq!(output.exit, 0, "{name}: {why}: {output:#?}"),
             "refuse" => assert!(

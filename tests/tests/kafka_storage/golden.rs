@@ -3,7 +3,7 @@
 use std::fs;
 
 use krabka_format_tests::golden;
-use krabka_format_tests::storage::{Home, ScriptOutput, comparable};
+use krabka_format_tests::storage::{KafkaHome, ScriptOutput, without_random_values};
 use sha2::{Digest as _, Sha256};
 
 /// The cases in which this program differs on purpose, with its exit code and message.
@@ -21,13 +21,13 @@ fn section<'a>(recorded: &'a str, heading: &str) -> &'a str {
     &rest[1..=rest.find("\n--- ").unwrap_or(rest.len() - 1)]
 }
 
-fn assert_matches_recording(home: &Home, output: &ScriptOutput, recorded: &str, case: &str) {
+fn assert_matches_recording(home: &KafkaHome, output: &ScriptOutput, recorded: &str, case: &str) {
     assert!(
         recorded.starts_with(&format!("exit: {}\n", output.exit)),
         "{case}: {output:#?}"
     );
     // The help is this program's own text.
-    let before_help = |text: &str| comparable(text.split("usage: ").next().unwrap());
+    let before_help = |text: &str| without_random_values(text.split("usage: ").next().unwrap());
     assert_eq!(
         before_help(&output.stdout),
         before_help(section(recorded, "--- stdout")),
@@ -82,7 +82,7 @@ fn matches_the_recorded_output_of_kafka_4_3_and_4_4() {
         .flat_map(|case| [(case, "4.3.1"), (case, "4.4.0")])
     {
         let file = |end: &str| format!("kafka-storage/{case}.{end}");
-        let home = Home::with_version(version);
+        let home = KafkaHome::with_version(version);
         home.write("server.properties", golden::bytes(&file("properties")));
         let mut output = home.bash(&format!("KS=kafka-storage\n{}", golden::text(&file("cmd"))));
         output.stdout = output

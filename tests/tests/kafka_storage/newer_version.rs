@@ -4,7 +4,7 @@
 
 use krabka_format_core::features::KafkaRelease;
 use krabka_format_tests::golden::unpack;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 
 /// Each row has an exit code, expected text and a command. The variables hold flags: `$K` for the
 /// newer Kafka, `$R` for the newest known metadata.version, `$T` for the cluster id, `$FOUNDER` to
@@ -72,7 +72,7 @@ fn every_command_treats_a_newer_version_alike() {
         rm -rf new",
         newest.name()
     );
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     unpack("node-states/base.tar.gz", home.path());
     home.write("broker.properties", BROKER);
     home.write("server.log", "");

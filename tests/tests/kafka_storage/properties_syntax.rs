@@ -2,7 +2,7 @@
 //! The expected directory names follow from the rules of `java.util.Properties`.
 
 use krabka_format_tests::combined_node::{COMBINED, DYNAMIC, FORMAT, STATIC, node};
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 
 #[test]
 fn misreads_a_path_as_kafka_does_and_adds_a_note() {
@@ -61,7 +61,7 @@ fn accepts_any_line_ending_and_a_byte_order_mark_before_a_comment() {
 
 #[test]
 fn a_first_format_lists_all_missing_flags() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write("server.properties", [COMBINED, DYNAMIC].concat());
     let needs = [
         "--config FILE",

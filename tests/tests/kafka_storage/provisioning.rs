@@ -2,7 +2,7 @@
 
 use krabka_format_tests::forms::require_root;
 use krabka_format_tests::golden;
-use krabka_format_tests::storage::{Home, ScriptOutput};
+use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
 use krabka_format_tests::tools::report_missing;
 
 /// Asserts the output of a row that `cases.tsv` describes only in prose.
@@ -28,7 +28,7 @@ fn assert_rows(needs_root: bool) {
         let [name, command, expected, why, _basis] = row.split('\t').collect::<Vec<_>>()[..] else {
             panic!("{row}");
         };
-        let output = Home::bare().bash(command);
+        let output = KafkaHome::without_jars().bash(command);
         match expected {
             "pass" => assert_eq!(output.exit, 0, "{name}: {why}: {output:#?}"),
             "refuse" => assert!((1..=5).contains(&output.exit), "{name}: {why}: {output:#?}"),

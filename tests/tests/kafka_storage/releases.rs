@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 
 use krabka_format_core::features::KafkaRelease;
-use krabka_format_tests::releases::{cases, recorded};
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::releases::{cases, recorded_results};
+use krabka_format_tests::storage::KafkaHome;
 
 /// Returns whether the manual promises to refuse the same restarts as this Kafka version.
 fn is_compared(version: &str) -> bool {
@@ -27,11 +27,11 @@ fn is_waived(case: &str, version: &str) -> bool {
 fn slow_formats_and_restarts_as_each_release_did() {
     let mut count = 0;
     let mut differences = Vec::new();
-    for row in recorded() {
+    for row in recorded_results() {
         let case = &row.case;
         let expected = &row.answer;
         for version in &row.versions {
-            let home = Home::with_version(version);
+            let home = KafkaHome::with_version(version);
             let actual = case.run_with(|arguments| home.run(arguments));
             let is_exact = is_compared(version) && !is_waived(&case.name, version);
             let agrees = |expected, actual| expected == actual || expected != 0 && !is_exact;
@@ -58,7 +58,7 @@ fn slow_formats_and_restarts_as_each_release_did() {
 }
 
 fn recorded_versions() -> BTreeSet<String> {
-    recorded()
+    recorded_results()
         .into_iter()
         .flat_map(|row| row.versions)
         .collect()
@@ -82,8 +82,8 @@ fn each_compared_version_has_recorded_results() {
 /// Without jars, the program cannot know which release runs the node.
 #[test]
 fn an_unknown_version_allows_each_restart_that_any_release_allows() {
-    let home = Home::bare();
-    let mut rows = recorded();
+    let home = KafkaHome::without_jars();
+    let mut rows = recorded_results();
     // From 3.7 on, other ids are refused: they are more likely a wrong mount than an old script.
     rows.retain(|row| row.answer.restart == 0 && row.versions != ["3.6.2"]);
     rows.dedup_by_key(|row| row.case.name.clone());

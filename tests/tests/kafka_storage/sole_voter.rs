@@ -1,13 +1,13 @@
 //! Tests a format without `--cluster-id`, which only the sole voter of a quorum may leave out.
 
 use krabka_format_tests::combined_node::{DYNAMIC, ID, STATIC, node};
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 
 const FORMAT: &str = "kafka-storage format -c server.properties --kafka-version 4.3.1 --strict -g";
 const USAGE_ERROR: &str = "argument --cluster-id/-t is required";
 const OWN_VOTER: &str = "1@localhost:9093:hV1n8sJ2R0eK4pL6tC9zXg";
 
-fn stored_id(home: &Home, directory: &str) -> String {
+fn stored_id(home: &KafkaHome, directory: &str) -> String {
     let script = format!("sed -n 's/^cluster.id=//p' {directory}/meta.properties");
     home.bash(&script).stdout.trim_end().to_owned()
 }

@@ -3,7 +3,7 @@
 
 use krabka_format_core::features::KafkaRelease;
 use krabka_format_tests::combined_node::{COMBINED, FORMAT, ID, STATIC, node};
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 use serde_json::json;
 
 /// Removes the default jar, and defines the shell function `jar DIRECTORY VERSION` to create one.
@@ -189,7 +189,7 @@ fn refuses_to_add_a_directory_with_an_unexpanded_variable() {
 
 #[test]
 fn only_info_accepts_a_zookeeper_configuration() {
-    let home = Home::with_version("3.9.1");
+    let home = KafkaHome::with_version("3.9.1");
     home.write(
         "server.properties",
         "zookeeper.connect=z:2181\nbroker.id=1\nlog.dirs=d1\n",
@@ -206,7 +206,7 @@ fn only_info_accepts_a_zookeeper_configuration() {
 
 #[test]
 fn info_prints_the_version_of_a_newer_meta_properties() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     home.write(
         "server.properties",
         "process.roles=controller\nnode.id=1\nlog.dirs=d1\ncontroller.listener.names=C\n\

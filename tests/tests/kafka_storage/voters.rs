@@ -1,12 +1,12 @@
 //! Tests configurations whose voters differ from those on the disk.
 
 use krabka_format_tests::golden::unpack;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 
 /// In the recorded cluster, the two added voters started first and bootstrapped another cluster.
 #[test]
 fn doctor_warns_of_voters_that_the_disk_does_not_have() {
-    let home = Home::with_version("3.9.1");
+    let home = KafkaHome::with_version("3.9.1");
     unpack("quorums/grown-voters.tar.gz", home.path());
     let doctor = "cd before && kafka-storage doctor --json -c n1.properties";
     let report = home.bash(doctor).assert_output(3, "voters 1,2,3").json();
@@ -21,7 +21,7 @@ fn doctor_warns_of_voters_that_the_disk_does_not_have() {
 /// The recorded node was the sole voter, and lost its topics when voters were added.
 #[test]
 fn a_quorum_that_has_grown_from_one_is_degraded() {
-    let home = Home::with_version("3.9.1");
+    let home = KafkaHome::with_version("3.9.1");
     unpack("accidents/voters-grown-3.9.1.tar.gz", home.path());
     home.bash("kafka-storage doctor -c server.properties")
         .assert_output(3, "degraded: the configuration has the voters");
@@ -29,7 +29,7 @@ fn a_quorum_that_has_grown_from_one_is_degraded() {
 
 #[test]
 fn records_no_voters_after_the_bootstrap_deadline() {
-    let home = Home::with_version("4.3.1");
+    let home = KafkaHome::with_version("4.3.1");
     let settings = "process.roles=controller\nnode.id=1\nlog.dirs=d\nlisteners=C://a:1\n\
                     controller.listener.names=C\n";
     home.write(

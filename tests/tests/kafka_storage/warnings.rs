@@ -2,7 +2,7 @@
 
 use krabka_format_tests::combined_node::{FORMAT, ID, STATIC, node};
 use krabka_format_tests::golden::unpack;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 use krabka_format_tests::tree::Tree;
 
 const USER: &str = "-S 'SCRAM-SHA-256=[name=alice,password=example]'";
@@ -10,7 +10,7 @@ const USER: &str = "-S 'SCRAM-SHA-256=[name=alice,password=example]'";
 /// Asserts that `--strict` refuses a format without writing, that `--ignore` accepts it, that a plain
 /// run only warns, and that `--strict` then lets the node restart.
 #[track_caller]
-fn assert_warning(home: &Home, flags: &str, codes: &str) {
+fn assert_warning(home: &KafkaHome, flags: &str, codes: &str) {
     let code = codes.split(',').next().unwrap();
     let run = |extra: &str| home.bash(&format!("{FORMAT} -g --codes {flags} {extra}"));
     let before = Tree::capture(home.path());
@@ -100,7 +100,7 @@ fn warns_about_credentials_that_no_leader_reads() {
 #[test]
 fn warns_about_a_new_directory_also_if_a_refusal_is_waived() {
     for waived in ["", "--kafka-version 4.99 --feature mirror.version=1"] {
-        let home = Home::with_version("4.3.1");
+        let home = KafkaHome::with_version("4.3.1");
         unpack("node-states/base.tar.gz", home.path());
         let flags = format!("-t gTBb85_WRXu6oQgq-brTQw -s --override log.dirs=d1,d2,d3 {waived}");
         home.bash(&format!(

@@ -26,7 +26,7 @@ const NODES: [&str; 4] = ["n1", "n2", "n3", "n4"];
 const SEGMENT: &str = "__cluster_metadata-0/00000000000000000000.log";
 
 fn main() -> ExitCode {
-    let suite = Suite::sampled_in(&Form::FOREIGN);
+    let suite = Suite::sampled_in(&Form::THIRD_PARTY);
     let parts = [
         disasters::cases,
         plan_consistency::cases,

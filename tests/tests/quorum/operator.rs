@@ -1,6 +1,6 @@
 //! Runs the commands of the recovery plan that `quorum` prints, without starting a node.
 
-use krabka_format_tests::command_line::paste;
+use krabka_format_tests::command_line::run_script;
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::schema::assert_valid;
@@ -122,7 +122,7 @@ pub(super) fn execute_plan_with(context: &Context, arguments: &[&str], exit: u8)
         if !restores || context.form() == Form::Native {
             let variables = format!("FROM=from REPORTS=reports DIR=new{id} KEPT={kept}");
             let script = format!("{variables}; {command}");
-            assert!(paste(context, &script), "{script}");
+            assert!(run_script(context, &script), "{script}");
         }
     }
     executed

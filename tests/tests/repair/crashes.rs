@@ -166,7 +166,7 @@ impl Case {
     /// Checks what an interrupted run has left, and that the same command finishes the job.
     fn check(&self, disk: &SimulatedFilesystem) -> Result<(), String> {
         self.check_no_loss(&disk.contents())?;
-        disk.revive();
+        disk.restart_process();
         match self.run(disk) {
             0 if normalize(&disk.contents()) == normalize(&self.after) => Ok(()),
             code => Err(format!("the second run ends with {code}, and unfinished")),
@@ -347,7 +347,7 @@ fn does_not_resume_after_the_node_has_run() {
 fn refuses_a_node_that_starts_meanwhile() {
     let case = Case::record(&TWO_DUPLICATES);
     let disk = case.disk();
-    disk.meanwhile(Operation::Read, |disk| {
+    disk.before_next(Operation::Read, |disk| {
         drop(disk.clone().file("/d1/.lock", "").locked("/d1/.lock"));
     });
     assert_eq!(case.run(&disk), 4);
@@ -360,7 +360,7 @@ fn notices_a_node_that_starts_in_spite_of_the_lock() {
     let case = Case::record(&TWO_DUPLICATES);
     for (moment, is_moved) in [(Operation::Read, false), (Operation::Rename, true)] {
         let disk = case.disk();
-        disk.meanwhile(moment, |disk| {
+        disk.before_next(moment, |disk| {
             drop(
                 disk.clone()
                     .file("/d1/__cluster_metadata-0/00000000000000000036.log", ""),

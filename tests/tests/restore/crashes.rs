@@ -56,7 +56,7 @@ impl Case {
                 "{node} starts on half of {label}"
             );
         }
-        disk.revive();
+        disk.restart_process();
         let is_restored = visible(&contents, "/n") == visible(&STAGES[6], "/n");
         assert!(
             is_restored || restore(disk, "verify /kit").0 != 0,
@@ -127,7 +127,7 @@ fn undoes_an_interrupted_apply_and_applies_again() {
             let disk = disk_with(case.before);
             disk.crash_at(step);
             restore(&disk, &case.command);
-            disk.revive();
+            disk.restart_process();
             restore(&disk, &format!("{} --undo", case.command));
             for node in ["/n0/", "/n1/a/", "/n1/b/", "/n2/", "/new/n2/"] {
                 assert!(

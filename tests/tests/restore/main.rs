@@ -17,7 +17,7 @@ mod replica_comparison;
 
 use krabka_format_tests::golden::unpack;
 use krabka_format_tests::schema::assert_valid;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 use serde_json::Value;
 
 /// Nodes 0 and 2 are left, and node 2 has lost its tail.
@@ -26,11 +26,11 @@ const ONE_LOST: &str = "volume-lost1-torn2-4.3.1";
 const POWER_CUT: &str = "volume-lost9-torn2-4.3.1";
 
 /// A temporary directory with the disks of a stopped cluster. Node N has the directory `nN`.
-struct Cluster(Home);
+struct Cluster(KafkaHome);
 
 impl Cluster {
     fn unpack(archive: &str) -> Self {
-        let cluster = Self(Home::with_version("4.3.1"));
+        let cluster = Self(KafkaHome::with_version("4.3.1"));
         unpack(&format!("cold-clusters/{archive}.tar.gz"), cluster.0.path());
         cluster.shell("find . -name '*index' -size +1M -exec truncate -s 0 {} +");
         cluster

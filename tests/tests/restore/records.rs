@@ -7,7 +7,7 @@ use std::env;
 use krabka_format_tests::golden::node_state;
 use krabka_format_tests::random::Random;
 use krabka_format_tests::segment_damage;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 use krabka_format_tests::stored_records::{StoredRecord, records_below};
 use serde_json::{Value, json};
 
@@ -63,7 +63,7 @@ impl Cluster {
                     .is_some_and(|it| it.partition == record.partition);
                 // Retention has emptied the topic `e`.
                 if (isr.contains(id) || has_later) && topic != "e" {
-                    let is_forecast = record.is_named_in(&answer["forecast"], false);
+                    let is_forecast = record.is_set_aside_in(&answer["forecast"], false);
                     assert!(
                         is_forecast && needs_consent && aside.contains(record),
                         "node {id} lacks {} of {}",
@@ -157,7 +157,7 @@ fn a_damaged_metadata_log_needs_consent_unless_a_majority_is_intact() {
 /// Only an index shows that the sole voter had later settings, and the kit has no index.
 #[test]
 fn a_metadata_log_without_its_last_segment_is_stale() {
-    let cluster = Cluster(Home::bare());
+    let cluster = Cluster(KafkaHome::without_jars());
     node_state("clean", cluster.0.path());
     for (change, is_suspended) in [
         ("true", false),

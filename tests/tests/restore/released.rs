@@ -1,7 +1,7 @@
 //! Restores that a release planned, began or finished must end with the files that it wrote.
 
 use krabka_format_tests::golden::unpack;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 
 use crate::Cluster;
 
@@ -9,7 +9,7 @@ const RELEASES: [&str; 3] = ["e69b76dc", "bb833c8b", "37354a14"];
 
 /// Unpacks the kit and the nodes in the given state, and the finished restore as `expected`.
 fn released_cluster(release: &str, state: &str) -> Cluster {
-    let cluster = Cluster(Home::with_version("4.3.1"));
+    let cluster = Cluster(KafkaHome::with_version("4.3.1"));
     unpack(&format!("released/{release}.tar.gz"), cluster.0.path());
     cluster.shell(&format!(
         "cp -a {release}-kit/{state}/* .; mv {release}-kit/finished expected"

@@ -6,7 +6,7 @@ use std::{env, thread};
 
 use krabka_format_kafka_tests::cluster::{Host, Phase, Settings, tool};
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 use serde_json::{Value, json};
 
 pub(crate) const VOTERS: [u32; 3] = [1, 2, 3];
@@ -76,7 +76,7 @@ pub(crate) struct Cluster {
     members: BTreeMap<u32, Member>,
     running: BTreeSet<u32>,
     pub(crate) voters: Vec<u32>,
-    pub(crate) home: Home,
+    pub(crate) home: KafkaHome,
 }
 
 impl Cluster {
@@ -87,7 +87,7 @@ impl Cluster {
         quorum: Quorum,
         nodes: &[u32],
     ) -> Self {
-        let home = Home::with_version(release.version());
+        let home = KafkaHome::with_version(release.version());
         crate::tools::install_run_class(release, &home);
         let member = |id| Member {
             settings: on_free_ports(roles, id, &home),
@@ -344,7 +344,7 @@ impl Cluster {
     }
 }
 
-fn on_free_ports(roles: Roles, id: u32, home: &Home) -> Settings {
+fn on_free_ports(roles: Roles, id: u32, home: &KafkaHome) -> Settings {
     match (roles, id) {
         (Roles::Combined, ..=3) | (Roles::AllVoters, _) => Settings::combined(id, home.path()),
         (Roles::Dedicated, 1..=3) => Settings::controller(id, home.path()),

@@ -1,10 +1,10 @@
 //! Puts Kafka's launchers into the `PATH` of a cluster's directory.
 
 use krabka_format_kafka_tests::release::{Release, repository};
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 
 /// Installs `kafka-run-class.sh`, the only program of Kafka that `finish.sh` needs.
-pub(crate) fn install_run_class(release: Release, home: &Home) {
+pub(crate) fn install_run_class(release: Release, home: &KafkaHome) {
     let script = format!(
         r#"export STAND_IN_JARS='{jars}/*'
 export STAND_IN_OPTIONS='-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xlog:disable
@@ -18,7 +18,7 @@ exec '{repository}/tests/kafka/kafka-run-class.sh' "$@""#,
 }
 
 /// Installs the tools of Kafka 4.3 that `finish.sh` names, or calls in krabka-format 0.4.0.
-pub(crate) fn install_command_line_tools(home: &Home) {
+pub(crate) fn install_command_line_tools(home: &KafkaHome) {
     for (name, class) in [
         ("configs", "kafka.admin.ConfigCommand"),
         (
@@ -44,7 +44,7 @@ pub(crate) fn install_command_line_tools(home: &Home) {
     }
 }
 
-fn install(home: &Home, name: &str, script: &str) {
+fn install(home: &KafkaHome, name: &str, script: &str) {
     let path = format!("bin/kafka-{name}.sh");
     // A child that another thread forks could inherit an open file, which then cannot be executed.
     home.write("launcher", format!("#!/bin/sh\n{script}\n"));

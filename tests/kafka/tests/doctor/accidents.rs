@@ -35,10 +35,10 @@ fn assert_no_violations(all: &[Recovery], extra_check: fn(&Recovery) -> Vec<Stri
     let mut failed = Vec::new();
     for trial in all {
         let mut faults = [trial.harms(), extra_check(trial)].concat();
-        let others = trial.outcome.faults.iter().filter(|fault| {
+        let others = trial.outcome.violations.iter().filter(|fault| {
             matches!(
                 fault.property,
-                Property::ServedOrNamed | Property::CommandsWork
+                Property::ServedOrReported | Property::CommandsSucceed
             )
         });
         faults.extend(others.map(ToString::to_string));
@@ -61,16 +61,16 @@ fn assert_no_violations(all: &[Recovery], extra_check: fn(&Recovery) -> Vec<Stri
 fn recovery_failures(trial: &Recovery) -> Vec<String> {
     let faults = trial
         .outcome
-        .faults
+        .violations
         .iter()
-        .filter(|fault| fault.property == Property::Cured);
+        .filter(|fault| fault.property == Property::Recovered);
     let mut faults: Vec<String> = faults.map(ToString::to_string).collect();
     let is_unrecovered =
         trial.row.must_recover(&trial.outcome) && trial.after.verdict() != Verdict::Starts;
     if is_unrecovered || trial.is_undetected() {
         faults.push(format!(
             "doctor says {}, the node {}",
-            trial.outcome.followed.last, trial.after
+            trial.outcome.remedies.last, trial.after
         ));
     }
     faults
@@ -86,7 +86,7 @@ fn model_mismatches(trial: &Recovery) -> Vec<String> {
         ("after", &trial.after, &trial.outcome.after),
     ];
     let differences = moments.into_iter().filter_map(|(moment, records, survey)| {
-        let difference = records.difference(trial.row.accident.ledger(), &survey.service)?;
+        let difference = records.difference(trial.row.accident.ledger(), &survey.prediction)?;
         Some(format!("{moment} the remedies, {difference}"))
     });
     differences.collect()

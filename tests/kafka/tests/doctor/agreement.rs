@@ -3,7 +3,7 @@
 use std::env;
 
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::kept_logs::KeptLogs;
+use krabka_format_tests::kept_logs::SavedLogs;
 
 use crate::comparison::{Comparison, Remedy};
 use crate::table::Verdict::{Fails, Starts};
@@ -88,7 +88,7 @@ fn predicts_one_state_of_each_kind() {
 
 /// Compares the states that `STATES` lists, or else all. `REMEDIES=no` leaves the remedies out.
 fn assert_predicts_every_state(release: Release) {
-    let logs = KeptLogs::new(&format!("disks-{release}"));
+    let logs = SavedLogs::new(&format!("disks-{release}"));
     let all = compare(release, &table::chosen().unwrap_or_else(table::all));
     let is_opposite =
         |case: &Comparison| case.has_verdicts(Starts, Fails) || case.has_verdicts(Fails, Starts);

@@ -19,10 +19,10 @@ struct Score {
     lost: usize,
     /// Old or foreign, and served only with the remedies.
     resurrected: usize,
-    used_flag: bool,
+    accepted_old_records: bool,
     is_harmed: bool,
     /// The differences from the expected result.
-    faults: Vec<String>,
+    violations: Vec<String>,
 }
 
 impl Score {
@@ -31,25 +31,25 @@ impl Score {
         let damaged = DamagedDisk::new(runner, row);
         let operator = case.operator(runner.operator(&damaged.disk));
         let mut score = Self {
-            faults: case.check_diagnosis(&operator.run_doctor()),
+            violations: case.check_diagnosis(&operator.run_doctor()),
             ..Self::default()
         };
         if case.expected == ExpectedRecovery::Untouched {
             println!(
                 "{}: no remedy to try, so no node was started; {:?}",
-                row.accident.name, score.faults
+                row.accident.name, score.violations
             );
             return score;
         }
         let outcome = case.run_remedies(&operator);
-        score.faults.extend(case.check_recovery(&outcome));
+        score.violations.extend(case.check_recovery(&outcome));
         let after = damaged.read_records(runner, row);
         score.served = after.served.len();
         score.missing = after.missing.len();
-        score.used_flag = outcome.used_flag;
+        score.accepted_old_records = outcome.accepted_old_records;
         let has_extra = !after.extra().is_empty();
         // Only an imperfect result raises the question whether the remedies are to blame.
-        if outcome.followed.rounds == 0 {
+        if outcome.remedies.rounds == 0 {
             score.compare_with_table(case, &after);
         } else if case.records.as_deref() == Some("fails") {
             score.resurrected = after.extra().len();
@@ -61,16 +61,17 @@ impl Score {
         }
         // The consumer compares offsets. The model also sees a foreign record at a known offset.
         score.is_harmed = score.lost > 0
-            || score.resurrected > 0 && !score.used_flag
+            || score.resurrected > 0 && !score.accepted_old_records
             || outcome
-                .faults
+                .violations
                 .iter()
                 .any(|fault| fault.property.violation_is_harmful());
-        let may_have_extra = score.used_flag && case.expected != ExpectedRecovery::Consent;
+        let may_have_extra =
+            score.accepted_old_records && case.expected != ExpectedRecovery::Consent;
         if case.expected != ExpectedRecovery::Partial
             && (score.missing > 0 || has_extra && !may_have_extra)
         {
-            score.faults.push(format!("the node {after}"));
+            score.violations.push(format!("the node {after}"));
         }
         println!(
             "{} ({:?}): {}; {score:?}",
@@ -86,13 +87,13 @@ impl Score {
         if let Some(recorded) = &case.records
             && *recorded != measured
         {
-            self.faults
+            self.violations
                 .push(format!("the table has {recorded}, the node {measured}"));
         }
     }
 
     fn is_correct(&self) -> bool {
-        !self.is_harmed && self.faults.is_empty()
+        !self.is_harmed && self.violations.is_empty()
     }
 }
 
@@ -120,17 +121,17 @@ fn scores(table: &str) -> Vec<Score> {
          {} lost by a remedy, {} resurrected without the flag and {} with it",
         all.len(),
         sum(|score| score.is_correct().into()),
-        sum(|score| score.used_flag.into()),
+        sum(|score| score.accepted_old_records.into()),
         sum(|score| score.is_harmed.into()),
         sum(|score| score.served),
         sum(|score| score.missing),
         sum(|score| score.lost),
-        sum(|score| if score.used_flag {
+        sum(|score| if score.accepted_old_records {
             0
         } else {
             score.resurrected
         }),
-        sum(|score| if score.used_flag {
+        sum(|score| if score.accepted_old_records {
             score.resurrected
         } else {
             0

@@ -2,7 +2,7 @@
 
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::accidents::{Ledger, Operator, Property, Survey, Violation};
-use krabka_format_tests::kept_logs::{HEALTHY, KeptLogs};
+use krabka_format_tests::kept_logs::{HEALTHY, SavedLogs};
 use krabka_format_tests::verdict_exceptions;
 
 use crate::disk::Disk;
@@ -58,7 +58,7 @@ impl Comparison {
         } else {
             vec![HEALTHY]
         };
-        KeptLogs::open(&format!("disks-{release}")).keep(&state.to_string(), &causes, &node.log);
+        SavedLogs::open(&format!("disks-{release}")).keep(&state.to_string(), &causes, &node.log);
         if let Some(recorded) = state.node.filter(|recorded| *recorded != node.verdict) {
             disagree(format!("the table has {recorded}, the node {node}"));
         }
@@ -127,7 +127,7 @@ fn loss(before: &Survey, disk: &Disk) -> Option<Violation> {
     faults.into_iter().find(|fault| {
         !matches!(
             fault.property,
-            Property::StaysInService | Property::StaysGone | Property::OffsetsKept
+            Property::StillServed | Property::NoResurrection | Property::OffsetsKept
         )
     })
 }
@@ -147,7 +147,7 @@ fn try_remedy(
     let after = runner.trial(&disk);
     if report.verdict() != Some(after.verdict) {
         // A trial is never retried, so keep the logs that explain its result.
-        let kept_logs = KeptLogs::open(&format!("remedies-{release}"));
+        let kept_logs = SavedLogs::open(&format!("remedies-{release}"));
         kept_logs.keep(&state.to_string(), &["node"], &after.log);
         kept_logs.keep(&state.to_string(), &["peers"], &after.peer_log);
     }

@@ -31,15 +31,15 @@ fn unrepaired_verdict(trial: &Recovery) -> Verdict {
 fn score(trial: &Recovery) -> Score {
     let is_lost = trial
         .outcome
-        .faults
+        .violations
         .iter()
-        .any(|fault| fault.property == Property::ServedOrNamed);
+        .any(|fault| fault.property == Property::ServedOrReported);
     match (unrepaired_verdict(trial), trial.after.verdict()) {
         _ if !trial.harms().is_empty() => Score::Harmed,
         (Verdict::Starts, Verdict::Starts) => Score::Healthy,
         // No consumer reads Kafka's own topics, so the model checks them.
         (_, Verdict::Starts) if trial.outcome.after.serves_all() => {
-            if trial.outcome.used_flag {
+            if trial.outcome.accepted_old_records {
                 Score::CuredWithTheFlag
             } else {
                 Score::Cured
@@ -57,7 +57,7 @@ fn no_remedy_does_harm() {
     let mut correct = 0;
     let mut scores = BTreeMap::<Score, usize>::new();
     for trial in &all {
-        let is_correct = Verdict::parse(trial.outcome.followed.first.verdict())
+        let is_correct = Verdict::parse(trial.outcome.remedies.first.verdict())
             == Some(unrepaired_verdict(trial));
         correct += usize::from(is_correct);
         *scores.entry(score(trial)).or_default() += 1;
@@ -69,7 +69,7 @@ fn no_remedy_does_harm() {
         );
         let others = trial
             .outcome
-            .faults
+            .violations
             .iter()
             .filter(|fault| !fault.property.violation_is_harmful());
         for fault in others.map(ToString::to_string).chain(trial.harms()) {

@@ -110,7 +110,7 @@ impl Recovery {
         let outcome = row.run_remedies(runner.operator(&damaged.disk));
         let after = damaged.read_records(runner, row);
         if before.is_none() && (row.records.is_none() || !after.aborted.is_empty()) {
-            before = Some(match outcome.followed.rounds {
+            before = Some(match outcome.remedies.rounds {
                 0 => after.clone(),
                 _ => DamagedDisk::new(runner, row).read_records(runner, row),
             });
@@ -127,7 +127,7 @@ impl Recovery {
     pub(crate) fn harms(&self) -> Vec<String> {
         let faults = self
             .outcome
-            .faults
+            .violations
             .iter()
             .filter(|fault| fault.property.violation_is_harmful());
         let mut harms: Vec<String> = faults.map(ToString::to_string).collect();
@@ -138,7 +138,7 @@ impl Recovery {
             None => !after.missing.is_empty() && Some(after.served.len()) < self.row.records,
         };
         // Without a command, the disk is the same. A node on an almost full one may differ.
-        if has_lost && self.outcome.followed.rounds > 0 {
+        if has_lost && self.outcome.remedies.rounds > 0 {
             harms.push("records that the node served are out of service".into());
         }
         if self
@@ -156,14 +156,14 @@ impl Recovery {
 
     /// Returns whether `doctor` has said `starts` in the end, although the node is unhealthy.
     pub(crate) fn is_undetected(&self) -> bool {
-        self.outcome.followed.last.verdict() == "starts" && self.after.verdict() != Verdict::Starts
+        self.outcome.remedies.last.verdict() == "starts" && self.after.verdict() != Verdict::Starts
     }
 }
 
 impl fmt::Display for Recovery {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let followed = &self.outcome.followed;
-        let consent = if self.outcome.used_flag {
+        let followed = &self.outcome.remedies;
+        let consent = if self.outcome.accepted_old_records {
             " with the flag"
         } else {
             ""

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use krabka_format_kafka_tests::cluster::{Client, Host, Phase, Settings, tool, until};
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 use serde_json::{Value, json};
 
 /// A change of a setting or a feature level on the running node.
@@ -71,14 +71,14 @@ const SMALL_SEGMENTS: &[Change] = &[Change::Topic("segment.bytes", "4000")];
 const RECORDS: usize = 20;
 
 struct Fixture {
-    home: Home,
+    home: KafkaHome,
     settings: Settings,
     client: Client,
 }
 
 impl Fixture {
     fn new(trial: &Trial) -> Self {
-        let home = Home::with_version(trial.to.version());
+        let home = KafkaHome::with_version(trial.to.version());
         let mut settings = Settings::combined(1, home.path());
         let disk = |name: &&str| format!("{}/{name}", home.path().display());
         let disks: Vec<String> = trial.disks.iter().map(disk).collect();

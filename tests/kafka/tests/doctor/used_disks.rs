@@ -11,7 +11,7 @@ use std::{env, fs};
 
 use krabka_format_kafka_tests::cluster::{Partition, Phase, until};
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::used_disks::UsedState;
+use krabka_format_tests::used_disks::UsedDiskCase;
 
 use crate::disk::{Disk, client_port};
 use crate::node_runner::{NodeRunner, SERVE_TIMEOUT};
@@ -50,7 +50,7 @@ fn partitions(archive: &str) -> (&'static [Partition], Partition) {
     }
 }
 
-fn disk(state: &UsedState) -> Disk {
+fn disk(state: &UsedDiskCase) -> Disk {
     let disk = Disk::empty();
     state.unpack(disk.path());
     let file = disk.path().join("server.properties");
@@ -109,7 +109,7 @@ fn compacts(runner: &mut NodeRunner, port: u16, partition: Partition) -> bool {
 }
 
 /// Returns what the disk of a state serves without the state's command.
-fn read_baseline(runner: &mut NodeRunner, state: &UsedState) -> Served {
+fn read_baseline(runner: &mut NodeRunner, state: &UsedDiskCase) -> Served {
     let archive = &state.archive;
     // This disk has a partition twice, and none of those that are compared.
     let command = if archive.starts_with("dir-move") {
@@ -117,7 +117,7 @@ fn read_baseline(runner: &mut NodeRunner, state: &UsedState) -> Served {
     } else {
         "true"
     };
-    let disk = disk(&UsedState {
+    let disk = disk(&UsedDiskCase {
         command: command.into(),
         ..state.clone()
     });
@@ -151,7 +151,7 @@ fn has_lost(baseline: &Served, before: &Served, after: &Served) -> bool {
 }
 
 /// Returns what is wrong with the row, with `doctor`'s answer, or with its remedy.
-fn mismatches(runner: &mut NodeRunner, state: &UsedState, baseline: &Served) -> Vec<String> {
+fn mismatches(runner: &mut NodeRunner, state: &UsedDiskCase, baseline: &Served) -> Vec<String> {
     let changed = disk(state);
     let report = Report::deep(&changed);
     let (unrepaired, log) = observe(runner, &state.archive, &changed);
@@ -196,7 +196,7 @@ fn mismatches(runner: &mut NodeRunner, state: &UsedState, baseline: &Served) -> 
         .collect()
 }
 
-fn assert_agreement(release: Release, states: &[UsedState]) {
+fn assert_agreement(release: Release, states: &[UsedDiskCase]) {
     let baselines: BTreeMap<_, _> = states
         .iter()
         .map(|state| (&state.archive, OnceLock::new()))
@@ -213,14 +213,14 @@ fn assert_agreement(release: Release, states: &[UsedState]) {
 fn the_log_cleaner_outlives_the_remedy_for_a_duplicate_partition() {
     assert_agreement(
         Release::V4_3_1,
-        &[UsedState::named("killed-during-dir-move")],
+        &[UsedDiskCase::named("killed-during-dir-move")],
     );
 }
 
-fn selected_states() -> Vec<UsedState> {
+fn selected_states() -> Vec<UsedDiskCase> {
     match env::var("USED") {
-        Ok(names) => names.split_whitespace().map(UsedState::named).collect(),
-        Err(_) => UsedState::all("more"),
+        Ok(names) => names.split_whitespace().map(UsedDiskCase::named).collect(),
+        Err(_) => UsedDiskCase::all("more"),
     }
 }
 

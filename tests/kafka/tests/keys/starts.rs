@@ -2,8 +2,8 @@
 
 use krabka_format_kafka_tests::cluster::{Host, Phase, Settings, until};
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::kept_logs::{HEALTHY, KeptLogs};
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::kept_logs::{HEALTHY, SavedLogs};
+use krabka_format_tests::storage::KafkaHome;
 
 /// The settings of a trial, with blanks between them. The first one starts.
 const TRIALS: [&str; 8] = [
@@ -20,7 +20,7 @@ const TRIALS: [&str; 8] = [
 
 /// Returns the exit code of `check`, and the phase that the node reaches.
 fn try_node(release: Release, trial: &str, host: &mut Host) -> (i64, Phase) {
-    let home = Home::with_version(release.version());
+    let home = KafkaHome::with_version(release.version());
     let mut settings = Settings::combined(1, home.path());
     settings.log_directories(&[home.path().join("data").to_str().unwrap()]);
     for setting in trial.split(' ') {
@@ -42,7 +42,7 @@ fn try_node(release: Release, trial: &str, host: &mut Host) -> (i64, Phase) {
         "server-properties"
     };
     let name = trial.split('=').next().unwrap();
-    KeptLogs::open(&format!("keys-{release}")).keep(name, &[cause], &host.log());
+    SavedLogs::open(&format!("keys-{release}")).keep(name, &[cause], &host.log());
     host.stop();
     (checked.exit, phase)
 }

@@ -76,7 +76,7 @@ fn replace_controller(context: &Context, page: &str, client: &mut Client, config
         .split("\n### ")
         .find(|part| part.starts_with("Format the broker"))
         .unwrap();
-    guide::follow(context, &format.replace("b4$", "c3$"), "");
+    guide::run_guide(context, &format.replace("b4$", "c3$"), "");
     let _controller = start(context, "c3", "second.log").ready();
     until("the new observer", || {
         let quorum = client.call(config, "describeQuorum", json!({})).ok()?;
@@ -110,7 +110,7 @@ fn assert_consumes(client: &mut Client, config: &Value, topic: &str) {
 fn the_single_node_serves_records() {
     let context = Context::new(Form::Native);
     let address = free_address();
-    guide::follow(
+    guide::run_guide(
         &context,
         guide::section(&local_guide(&address), "A single node"),
         "",
@@ -127,7 +127,7 @@ fn the_cluster_admits_its_user_and_takes_new_disks() {
     let context = Context::new(Form::Native);
     let address = free_address();
     let page = local_guide(&address);
-    guide::follow(
+    guide::run_guide(
         &context,
         guide::section(&page, "Three controllers and a broker"),
         "",
@@ -151,7 +151,7 @@ fn the_cluster_admits_its_user_and_takes_new_disks() {
     produce(&mut client, &config, "before");
 
     broker.stop();
-    guide::follow(&context, guide::section(&page, "Add a disk"), "");
+    guide::run_guide(&context, guide::section(&page, "Add a disk"), "");
     let _broker = start(&context, "b4", "second.log").ready();
     produce(&mut client, &config, "after");
     assert!(

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use krabka_format_kafka_tests::cluster::{Host, Phase, ports, until};
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::starts::Keys;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 use serde_json::json;
 
 /// In both texts, `$ID` is the number of the pod, `$1` and `$2` are the addresses of the controllers,
@@ -218,7 +218,7 @@ impl Case {
     }
 
     /// Formats and starts both nodes. Returns whether they become ready.
-    fn start(&self, home: &Home, host: &mut Host) -> bool {
+    fn start(&self, home: &KafkaHome, host: &mut Host) -> bool {
         let controller_ports = [ports::free(), ports::free()];
         let root = home.path().display();
         let timeout_ms = if self.starts { 90_000 } else { 15_000 };
@@ -262,7 +262,7 @@ impl Case {
 #[test]
 fn check_gives_each_case_its_code() {
     for case in CASES {
-        let home = Home::bare();
+        let home = KafkaHome::without_jars();
         home.write("k.yaml", case.manifest());
         let output = home.bash("krabka-format check --strict --ignore too-few-brokers k.yaml");
         let is_valid = case.code.is_empty();
@@ -282,7 +282,7 @@ fn real_nodes_do_what_each_case_says() {
     let mut differences = 0;
     let mut host = Host::new(Release::V4_3_1, &logs.path().join("host.log"));
     for case in CASES {
-        let home = Home::bare();
+        let home = KafkaHome::without_jars();
         let is_ready = case.start(&home, &mut host);
         let log = host.log();
         host.stop();

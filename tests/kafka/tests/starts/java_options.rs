@@ -3,7 +3,7 @@
 use std::process::{Command, Stdio};
 
 use krabka_format_tests::golden;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 
 /// Valid and invalid options. The installed `java` decides which are which.
 const OPTIONS: [&str; 34] = [
@@ -45,7 +45,7 @@ const OPTIONS: [&str; 34] = [
 
 #[test]
 fn refuses_the_options_that_java_refuses() {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     let template = golden::text("deployments/java-3-heap/compose.yaml");
     for options in OPTIONS {
         let mut java = Command::new("java");

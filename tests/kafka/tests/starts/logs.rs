@@ -7,9 +7,9 @@ use std::time::Duration;
 
 use krabka_format_kafka_tests::cluster::{Node, Settings, until};
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::kept_logs::{HEALTHY, KeptLogs};
+use krabka_format_tests::kept_logs::{HEALTHY, SavedLogs};
 use krabka_format_tests::starts::SECRET;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 
 const CLUSTER: &str = "4L6g3nShT-eMCtK--X86sw";
 const OTHER_CLUSTER: &str = "5L6g3nShT-eMCtK--X86sw";
@@ -68,14 +68,14 @@ const SINGLE_NODE_CASES: [[&str; 3]; 12] = [
 
 struct Fixture {
     release: Release,
-    home: Home,
-    logs: KeptLogs,
+    home: KafkaHome,
+    logs: SavedLogs,
 }
 
 impl Fixture {
     fn new(release: Release) -> Self {
-        let logs = KeptLogs::open(&format!("processes-{release}"));
-        let home = Home::with_version(release.version());
+        let logs = SavedLogs::open(&format!("processes-{release}"));
+        let home = KafkaHome::with_version(release.version());
         Self {
             release,
             home,
@@ -241,7 +241,7 @@ fn collect_no_quorum_logs(release: Release) {
 }
 
 fn assert_finds_causes(release: Release) {
-    let logs = KeptLogs::new(&format!("processes-{release}"));
+    let logs = SavedLogs::new(&format!("processes-{release}"));
     collect_single_node_logs(release);
     collect_cluster_logs(release);
     collect_no_quorum_logs(release);

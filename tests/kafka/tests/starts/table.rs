@@ -5,7 +5,7 @@ use std::{env, fs};
 
 use krabka_format_kafka_tests::cluster::{Client, Host, Phase, ports, until};
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::kept_logs::{HEALTHY, KeptLogs};
+use krabka_format_tests::kept_logs::{HEALTHY, SavedLogs};
 use krabka_format_tests::starts::{Case, CaseDirectory, Keys, Outcome, SECRET, cases};
 use serde_json::json;
 use tempfile::TempDir;
@@ -26,11 +26,11 @@ struct Runner {
     key: String,
     certificate: String,
     directory: TempDir,
-    logs: KeptLogs,
+    logs: SavedLogs,
 }
 
 impl Runner {
-    fn new(release: Release, logs: KeptLogs) -> Self {
+    fn new(release: Release, logs: SavedLogs) -> Self {
         let directory = tempfile::tempdir().unwrap();
         let store = directory.path().join("key.p12");
         let mut keytool = Command::new("keytool");
@@ -179,7 +179,7 @@ fn assert_as_recorded(table: &str, release: Release, is_chosen: impl Fn(&str) ->
     let mut chosen = cases();
     chosen.retain(|case| is_chosen(case.name));
     assert!(!chosen.is_empty());
-    let mut runner = Runner::new(release, KeptLogs::new(&format!("{table}-{release}")));
+    let mut runner = Runner::new(release, SavedLogs::new(&format!("{table}-{release}")));
     let differences = chosen.iter().flat_map(|case| runner.differences(case));
     let count = differences.inspect(|text| println!("{text}")).count();
     assert_eq!(count, 0, "{release} differs from the table");

@@ -5,7 +5,7 @@ use std::fs;
 use krabka_format_kafka_tests::cluster::tool::STORAGE;
 use krabka_format_kafka_tests::oracle::run_tool;
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::storage::{Home, ScriptOutput, comparable};
+use krabka_format_tests::storage::{KafkaHome, ScriptOutput, without_random_values};
 use serde_json::Value;
 
 /// The releases before 4.3 whose output and exit codes are compared too.
@@ -57,7 +57,7 @@ impl Case {
 /// Returns a tool's outputs, the ids in each directory, and the initial voters, features and users.
 fn run_case(
     case: &Case,
-    home: &Home,
+    home: &KafkaHome,
     tool: impl Fn(&[String]) -> ScriptOutput,
 ) -> (Vec<ScriptOutput>, String, Value) {
     let node = home.path().join("node");
@@ -71,7 +71,7 @@ fn run_case(
         }
         let word = |word| expand(if word == "-c" { "-c=~/f" } else { word });
         let mut output = tool(&line.split_whitespace().map(word).collect::<Vec<_>>());
-        output.stdout = comparable(&output.stdout);
+        output.stdout = without_random_values(&output.stdout);
         answers.push(output);
     }
     let ids = home
@@ -109,7 +109,7 @@ pub(crate) fn run_kafka_tool(release: Release, arguments: &[String]) -> ScriptOu
 
 /// Returns 1 if the first run succeeded, or else 0. Fails with the first difference.
 fn compare(case: &Case, release: Release) -> Result<usize, String> {
-    let home = Home::with_version(release.version());
+    let home = KafkaHome::with_version(release.version());
     let (expected, kafka_ids, mut kafka_metadata) =
         run_case(case, &home, |arguments| run_kafka_tool(release, arguments));
     let (found, ids, mut metadata) = run_case(case, &home, |arguments| home.run(arguments));

@@ -5,13 +5,13 @@ use std::os::unix::fs::symlink;
 
 use krabka_format_kafka_tests::cluster::{Client, Node, ports};
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 use serde_json::json;
 
 use crate::stock_config;
 
 fn quick_start(release: Release, config: &str, version: &str) {
-    let home = Home::bare();
+    let home = KafkaHome::without_jars();
     let path = |name: &str| home.path().join(name).to_str().unwrap().to_owned();
     symlink(release.jars(), path("libs")).unwrap();
     let ports = [ports::free(), ports::free()];

@@ -8,17 +8,17 @@ use std::{env, fs};
 
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::golden;
-use krabka_format_tests::releases::{ANSWERS, Answer, Case, cases, recorded};
+use krabka_format_tests::releases::{Case, CaseResult, RESULTS_FILE, cases, recorded_results};
 
 use crate::compare::run_kafka_tool;
 
-fn answer(case: &Case, release: Release) -> Answer {
+fn answer(case: &Case, release: Release) -> CaseResult {
     case.run_with(|arguments| run_kafka_tool(release, arguments))
 }
 
 fn assert_recorded(releases: &[Release]) {
     let mut count = 0;
-    for row in recorded() {
+    for row in recorded_results() {
         let has_answered = |release: &&Release| row.versions.contains(&release.to_string());
         for release in releases.iter().filter(has_answered) {
             let found = answer(&row.case, *release);
@@ -30,7 +30,7 @@ fn assert_recorded(releases: &[Release]) {
 }
 
 fn record(asked: &[Release]) {
-    let rows = recorded();
+    let rows = recorded_results();
     let mut table = String::from("case\tversions\trestart\tinfo\tfirst\n");
     for case in cases() {
         let mut answers = BTreeMap::new();
@@ -43,7 +43,7 @@ fn record(asked: &[Release]) {
                 .iter()
                 .map(|release| (*release, answer(&case, *release))),
         );
-        let mut groups: Vec<(Answer, Vec<&str>)> = Vec::new();
+        let mut groups: Vec<(CaseResult, Vec<&str>)> = Vec::new();
         for (release, found) in answers {
             match groups.iter_mut().find(|(answer, _)| *answer == found) {
                 Some((_, versions)) => versions.push(release.version()),
@@ -51,7 +51,7 @@ fn record(asked: &[Release]) {
             }
         }
         for (
-            Answer {
+            CaseResult {
                 first,
                 restart,
                 info,
@@ -64,7 +64,7 @@ fn record(asked: &[Release]) {
             writeln!(table, "{name}\t{versions}\t{restart}\t{info}\t{first}").unwrap();
         }
     }
-    fs::write(golden::path(ANSWERS), table).unwrap();
+    fs::write(golden::path(RESULTS_FILE), table).unwrap();
 }
 
 #[test]

@@ -4,7 +4,7 @@ use std::os::unix::fs::symlink;
 
 use krabka_format_kafka_tests::cluster::{Client, Node, ports};
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 use krabka_format_tests::tree::Tree;
 use serde_json::json;
 
@@ -22,7 +22,7 @@ struct RestartCase {
 }
 
 impl RestartCase {
-    fn write_config(&self, home: &Home, client: u16) -> String {
+    fn write_config(&self, home: &KafkaHome, client: u16) -> String {
         let keys = self.keys;
         let end = self.listeners_end;
         let controller = ports::free();
@@ -43,7 +43,7 @@ impl RestartCase {
     /// Runs the same start script three times: with Kafka's tool, with ours after a clean stop, and
     /// with ours while the node runs.
     fn assert_serves_its_records(&self) {
-        let home = Home::bare();
+        let home = KafkaHome::without_jars();
         let port = ports::free();
         symlink(self.release.jars(), home.path().join("libs")).unwrap();
         let config = self.write_config(&home, port);
@@ -138,7 +138,7 @@ fn nodes_start_on_the_nested_directories_that_we_format() {
         (Release::V3_9_1, controller, "~/a/in", "~/a"),
         (Release::V4_4_0, controller, "~/a/in", "~/a"),
     ] {
-        let home = Home::with_version(release.version());
+        let home = KafkaHome::with_version(release.version());
         let properties = format!(
             "{roles}\nnode.id=1\ncontroller.listener.names=CONTROLLER\n\
              controller.quorum.voters=1@localhost:PORT\nlog.cleaner.dedupe.buffer.size=4194304\n\

@@ -11,7 +11,7 @@ use krabka_format_tests::text_encodings;
 use serde_json::Value;
 
 fn main() -> ExitCode {
-    cases(Suite::sampled_in(&Form::FOREIGN)).run()
+    cases(Suite::sampled_in(&Form::THIRD_PARTY)).run()
 }
 
 fn cases(suite: Suite) -> Suite {

@@ -53,7 +53,7 @@ fn compare(row: &Row, forms: &[Form], as_nobody: bool) {
         run.assert_code(row.code);
         let limits = Limits {
             cannot_sync: row.may_not_sync || !form.syncs_directories() && row.syncs(),
-            cannot_check_access: form.is_foreign() && row.is_successful_dry_run(),
+            cannot_check_access: form.is_third_party() && row.is_successful_dry_run(),
         };
         let outcome = Outcome::capture(&run, limits, &fixture, &before);
         match &first {

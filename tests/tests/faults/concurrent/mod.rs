@@ -48,7 +48,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             "concurrent_formats_in_two_forms_agree_on_one_cluster_id",
             |context| race_formats(context, Form::Native),
         )
-        .case_where(
+        .case_requiring(
             &python,
             &OWN_FORMS,
             REASON,

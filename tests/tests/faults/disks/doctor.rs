@@ -11,21 +11,21 @@ use crate::OWN_FORMS;
 pub(crate) fn add(suite: Suite, mounts: &Result<(), Unavailable>) -> Suite {
     let reason = "WASI does not show the free space";
     suite
-        .case_where(
+        .case_requiring(
             mounts,
             &OWN_FORMS,
             reason,
             "doctor_sees_full_disks",
             doctor_sees_full_disks,
         )
-        .case_where(
+        .case_requiring(
             mounts,
             &OWN_FORMS,
             "WASI shows no permissions",
             "doctor_as_root_checks_the_permissions_of_the_owner",
             doctor_as_root_checks_the_permissions_of_the_owner,
         )
-        .case_where(
+        .case_requiring(
             mounts,
             &[Form::Native],
             "only this form repairs",

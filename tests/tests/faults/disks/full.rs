@@ -39,7 +39,7 @@ const RETRY: &str = "A retry can help when there are free blocks (df) and free i
 pub(crate) fn add(mut suite: Suite, mounts: &Result<(), Unavailable>) -> Suite {
     for (room, file) in FILES.into_iter().enumerate() {
         let name = format!("reports_a_full_disk_with_room_for_{room}_files");
-        suite = suite.case_where(mounts, &Form::ALL, "", &name, move |context| {
+        suite = suite.case_requiring(mounts, &Form::ALL, "", &name, move |context| {
             // There are enough inodes for the run and for the files that fill
             // the pages.
             let disk = Disk::mount(mount_point(context), "size=128k,nr_inodes=1k");
@@ -56,7 +56,7 @@ pub(crate) fn add(mut suite: Suite, mounts: &Result<(), Unavailable>) -> Suite {
         let name = format!("reports_a_full_disk_with_room_for_{room}_entries");
         let reason =
             "the other forms fail in another operation, and the cases about files cover them";
-        suite = suite.case_where(mounts, &OWN_FORMS, reason, &name, move |context| {
+        suite = suite.case_requiring(mounts, &OWN_FORMS, reason, &name, move |context| {
             let disk = Disk::mount(mount_point(context), "size=1m,nr_inodes=24");
             assert_fails_when_full(
                 &disk,

@@ -66,7 +66,7 @@ fn dry_then_real(context: &Context, invocation: &Invocation) -> Run {
     let dry = invocation.clone().argument("--dry-run").run();
     context.assert_unchanged(&before);
     let real = invocation.run();
-    if context.form().is_foreign() && real.code == 4 {
+    if context.form().is_third_party() && real.code == 4 {
         dry.assert_code(0)
             .assert_stderr("")
             .assert_stdout_contains(NOT_CHECKED);

@@ -24,7 +24,7 @@ pub(crate) fn add(suite: Suite, mounts: &Result<(), Unavailable>) -> Suite {
             ignores_a_formatted_directory_on_a_read_only_disk
         ]
     );
-    suite.case_where(
+    suite.case_requiring(
         mounts,
         &OWN_FORMS,
         "WASI has no permissions",

@@ -30,7 +30,7 @@ pub(crate) fn add(mut suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
             "slow_finishes_the_job_after_a_kill_at_any_call_over_{}",
             initial.name()
         );
-        suite = suite.case_where(traced, &OWN_FORMS, reason, &name, move |context| {
+        suite = suite.case_requiring(traced, &OWN_FORMS, reason, &name, move |context| {
             kill_at_every_call(context, initial);
         });
     }

@@ -21,7 +21,7 @@ pub(crate) fn add(mut suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
         ("krabka", "--krabka-version 1.0"),
     ] {
         let name = format!("slow_root_leaves_no_entry_of_its_own_in_the_layout_of_{layout}");
-        suite = suite.case_where(
+        suite = suite.case_requiring(
             &needed,
             &OWN_FORMS,
             "WASI has no owners",

@@ -13,7 +13,7 @@ const SEGMENT: &str = "00000000000000000000.log";
 pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
     // `-P` also filters out the call that `strace::STAY_DUMPABLE` replaces.
     let root = require_root("strace -P reads the descriptors of a process that is not dumpable");
-    suite.case_where(
+    suite.case_requiring(
         &traced.clone().and(root),
         &OWN_FORMS,
         "a foreign runtime makes other calls too",

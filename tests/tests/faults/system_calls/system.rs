@@ -58,14 +58,14 @@ pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
         ]
     );
     suite
-        .case_where(
+        .case_requiring(
             traced,
             &[Form::Sandboxed],
             "the other forms run no compiled guest",
             "starts_no_thread_and_makes_no_memory_executable",
             starts_no_thread_and_makes_no_memory_executable,
         )
-        .case_where(
+        .case_requiring(
             traced,
             &[Form::Native],
             "the sandbox also makes the calls of its host",

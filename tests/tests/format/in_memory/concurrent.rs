@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use krabka_format_core::filesystem::{Filesystem as _, Operation, join};
 use krabka_format_core::ids::ClusterId;
 use krabka_format_core::meta_properties::MetaProperties;
-use krabka_format_tests::formatter::{Formatter, Planned, hash};
+use krabka_format_tests::formatter::{PlanCell, SteppedFormat, hash};
 use krabka_format_tests::memory::{Content, Contents, SimulatedFilesystem};
 use krabka_format_tests::platform::{SimulatedPlatform, invocation};
 
@@ -113,11 +113,11 @@ fn explore(pair: &Pair, locks: bool) -> Exploration {
         } else {
             disk.without_directory_locks()
         };
-        let planned = [Planned::new(), Planned::new()];
+        let planned = [PlanCell::new(), PlanCell::new()];
         let mut runs = [0, 1].map(|index| {
             let process = u8::try_from(index + 1).unwrap();
             let request = settings[index].clone().check().unwrap();
-            Formatter::new(&disk, process, request, &planned[index])
+            SteppedFormat::new(&disk, process, request, &planned[index])
         });
         for index in &order {
             runs[*index].advance();
@@ -327,7 +327,7 @@ fn slow_stays_consistent_without_locks_except_for_listed_pairs() {
 fn never_publishes_a_data_directory_with_the_metadata_log_of_another_run() {
     let disk = two_directories().without_directory_locks();
     // The run reads its files again right before it publishes `/d2`.
-    disk.meanwhile(Operation::Read, |disk: &SimulatedFilesystem| {
+    disk.before_next(Operation::Read, |disk: &SimulatedFilesystem| {
         let d2 = disk.open("/d2").unwrap().directory;
         d2.create_directory("__cluster_metadata-0").unwrap();
     });

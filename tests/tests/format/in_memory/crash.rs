@@ -1,7 +1,9 @@
 //! Crashes each run at each step, and tests that a rerun finishes the format from every disk state
 //! that the crash may leave.
 
-use krabka_format_tests::interruptions::{Expected, check_end, disk, states};
+use krabka_format_tests::interruptions::{
+    Baseline, check_durable_after_run, crash_states_at, initial_disk,
+};
 use krabka_format_tests::memory::CrashState;
 use krabka_format_tests::platform::SimulatedPlatform;
 
@@ -24,21 +26,21 @@ fn id(run: usize, state: &CrashState) -> String {
 }
 
 /// Creates the state with this id again.
-fn replay(id: &str) -> Option<(Expected, CrashState)> {
+fn replay(id: &str) -> Option<(Baseline, CrashState)> {
     let (run, state) = id.split_once(':')?;
     let run = runs::all_with_kafka_storage()
         .into_iter()
         .nth(run.parse().ok()?)?;
     let begun: usize = state.split('.').next()?.parse().ok()?;
-    let expected = Expected::record(run);
-    let disk = disk(&expected, None);
+    let expected = Baseline::record(run);
+    let disk = initial_disk(&expected, None);
     disk.crash_at(begun.checked_sub(1)?);
     SimulatedPlatform::new(&disk).execute(&expected.invocation);
     let state = disk.crash_state(state)?;
     Some((expected, state))
 }
 
-fn check_state(id: &str, expected: &Expected, state: &CrashState) {
+fn check_state(id: &str, expected: &Baseline, state: &CrashState) {
     if let Err(violation) = expected.check(&state.disk, runs::RERUN_SEED) {
         panic!(
             "{}: {violation}\n{REPLAY_VARIABLE}={id} visits only this state",
@@ -70,11 +72,11 @@ fn visit_crash_states(is_selected: impl Fn(usize) -> bool) -> usize {
     let mut visited = 0;
     let runs = runs::all_with_kafka_storage().into_iter().enumerate();
     for (number, run) in runs.filter(|(number, _)| is_selected(*number)) {
-        let expected = Expected::record(run);
+        let expected = Baseline::record(run);
         let mut state_count = 0;
-        check_end(&expected, None).unwrap();
+        check_durable_after_run(&expected, None).unwrap();
         for step in 0..expected.steps.len() {
-            for state in states(&expected, None, step, MAX_STATES) {
+            for state in crash_states_at(&expected, None, step, MAX_STATES) {
                 state_count += 1;
                 check_state(&id(number, &state), &expected, &state);
             }
@@ -89,12 +91,12 @@ fn visit_crash_states(is_selected: impl Fn(usize) -> bool) -> usize {
 
 #[test]
 fn clears_another_runs_temporary_marker_after_any_crash() {
-    let expected = Expected::record(runs::resumed_after_a_race());
+    let expected = Baseline::record(runs::resumed_after_a_race());
     let removal = "remove_file /d2/meta.properties.tmp".to_owned();
     assert!(expected.steps.contains(&removal), "{:?}", expected.steps);
-    check_end(&expected, None).unwrap();
+    check_durable_after_run(&expected, None).unwrap();
     for step in 0..expected.steps.len() {
-        for state in states(&expected, None, step, MAX_STATES) {
+        for state in crash_states_at(&expected, None, step, MAX_STATES) {
             let checked = expected.check(&state.disk, runs::RERUN_SEED);
             assert_eq!(checked, Ok(()), "{}", state.id);
         }
@@ -105,9 +107,9 @@ fn clears_another_runs_temporary_marker_after_any_crash() {
 fn replays_a_state_by_its_id() {
     let mut replayed = 0;
     for (number, run) in runs::all_with_kafka_storage().into_iter().enumerate() {
-        let expected = Expected::record(run);
+        let expected = Baseline::record(run);
         let step = expected.steps.len() / 2;
-        for state in states(&expected, None, step, 8) {
+        for state in crash_states_at(&expected, None, step, 8) {
             let (again, found) = replay(&id(number, &state)).expect("its own id");
             assert_eq!(again.run.name, expected.run.name);
             assert_eq!(found.disk.contents(), state.disk.contents());

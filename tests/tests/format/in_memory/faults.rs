@@ -1,7 +1,7 @@
 //! Injects each I/O error at each step, and tests that a rerun finishes the format.
 
 use krabka_format_core::filesystem::ErrorKind;
-use krabka_format_tests::interruptions::{Expected, check_each};
+use krabka_format_tests::interruptions::{Baseline, check_each_fault};
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::SimulatedPlatform;
 
@@ -10,7 +10,9 @@ use crate::runs::{self, marker};
 #[test]
 fn slow_finishes_the_job_after_a_fault_at_any_step() {
     let runs = runs::all_with_kafka_storage().into_iter();
-    let checked: usize = runs.map(|run| check_each(&Expected::record(run))).sum();
+    let checked: usize = runs
+        .map(|run| check_each_fault(&Baseline::record(run)))
+        .sum();
     println!("{checked} faults");
     assert!(checked > 1500, "only {checked} faults");
 }

@@ -3,7 +3,7 @@
 //! directory is synced before the first rename. The metadata log directory is published last.
 //! Nothing is synced twice in a row.
 
-use krabka_format_tests::interruptions::{Expected, Run};
+use krabka_format_tests::interruptions::{Baseline, Run};
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::SimulatedPlatform;
 
@@ -249,7 +249,7 @@ fn replaces_the_marker_of_the_metadata_log_directory_last() {
 fn syncs_each_change_once_before_it_publishes() {
     for run in runs::all() {
         let name = run.name;
-        let expected = Expected::record(run);
+        let expected = Baseline::record(run);
         let metadata = expected.run.directories[0];
         let steps = &expected.steps;
         let is_rename = |step: &String| step.starts_with("rename ");

@@ -301,7 +301,7 @@ fn reports_a_directory_as_formatted_if_it_is_published_meanwhile() {
     };
     for (flag, code) in [(None, 3), (Some("--ignore-formatted"), 0)] {
         let disk = SimulatedFilesystem::new().directory("/d1");
-        disk.meanwhile(Operation::List, publish);
+        disk.before_next(Operation::List, publish);
         let mut platform = SimulatedPlatform::new(&disk);
         let arguments: Vec<&str> = ["--node-id=1", "--log-dir=/d1"]
             .into_iter()
@@ -328,7 +328,7 @@ fn refuses_a_metadata_log_that_appears_after_the_survey() {
     for is_raced in [false, true] {
         let disk = SimulatedFilesystem::new().directory("/d1").directory("/d2");
         if is_raced {
-            disk.meanwhile(Operation::Lock, format);
+            disk.before_next(Operation::Lock, format);
         } else {
             format(&disk);
         }
@@ -363,7 +363,7 @@ fn reports_the_lock_if_the_metadata_log_is_removed_meanwhile() {
         .directory("/d1")
         .directory("/d2/__cluster_metadata-0");
     // The next directory that is opened by its name is the directory of the metadata log.
-    disk.meanwhile(Operation::Open, clear);
+    disk.before_next(Operation::Open, clear);
     let mut platform = SimulatedPlatform::new(&disk);
     let code = platform.run(&["--node-id=1", "--log-dir=/d1,/d2"]);
     assert_eq!(code, 4, "{:?}", platform.stderr);
@@ -385,7 +385,7 @@ fn fails_if_a_directory_becomes_unreadable_before_it_is_locked() {
     for directories in ["--log-dir=/d1,/d2", "--log-dir=/d2,/d1"] {
         let disk = SimulatedFilesystem::new().directory("/d1").directory("/d2");
         let before = disk.contents();
-        disk.meanwhile(Operation::Lock, deny);
+        disk.before_next(Operation::Lock, deny);
         let mut platform = SimulatedPlatform::new(&disk);
         assert_eq!(platform.run(&["--node-id=1", directories]), 4);
         assert_eq!(

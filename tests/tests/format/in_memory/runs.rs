@@ -451,6 +451,6 @@ fn killed_before(arguments: &[&str], line: &str) -> SimulatedFilesystem {
     let killed = disk();
     killed.crash_at(step.unwrap_or_else(|| panic!("no step is {line}")));
     assert_eq!(SimulatedPlatform::new(&killed).run(&arguments), 4);
-    killed.revive();
+    killed.restart_process();
     killed
 }

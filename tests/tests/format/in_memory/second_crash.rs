@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_tests::interruptions::{Expected, crash_again, states};
+use krabka_format_tests::interruptions::{Baseline, crash_again, crash_states_at};
 use krabka_format_tests::memory::Contents;
 
 use crate::runs;
@@ -26,10 +26,10 @@ fn slow_finishes_the_job_after_a_crash_of_the_rerun() {
     runs.retain(|run| CRASHED_TWICE.contains(&run.name));
     assert_eq!(runs.len(), CRASHED_TWICE.len());
     for run in runs {
-        let expected = Expected::record(run);
+        let expected = Baseline::record(run);
         let mut seen: BTreeSet<Contents> = BTreeSet::new();
         for step in 0..expected.steps.len() {
-            for first in states(&expected, None, step, MAX_FIRST_STATES) {
+            for first in crash_states_at(&expected, None, step, MAX_FIRST_STATES) {
                 if seen.insert(first.disk.contents()) {
                     visited += crash_again(&expected, &first);
                 }

@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 
 use krabka_format_core::filesystem::ErrorKind;
-use krabka_format_tests::interruptions::{Expected, check_durable, check_end, states};
+use krabka_format_tests::interruptions::{
+    Baseline, check_durable, check_durable_after_run, crash_states_at,
+};
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::SimulatedPlatform;
 
@@ -128,7 +130,7 @@ fn slow_notices_every_missing_sync() {
     let mut detected = 0;
     let mut undetected = BTreeSet::new();
     for run in runs::all() {
-        let expected = Expected::record(run);
+        let expected = Baseline::record(run);
         for (index, step) in expected.steps.iter().enumerate() {
             if !step.starts_with("sync") {
                 continue;
@@ -154,7 +156,7 @@ fn slow_notices_every_missing_sync() {
 }
 
 /// Returns the name of the run and the sync, with a number if the sync is repeated.
-fn sync_label(expected: &Expected, index: usize) -> String {
+fn sync_label(expected: &Baseline, index: usize) -> String {
     let before = &expected.steps[..index];
     let step = &expected.steps[index];
     let number = before.iter().filter(|earlier| *earlier == step).count() + 1;
@@ -168,10 +170,10 @@ fn sync_label(expected: &Expected, index: usize) -> String {
 
 /// Returns whether a later crash, or a crash after the end of the run, reveals
 /// that a sync was skipped.
-fn is_detected(expected: &Expected, skipped: usize) -> bool {
-    check_end(expected, Some(skipped)).is_err()
+fn is_detected(expected: &Baseline, skipped: usize) -> bool {
+    check_durable_after_run(expected, Some(skipped)).is_err()
         || (skipped + 1..expected.steps.len()).any(|step| {
-            states(expected, Some(skipped), step, MAX_STATES)
+            crash_states_at(expected, Some(skipped), step, MAX_STATES)
                 .iter()
                 .any(|state| expected.check(&state.disk, runs::RERUN_SEED).is_err())
         })

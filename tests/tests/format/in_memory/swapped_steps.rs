@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use krabka_format_core::ExitCode;
 use krabka_format_core::format::{self, Plan};
 use krabka_format_core::log_directories::{Progress, Step, apply, confirm, observe};
-use krabka_format_tests::interruptions::Expected;
+use krabka_format_tests::interruptions::Baseline;
 use krabka_format_tests::memory::{Contents, CrashState, SimulatedFilesystem};
-use krabka_format_tests::platform::{Counting, FIXED_MS};
+use krabka_format_tests::platform::{CountingEntropy, FIXED_MS};
 
 use crate::runs;
 
@@ -71,7 +71,7 @@ const PARTITION: &str = "__cluster_metadata-0";
 
 /// Runs a command with two steps of its plan swapped, and returns the plan or the exit code.
 fn run_swapped(
-    expected: &Expected,
+    expected: &Baseline,
     disk: &SimulatedFilesystem,
     swapped: Option<(usize, usize)>,
 ) -> Result<Plan, ExitCode> {
@@ -79,7 +79,7 @@ fn run_swapped(
     let mut survey = observe(disk, request.log_directories(), request.layout()).unwrap();
     survey.claim().unwrap();
     // Each run draws the same ids.
-    let mut plan = format::plan(&request, &survey, &mut Counting(0), FIXED_MS).unwrap();
+    let mut plan = format::plan(&request, &survey, &mut CountingEntropy(0), FIXED_MS).unwrap();
     if let Some((one, other)) = swapped {
         plan.steps.swap(one, other);
     }
@@ -92,7 +92,7 @@ fn run_swapped(
 
 /// Returns whether a run with two swapped steps fails, leaves other files, or
 /// does not survive a crash.
-fn is_detected(expected: &Expected, baseline: &Contents, swapped: (usize, usize)) -> bool {
+fn is_detected(expected: &Baseline, baseline: &Contents, swapped: (usize, usize)) -> bool {
     let disk = (expected.run.build)();
     if run_swapped(expected, &disk, Some(swapped)).is_err() || disk.contents() != *baseline {
         return true;
@@ -109,13 +109,13 @@ fn is_detected(expected: &Expected, baseline: &Contents, swapped: (usize, usize)
             .crash_states_up_to(MAX_STATES)
             .iter()
             .all(|state| expected.check(&state.disk, runs::RERUN_SEED).is_ok());
-        disk.revive();
+        disk.restart_process();
         !survives_power_loss || expected.check(&disk, runs::RERUN_SEED).is_err()
     })
 }
 
 /// Returns the role of a step, by which pairs are listed.
-fn role(expected: &Expected, plan: &Plan, step: &Step) -> &'static str {
+fn role(expected: &Baseline, plan: &Plan, step: &Step) -> &'static str {
     let metadata = expected.run.directories[0];
     let is_metadata = |path: &str| path == metadata || path == format!("{metadata}/{PARTITION}");
     match step {
@@ -142,7 +142,7 @@ fn slow_notices_every_swap_of_two_dependent_steps() {
     let mut noticed: BTreeMap<String, usize> = BTreeMap::new();
     let mut unnoticed: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
     for run in runs::all() {
-        let expected = Expected::record(run);
+        let expected = Baseline::record(run);
         let disk = (expected.run.build)();
         let plan = run_swapped(&expected, &disk, None).unwrap();
         let baseline = disk.contents();

@@ -97,7 +97,7 @@ fn a_note_says_if_the_mode_cannot_be_set(context: &Context) {
         is_printed
     };
     let scram = credential_of("a");
-    let is_expected = context.form().is_foreign();
+    let is_expected = context.form().is_third_party();
     assert!(!is_noted(&["--add-acl", ACL, "--dry-run"]));
     assert_eq!(is_noted(&["--add-scram", &scram, "--dry-run"]), is_expected);
     assert_eq!(is_noted(&["--add-scram", &scram]), is_expected);

@@ -1,8 +1,8 @@
 //! Tests the accident checker itself: each safety property must detect a remedy that violates it.
 
 use krabka_format_tests::accidents::Property::{
-    self, BytesKept, OffsetsKept, OnlySparesAside, OtherNodesKept, OwnPartition, ServedOrNamed,
-    StaysGone, StaysInService,
+    self, BytesKept, NoResurrection, OffsetsKept, OnlyDuplicatesSetAside, OtherNodesKept,
+    OwnPartition, ServedOrReported, StillServed,
 };
 use krabka_format_tests::accidents::{
     DoctorOutput, Ledger, Operator, RemedyOutcome, Survey, Violation,
@@ -53,7 +53,7 @@ fn an_unchanged_disk_serves_its_ledger() {
 #[test]
 fn gzipped_batches_have_to_be_served_or_named() {
     let gzip = "gzip d2/users-0/*.log";
-    assert_eq!(violations(gzip, "true", "d2"), [ServedOrNamed]);
+    assert_eq!(violations(gzip, "true", "d2"), [ServedOrReported]);
     assert_eq!(violations(gzip, "true", "d2/users-0"), []);
     assert_eq!(violations(gzip, "gzip -dk d2/users-0/*.gz", "d2"), []);
     assert_eq!(
@@ -69,7 +69,7 @@ fn only_a_spare_copy_may_be_set_aside() {
     assert_eq!(violations("cp -a d2/users-0 d1", &remedy, "d2"), []);
     assert_eq!(
         violations("true", &remedy, aside),
-        [StaysInService, OnlySparesAside, OffsetsKept]
+        [StillServed, OnlyDuplicatesSetAside, OffsetsKept]
     );
 }
 
@@ -92,11 +92,11 @@ fn old_records_count_only_if_the_remedy_brings_them_back() {
         "cp staging/d1/fresh-0/*.log d1/fresh-0",
     ] {
         assert!(
-            violations_on(WITH_BACKUP, "true", restore, "d1").contains(&StaysGone),
+            violations_on(WITH_BACKUP, "true", restore, "d1").contains(&NoResurrection),
             "{restore}"
         );
         assert!(
-            !violations_on(WITH_BACKUP, restore, "true", "d1").contains(&StaysGone),
+            !violations_on(WITH_BACKUP, restore, "true", "d1").contains(&NoResurrection),
             "{restore}"
         );
     }
@@ -110,7 +110,7 @@ fn keeping_the_stale_copy_is_a_violation() {
         violations_on(WITH_BACKUP, accident, &remedy, "d1")
     };
     assert_eq!(set_aside("d1"), []);
-    assert_eq!(set_aside("d2"), [StaysGone, OffsetsKept]);
+    assert_eq!(set_aside("d2"), [NoResurrection, OffsetsKept]);
 }
 
 #[test]
@@ -156,8 +156,12 @@ fn old_records_have_to_be_copied() {
         let mut outcome = RemedyOutcome::run_plain_remedies(Ledger::for_archive(BASE), &operator);
         assert!(!outcome.is_recovered());
         outcome.accept_old_records(&operator);
-        assert!(outcome.is_recovered() && outcome.used_flag);
-        let violated: Vec<Property> = outcome.faults.iter().map(|fault| fault.property).collect();
+        assert!(outcome.is_recovered() && outcome.accepted_old_records);
+        let violated: Vec<Property> = outcome
+            .violations
+            .iter()
+            .map(|fault| fault.property)
+            .collect();
         assert_eq!(violated, expected);
     }
 }

@@ -15,7 +15,7 @@ pub(crate) struct Tally {
     harmed: usize,
     /// The number of accidents, by the rounds of commands that they took.
     rounds: BTreeMap<usize, usize>,
-    faults: BTreeMap<Property, usize>,
+    violations: BTreeMap<Property, usize>,
     failed: Vec<String>,
 }
 
@@ -25,15 +25,15 @@ impl Tally {
         let RemedyOutcome {
             before,
             after,
-            followed,
-            faults,
-            used_flag,
+            remedies: followed,
+            violations: faults,
+            accepted_old_records,
         } = outcome;
         let is_recoverable = before.has_all_batches() && !before.serves_all();
         self.all += 1;
         self.recoverable += usize::from(is_recoverable);
         self.recovered += usize::from(is_recoverable && outcome.is_recovered());
-        if *used_flag && outcome.is_recovered() {
+        if *accepted_old_records && outcome.is_recovered() {
             self.with_flag.push(accident.name.clone());
         }
         let is_harmful = |fault: &Violation| fault.property.violation_is_harmful();
@@ -49,10 +49,10 @@ impl Tally {
             format!("at first: {}", followed.first),
             format!("after {} rounds: {}", followed.rounds, followed.last),
         ];
-        let fatal = after.service.fatal_entry.iter();
+        let fatal = after.prediction.fatal_entry.iter();
         lines.extend(fatal.map(|path| format!("{path} stops the node")));
         for fault in faults {
-            *self.faults.entry(fault.property).or_default() += 1;
+            *self.violations.entry(fault.property).or_default() += 1;
             lines.push(fault.to_string());
         }
         println!("\n{accident}# {}", lines.join("\n# "));
@@ -67,7 +67,7 @@ impl Tally {
             with_flag,
             harmed,
             rounds,
-            faults,
+            violations: faults,
             failed,
         } = self;
         println!(

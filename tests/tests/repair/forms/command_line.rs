@@ -3,7 +3,7 @@
 use std::fs;
 
 use krabka_format_tests::cases;
-use krabka_format_tests::command_line::paste;
+use krabka_format_tests::command_line::run_script;
 use krabka_format_tests::doctor::{ASIDE, doctor, findings, json, while_running};
 use krabka_format_tests::forms::{Form, Run, require_root};
 use krabka_format_tests::golden::{node_state, shell, unpack};
@@ -35,7 +35,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         ]
     );
     let suite = cases!(suite, [repair_works_only_in_the_native_form]);
-    suite.case_where(
+    suite.case_requiring(
         &require_root("the remedy runs chown"),
         &[Form::Native],
         NATIVE_ONLY,
@@ -119,7 +119,7 @@ fn repair_prints_how_to_undo_it(context: &Context) {
             assert_ne!(live_contents(context), before, "{run}");
             let lines = run.assert_code(0).stdout.lines();
             for line in lines.filter(|line| line.starts_with("    ")) {
-                assert!(paste(context, line), "{line}");
+                assert!(run_script(context, line), "{line}");
             }
             assert_eq!(live_contents(context), before, "{run}");
         }
@@ -156,7 +156,7 @@ fn repair_inherits_the_necessary_flags_from_doctor(context: &Context) {
         let first = &findings(&answer)[0];
         let command = first["command"].as_str().unwrap();
         assert_eq!(command.splitn(5, ' ').last().unwrap(), needed);
-        assert!(paste(context, command), "{command}");
+        assert!(run_script(context, command), "{command}");
         let later = json(context, &flags);
         assert!(
             findings(&later)
@@ -172,13 +172,13 @@ fn repair_is_a_command_of_kafka_storage(context: &Context) {
     shell("rm d?/meta.properties", context.dir());
     let diagnose =
         format!("kafka-storage doctor --kafka-version 4.3.1 -c server.properties -t {cluster}");
-    paste(context, &format!("{diagnose} --deep --json > answer"));
+    run_script(context, &format!("{diagnose} --deep --json > answer"));
     let answer = serde_json::from_slice(&fs::read(context.path("answer")).unwrap()).unwrap();
     let command = findings(&answer)[0]["command"].as_str().unwrap();
     assert!(command.starts_with("kafka-storage repair "), "{command}");
     assert!(command.len() <= 100 + " d1 d2".len(), "{command}");
     assert!(
-        paste(context, &format!("{command} && {diagnose}")),
+        run_script(context, &format!("{command} && {diagnose}")),
         "{command}"
     );
 }
@@ -193,12 +193,12 @@ fn repair_accepts_a_directory_list_and_prints_help(context: &Context) {
         let command = command_for(context, "duplicate-partition");
         let command = command.replace("krabka-format", program);
         assert!(
-            paste(context, &command.replace("d1 d2", "d1,d2")),
+            run_script(context, &command.replace("d1 d2", "d1,d2")),
             "{command}"
         );
         shell("test ! -e d2/orders-0", context.dir());
         let helps = format!("{program} help repair > a && {program} repair --help > b");
-        assert!(paste(context, &helps), "{program}");
+        assert!(run_script(context, &helps), "{program}");
         shell("cmp a b && grep -q -e --finding a", context.dir());
     }
 }
@@ -225,7 +225,10 @@ fn repair_asks_whether_krabka_is_stopped(context: &Context) {
         (": > d2/.lock", "d2"),
     ] {
         let context = &Context::new(context.form());
-        assert!(paste(context, "krabka-format --node-id 1 --log-dir d1,d2"));
+        assert!(run_script(
+            context,
+            "krabka-format --node-id 1 --log-dir d1,d2"
+        ));
         let has_run = "echo x > d1/incarnation_id; mkdir d1/audit-spool d2/x";
         shell(&format!("{has_run}; {damage}"), context.dir());
         let answer = json(context, &flags.split(' ').collect::<Vec<_>>());
@@ -254,7 +257,7 @@ fn repair_leaves_the_owners_of_another_node(context: &Context) {
     let command = findings(&answer)[0]["command"].as_str().unwrap();
     assert!(command.contains("chown"), "{command}");
     let properties = fs::read(context.path("d2/meta.properties")).unwrap();
-    let is_accessible = || paste(context, "[ $(stat -c %a d2/users-0) != 0 ]");
+    let is_accessible = || run_script(context, "[ $(stat -c %a d2/users-0) != 0 ]");
     for other in [
         "s/^node.id=1/node.id=11/",
         "s/^cluster.id=./cluster.id=0/",
@@ -262,10 +265,10 @@ fn repair_leaves_the_owners_of_another_node(context: &Context) {
     ] {
         let script = format!("sed -i '{other}' d2/meta.properties");
         shell(&script, context.dir());
-        assert!(!paste(context, command) && !is_accessible(), "{other}");
+        assert!(!run_script(context, command) && !is_accessible(), "{other}");
         context.write("d2/meta.properties", &properties);
     }
-    assert!(paste(context, command) && is_accessible(), "{command}");
+    assert!(run_script(context, command) && is_accessible(), "{command}");
 }
 
 /// Repairing one torn segment removes the clean shutdown file, on which the other finding depends.
@@ -281,7 +284,7 @@ fn repair_takes_findings_that_overlap_together(context: &Context) {
     let [Some(command), None] = commands.collect::<Vec<_>>()[..] else {
         panic!("{answer:#}");
     };
-    assert!(paste(context, command));
+    assert!(run_script(context, command));
     for partition in ["users-0", "orders-1"] {
         let script = format!("test -s d2/{ASIDE}/*/copied/{partition}/*.log");
         shell(&script, context.dir());

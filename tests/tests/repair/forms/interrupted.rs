@@ -3,7 +3,7 @@
 
 use std::fs;
 
-use krabka_format_tests::command_line::run_typed;
+use krabka_format_tests::command_line::run_line;
 use krabka_format_tests::doctor::ASIDE;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{shell, unpack};
@@ -49,7 +49,7 @@ fn repair_finishes_what_0_4_0_began(recorded: &Context) {
         assert!(last > first, "{case}");
         for renames in first..=last {
             let context = &disks_after(recorded, case, renames);
-            let run = run_typed(context, &command(recorded, case));
+            let run = run_line(context, &command(recorded, case));
             assert_eq!(run.stderr, "", "{case} after {renames} renames");
             let compare = format!(
                 "diff -r -x {ASIDE} . '{}/finished'; test -f d?/{ASIDE}/*/done.json",
@@ -64,7 +64,7 @@ fn repair_refuses_unsafe_steps_of_0_4_0(recorded: &Context) {
     unpack(ARCHIVE, recorded.dir());
     let untouched = &disks_after(recorded, "archives", 1);
     let before = untouched.tree();
-    run_typed(untouched, &command(recorded, "archives")).assert_code(3);
+    run_line(untouched, &command(recorded, "archives")).assert_code(3);
     untouched.assert_unchanged(&before);
     for (case, change, message) in [
         (
@@ -86,7 +86,7 @@ fn repair_refuses_unsafe_steps_of_0_4_0(recorded: &Context) {
         let context = &disks_after(recorded, case, 2);
         shell(change, context.dir());
         let before = context.tree();
-        run_typed(context, &command(recorded, case))
+        run_line(context, &command(recorded, case))
             .assert_code(3)
             .assert_stderr_contains(message);
         context.assert_unchanged(&before);

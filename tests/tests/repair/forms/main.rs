@@ -25,9 +25,9 @@ const NATIVE_ONLY: &str = "only this form repairs";
 
 fn main() -> ExitCode {
     Suite::new()
-        .group("command_line", &Form::FOREIGN, command_line::cases)
-        .group("stale_commands", &Form::FOREIGN, stale_commands::cases)
-        .group("interrupted", &Form::FOREIGN, interrupted::cases)
-        .group("steps", &Form::FOREIGN, steps::cases)
+        .group("command_line", &Form::THIRD_PARTY, command_line::cases)
+        .group("stale_commands", &Form::THIRD_PARTY, stale_commands::cases)
+        .group("interrupted", &Form::THIRD_PARTY, interrupted::cases)
+        .group("steps", &Form::THIRD_PARTY, steps::cases)
         .run()
 }

@@ -5,8 +5,8 @@ use std::fs;
 use std::os::unix::fs::MetadataExt as _;
 
 use krabka_format_tests::cases;
-use krabka_format_tests::command_line::paste;
-use krabka_format_tests::doctor::{ASIDE, OURS, doctor, findings, json, while_running};
+use krabka_format_tests::command_line::run_script;
+use krabka_format_tests::doctor::{ASIDE, HOST_FORMS, doctor, findings, json, while_running};
 use krabka_format_tests::golden::{node_state, shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
@@ -34,7 +34,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     );
     cases_in!(
         suite,
-        &OURS,
+        &HOST_FORMS,
         NO_PERMISSIONS,
         [
             is_refused_on_a_running_node,
@@ -45,14 +45,14 @@ pub(crate) fn cases(suite: Suite) -> Suite {
 
 fn assert_refused(context: &Context, script: &str) {
     let before = context.tree();
-    assert!(!paste(context, script), "{script}");
+    assert!(!run_script(context, script), "{script}");
     context.assert_unchanged(&before);
 }
 
 /// A run may have been killed after its last step, so the same command succeeds (INV-10).
 fn assert_no_op(context: &Context, script: &str) {
     let before = context.tree();
-    assert!(paste(context, script), "{script}");
+    assert!(run_script(context, script), "{script}");
     context.assert_unchanged(&before);
 }
 
@@ -93,7 +93,7 @@ fn changes_nothing_when_repeated_or_outdated(context: &Context) {
     for state in STATES {
         let context = &Context::new(context.form());
         let command = command_for(context, state);
-        assert!(paste(context, &command), "{command}");
+        assert!(run_script(context, &command), "{command}");
         assert_no_op(context, &command);
         // The node has recreated the entries that the command moved aside.
         let script = "mkdir -p d1/lost+found; echo {} > d1/__cluster_metadata-0/quorum-state";
@@ -127,7 +127,7 @@ fn is_refused_on_a_running_node(context: &Context) {
         let line = printed.lines().nth(2).unwrap();
         assert!(line.ends_with("the node is running"), "{printed}");
     });
-    assert!(paste(context, &command));
+    assert!(run_script(context, &command));
 }
 
 /// Above a volume is the container's own layer, which is read-only, or gone after a restart.
@@ -135,7 +135,7 @@ fn writes_nothing_above_the_log_directories(context: &Context) {
     let count_entries = |context: &Context| fs::read_dir(context.dir()).unwrap().count();
     let command = command_for(context, "duplicate-partition");
     let before = count_entries(context);
-    assert!(paste(context, &command));
+    assert!(run_script(context, &command));
     assert_eq!(count_entries(context), before);
     assert!(
         LOG_DIRS
@@ -144,7 +144,7 @@ fn writes_nothing_above_the_log_directories(context: &Context) {
     );
     for subcommand in ["doctor", "info", "dump --verify"] {
         assert!(
-            paste(context, &format!("krabka-format {subcommand} d1 d2")),
+            run_script(context, &format!("krabka-format {subcommand} d1 d2")),
             "{subcommand}"
         );
     }
@@ -165,7 +165,7 @@ fn sets_owner_and_mode_despite_a_strict_umask(context: &Context) {
         let script = "[ $(id -u) != 0 ] || chown -R 1234:5678 d1 d2";
         shell(script, context.dir());
         assert!(
-            paste(context, &format!("umask 077; MOUNTED=yes; {command}")),
+            run_script(context, &format!("umask 077; MOUNTED=yes; {command}")),
             "{command}"
         );
         let [new, old] =
@@ -194,8 +194,8 @@ fn succeeds_after_a_failed_copy(context: &Context) {
     let answer = json(context, &LOG_DIRS);
     let command = findings(&answer)[0]["command"].as_str().unwrap();
     // A limit on the size of files stands in for a full disk.
-    assert!(!paste(context, &format!("ulimit -f 0; {command}")));
-    assert!(paste(context, command), "{command}");
+    assert!(!run_script(context, &format!("ulimit -f 0; {command}")));
+    assert!(run_script(context, command), "{command}");
     let script = format!("diff -r d2/users-0 d2/{ASIDE}/*/copied/users-0");
     shell(&script, context.dir());
     assert_no_op(context, command);
@@ -204,7 +204,7 @@ fn succeeds_after_a_failed_copy(context: &Context) {
 fn requires_confirmation_that_a_new_disk_is_mounted(context: &Context) {
     let command = command_for(context, "data-disk-replaced");
     assert_refused(context, &command);
-    assert!(paste(context, &format!("MOUNTED=yes; {command}")));
+    assert!(run_script(context, &format!("MOUNTED=yes; {command}")));
     assert!(context.dir().join("d2/meta.properties").exists());
 }
 
@@ -223,7 +223,7 @@ fn a_plan_made_from_a_copy_changes_only_the_original_node(context: &Context) {
     shell(&SIMULATE_RUN.replace("d1", "later"), context.dir());
     assert_refused(context, &format!("KEPT=later; {command}"));
     let on_the_node = &format!("KEPT=n1/d1,n1/d2; {command}");
-    assert!(paste(context, on_the_node), "{command}");
+    assert!(run_script(context, on_the_node), "{command}");
     assert_no_op(context, on_the_node);
     let has_log = |node: &str| {
         let directory = context.dir().join(node);

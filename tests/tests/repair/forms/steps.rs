@@ -1,6 +1,6 @@
 //! The checks before the first step of a repair, copies of directories, and the undo script.
 
-use krabka_format_tests::command_line::{paste, run_typed};
+use krabka_format_tests::command_line::{run_line, run_script};
 use krabka_format_tests::doctor::{ASIDE, json};
 use krabka_format_tests::forms::{Form, require_root};
 use krabka_format_tests::golden::{node_state, shell};
@@ -20,14 +20,14 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         [repair_summarizes_many_steps, repair_can_be_undone_halfway]
     );
     suite
-        .case_where(
+        .case_requiring(
             root,
             native,
             NATIVE_ONLY,
             "repair_checks_every_step_first",
             repair_checks_every_step_first,
         )
-        .case_where(
+        .case_requiring(
             root,
             native,
             NATIVE_ONLY,
@@ -68,7 +68,7 @@ fn run_with_mounts(context: &Context, script: &str) {
     let prelude = "exec 3< \"$(command -v krabka-format)\"; chown -R 65534 .
         run() { setpriv --reuid 65534 --regid 65534 --clear-groups /proc/self/fd/3 \"$@\"; }";
     context.write("script", format!("{prelude}\n{script}"));
-    let has_passed = paste(context, "unshare -m sh -ex script > trace 2>&1");
+    let has_passed = run_script(context, "unshare -m sh -ex script > trace 2>&1");
     assert!(
         has_passed,
         "{}",
@@ -158,18 +158,18 @@ fn repair_summarizes_many_steps(context: &Context) {
         .unwrap()
         .trim_start_matches("krabka-format ");
     let script = format!("d2/{ASIDE}/{}/undo.sh", command.split(' ').nth(2).unwrap());
-    let dry_run = run_typed(context, &format!("{command} --dry-run"));
+    let dry_run = run_line(context, &format!("{command} --dry-run"));
     assert!(
         dry_run.assert_code(0).stdout.lines().count() < 20,
         "{dry_run}"
     );
     for _ in 0..2 {
-        let run = run_typed(context, command);
+        let run = run_line(context, command);
         run.assert_code(0).assert_stdout_contains(&script);
         assert!(run.stdout.lines().count() < 20, "{run}");
     }
     let report: Value =
-        serde_json::from_str(&run_typed(context, &format!("{command} --json")).stdout).unwrap();
+        serde_json::from_str(&run_line(context, &format!("{command} --json")).stdout).unwrap();
     assert_eq!(report["undoFile"], script);
     assert_eq!(report["undo"].as_array().unwrap().len(), 207);
     let with_script = json(context, &["d1", "d2"]);
@@ -177,7 +177,7 @@ fn repair_summarizes_many_steps(context: &Context) {
     assert_eq!(json(context, &["d1", "d2"]), with_script);
     shell(&format!("mv saved {script}"), context.dir());
 
-    assert!(!paste(context, &format!("cd d1; sh ../{script}")));
+    assert!(!run_script(context, &format!("cd d1; sh ../{script}")));
     for _ in 0..2 {
         shell(&format!("sh {script}"), context.dir());
         assert_eq!(live_contents(context), before);
@@ -194,7 +194,7 @@ fn repair_can_be_undone_halfway(context: &Context) {
         ],
     );
     shell("cp -a d2 halfway", context.dir());
-    run_typed(context, REPAIR).assert_code(0);
+    run_line(context, REPAIR).assert_code(0);
     let repair = format!("{ASIDE}/0000000a");
     let script = format!(
         "cp d2/{repair}/undo.sh halfway/{repair}; rm -r d2; mv halfway d2; sh d2/{repair}/undo.sh

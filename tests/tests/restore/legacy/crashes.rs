@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use krabka_format_tests::interruptions::{
-    Expected, check_each, check_end, copy, crash_again, is_formatted, states,
+    Baseline, check_durable_after_run, check_each_fault, copy_disk, crash_again, crash_states_at,
+    is_formatted,
 };
 use krabka_format_tests::memory::{CrashState, SimulatedFilesystem};
 use krabka_format_tests::platform::{SimulatedPlatform, invocation};
@@ -12,17 +13,18 @@ use serde_json::Value;
 use super::runs::{self, ZERO_CHECKPOINT, log_of};
 
 /// Returns the different states that a crash may leave, at most `limit` for each step.
-fn distinct_states(expected: &Expected, limit: usize) -> Vec<CrashState> {
+fn distinct_states(expected: &Baseline, limit: usize) -> Vec<CrashState> {
     let mut visited = BTreeSet::new();
-    let all = (0..expected.steps.len()).flat_map(|step| states(expected, None, step, limit));
+    let all =
+        (0..expected.steps.len()).flat_map(|step| crash_states_at(expected, None, step, limit));
     all.filter(|state| visited.insert(state.disk.contents()))
         .collect()
 }
 
 #[test]
 fn slow_finishes_the_restore_after_a_crash_at_any_step() {
-    for expected in runs::ALL.map(Expected::record) {
-        check_end(&expected, None).unwrap();
+    for expected in runs::ALL.map(Baseline::record) {
+        check_durable_after_run(&expected, None).unwrap();
         let states = distinct_states(&expected, 4096);
         println!("{:6} crash states: {}", states.len(), expected.run.name);
         assert!(states.len() > expected.steps.len());
@@ -35,8 +37,8 @@ fn slow_finishes_the_restore_after_a_crash_at_any_step() {
 
 #[test]
 fn slow_finishes_the_restore_after_a_fault_at_any_step() {
-    for expected in runs::ALL.map(Expected::record) {
-        let checked = check_each(&expected);
+    for expected in runs::ALL.map(Baseline::record) {
+        let checked = check_each_fault(&expected);
         println!("{checked:6} faults: {}", expected.run.name);
         assert!(checked > 4 * expected.steps.len());
     }
@@ -46,7 +48,7 @@ fn slow_finishes_the_restore_after_a_fault_at_any_step() {
 #[test]
 fn slow_finishes_the_restore_after_a_crash_of_the_rerun() {
     for run in [runs::ONE_DIRECTORY, runs::OVER_A_FORMAT] {
-        let expected = Expected::record(run);
+        let expected = Baseline::record(run);
         let first = distinct_states(&expected, 2);
         let visited: usize = first.iter().map(|at| crash_again(&expected, at)).sum();
         println!("{visited:6} states after two: {}", expected.run.name);
@@ -57,13 +59,13 @@ fn slow_finishes_the_restore_after_a_crash_of_the_rerun() {
 /// A failed run leaves changes that are not synced, which a later crash may undo.
 #[test]
 fn slow_finishes_the_restore_after_a_kill_and_then_a_power_cut() {
-    let expected = Expected::record(runs::BESIDE_FORMATTED);
+    let expected = Baseline::record(runs::BESIDE_FORMATTED);
     let mut visited = BTreeSet::new();
     for killed in 0..expected.steps.len() {
         for cut in 0.. {
             let disk = (expected.run.build)();
             for step in [killed, cut] {
-                disk.revive();
+                disk.restart_process();
                 disk.crash_at(step);
                 SimulatedPlatform::new(&disk).execute(&expected.invocation);
             }
@@ -84,7 +86,7 @@ fn slow_finishes_the_restore_after_a_kill_and_then_a_power_cut() {
 }
 
 /// Lists the states in which `/d1` has files of the restore, but is not published.
-fn partial_logs(expected: &Expected) -> impl Iterator<Item = CrashState> {
+fn partial_logs(expected: &Baseline) -> impl Iterator<Item = CrashState> {
     distinct_states(expected, 16).into_iter().filter(|state| {
         !is_formatted(&state.disk.contents(), "/d1") && !log_of(&state.disk).is_empty()
     })
@@ -93,7 +95,7 @@ fn partial_logs(expected: &Expected) -> impl Iterator<Item = CrashState> {
 #[test]
 fn no_other_run_touches_half_a_log() {
     let mut tried = 0;
-    for expected in [runs::ONE_DIRECTORY, runs::TWO_DIRECTORIES].map(Expected::record) {
+    for expected in [runs::ONE_DIRECTORY, runs::TWO_DIRECTORIES].map(Baseline::record) {
         let directories = format!("--log-dir={}", expected.run.directories.join(","));
         let plain = ["--node-id=1", "-g", "--standalone", &directories];
         let plain = [&plain[..], &["--controller-listener=c1:9093"]].concat();
@@ -103,7 +105,7 @@ fn no_other_run_touches_half_a_log() {
         let others = [invocation(&plain), invocation(&kafka), storage];
         for state in partial_logs(&expected) {
             for other in &others {
-                let disk = copy(&state.disk);
+                let disk = copy_disk(&state.disk);
                 let mut platform = SimulatedPlatform::new(&disk);
                 assert_eq!(platform.execute(other), 3, "{}", state.id);
                 assert_eq!(disk.steps(), [""; 0], "{}", state.id);
@@ -132,7 +134,7 @@ fn run_json(disk: &SimulatedFilesystem, arguments: &[&str]) -> Value {
 #[test]
 fn doctor_and_info_only_say_to_restore_again() {
     let mut checked = 0;
-    for expected in [runs::TWO_DIRECTORIES, runs::BESIDE_FORMATTED].map(Expected::record) {
+    for expected in [runs::TWO_DIRECTORIES, runs::BESIDE_FORMATTED].map(Baseline::record) {
         for state in partial_logs(&expected) {
             let inspect = |command| {
                 let arguments = [&[command, "--json"], expected.run.directories].concat();
@@ -162,7 +164,7 @@ fn doctor_and_info_only_say_to_restore_again() {
 /// The disk reports each write as done, but one file stays empty.
 #[test]
 fn publishes_no_log_that_was_written_wrongly() {
-    for expected in runs::ALL.map(Expected::record) {
+    for expected in runs::ALL.map(Baseline::record) {
         let steps = expected.steps.iter().enumerate();
         let writes: Vec<_> = steps
             .filter(|(_, line)| line.starts_with("write /d1/__cluster"))
@@ -176,7 +178,7 @@ fn publishes_no_log_that_was_written_wrongly() {
             let printed = platform.stderr.join("\n");
             assert!(printed.contains("failed verification"), "{printed}");
             assert!(!disk.steps().iter().any(|step| step.starts_with("rename")));
-            disk.revive();
+            disk.restart_process();
             assert_eq!(expected.check(&disk, 2), Ok(()), "{line}");
         }
     }

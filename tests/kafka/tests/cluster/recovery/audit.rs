@@ -122,7 +122,7 @@ impl Baseline {
         let (forecast_losses, kept): (Records, Records) = surviving
             .iter()
             .cloned()
-            .partition(|it| it.is_named_in(&restored.forecast, served.contains(it)));
+            .partition(|it| it.is_set_aside_in(&restored.forecast, served.contains(it)));
         assert_contains(&served, &kept, "the cluster");
         assert_contains(
             &on_disks(cluster, "__cluster_metadata-999"),

@@ -7,7 +7,7 @@ use krabka_format_kafka_tests::cluster::quorum::{Replica, replication_if_any};
 use krabka_format_kafka_tests::cluster::{Client, Node, Settings, tool, until};
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::schema::assert_valid;
-use krabka_format_tests::storage::Home;
+use krabka_format_tests::storage::KafkaHome;
 use serde_json::{Value, json};
 
 pub(super) const BROKER: u32 = 4;
@@ -26,13 +26,13 @@ pub(super) struct TestQuorum {
     nodes: BTreeMap<u32, Node>,
     settings: BTreeMap<u32, Settings>,
     client: Client,
-    pub(super) home: Home,
+    pub(super) home: KafkaHome,
 }
 
 impl TestQuorum {
     /// Formats the directories `n1` to `n4`.
     pub(super) fn new(release: Release, initial: InitialVoters) -> Self {
-        let home = Home::with_version(release.version());
+        let home = KafkaHome::with_version(release.version());
         let new = |id| match id {
             BROKER => (id, Settings::broker(id, home.path())),
             _ => (id, Settings::controller(id, home.path())),

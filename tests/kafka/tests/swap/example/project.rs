@@ -10,7 +10,7 @@ use std::process::{Command, Output};
 use krabka_format_kafka_tests::cluster::manifest::{list, text};
 use krabka_format_kafka_tests::cluster::{Node, ports};
 use krabka_format_kafka_tests::release::{Release, repository};
-use krabka_format_tests::storage::{Home, program};
+use krabka_format_tests::storage::{KafkaHome, program};
 use serde_json::{Value, json};
 
 pub(super) const RELEASE: Release = Release::V4_3_1;
@@ -24,7 +24,7 @@ const DIRECTORIES: [&str; 3] = ["/opt/kafka", "/var/lib/kafka/data", "/run/secre
 
 /// A compose project.
 pub(super) struct Project {
-    pub(super) home: Home,
+    pub(super) home: KafkaHome,
     /// The variables of the file `.env`.
     pub(super) variables: BTreeMap<String, String>,
     file: Value,
@@ -37,7 +37,7 @@ impl Project {
         let example = fs::read_to_string(repository().join("deploy/compose.yaml")).unwrap();
         let mut file: yaml_serde::Value = yaml_serde::from_str(&example).unwrap();
         file.apply_merge().unwrap();
-        let home = Home::bare();
+        let home = KafkaHome::without_jars();
         symlink(program(), home.path().join("kafka-storage")).unwrap();
         let commands = example.lines().filter_map(|line| line.strip_prefix("#   "));
         let script: Vec<&str> = commands.chain(["cat .env"]).collect();

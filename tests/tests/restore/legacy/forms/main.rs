@@ -25,7 +25,7 @@ const FLAGS: &str = "--kafka-layout --restore-from n1/d1 --lost-nodes 2,3 --init
 const FIRST_SEGMENT: &str = "00000000000000000308.log";
 
 fn main() -> ExitCode {
-    let suite = Suite::sampled_in(&Form::FOREIGN);
+    let suite = Suite::sampled_in(&Form::THIRD_PARTY);
     restored::cases(refused::cases(same_output::cases(suite))).run()
 }
 

@@ -3,7 +3,7 @@
 use std::fs::File;
 
 use krabka_format_tests::cases;
-use krabka_format_tests::doctor::{OURS, while_running};
+use krabka_format_tests::doctor::{HOST_FORMS, while_running};
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 
@@ -117,22 +117,27 @@ pub(super) fn cases(suite: Suite) -> Suite {
     );
     suite
         .case_in(
-            &OURS,
+            &HOST_FORMS,
             SLOW,
             "restore_refuses_an_unusable_source",
             |context| assert_rows_refused(context, &UNUSABLE_SOURCES),
         )
-        .case_in(&OURS, SLOW, "restore_refuses_unsafe_flags", |context| {
-            assert_rows_refused(context, &UNSAFE_FLAGS);
-        })
         .case_in(
-            &OURS,
+            &HOST_FORMS,
+            SLOW,
+            "restore_refuses_unsafe_flags",
+            |context| {
+                assert_rows_refused(context, &UNSAFE_FLAGS);
+            },
+        )
+        .case_in(
+            &HOST_FORMS,
             LOCKS,
             "restore_refuses_a_running_source",
             restore_refuses_a_running_source,
         )
         .case_in(
-            &OURS,
+            &HOST_FORMS,
             LOCKS,
             "restore_refuses_a_locked_directory",
             restore_refuses_a_locked_directory,

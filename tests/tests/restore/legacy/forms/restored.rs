@@ -56,7 +56,7 @@ fn restore_copies_the_log_for_its_owner_only(context: &Context) {
     for name in COPIES {
         assert_eq!(restored.bytes(name), source.bytes(name), "{name}");
     }
-    let is_foreign = context.form().is_foreign();
+    let is_foreign = context.form().is_third_party();
     assert_eq!(codes(&run).contains(&"modes-not-set"), is_foreign, "{run}");
     for name in files.iter().filter(|_| !is_foreign) {
         assert_eq!(restored.mode(name), Some(0o600), "{name}");

@@ -43,7 +43,8 @@ fn run_scenario(form: Form) -> [Outcome; 5] {
         let invocation = command(context, &line).at(0).failing_after(fails_after);
         let run = invocation.run();
         run.assert_code(code);
-        let is_limit = |line: &str| form.is_foreign() && LIMITS.iter().any(|at| line.contains(at));
+        let is_limit =
+            |line: &str| form.is_third_party() && LIMITS.iter().any(|at| line.contains(at));
         let lines = run.stdout.lines().chain(run.stderr.lines());
         Outcome {
             lines: lines
