@@ -5,7 +5,7 @@ use std::io::{self, IsTerminal, Write};
 use krabka_format_formatter::filesystem::{ErrorKind, Operation};
 
 use crate::fault;
-use crate::render::{self, Line, Stream};
+use crate::render::{self, Line, Screen, Stream};
 
 /// The variable that the sandbox host sets if the guest can trust `isatty`.
 const HOST_KNOWS_TERMINALS: &str = "KRABKA_FORMAT_HOST_KNOWS_TERMINALS";
@@ -57,43 +57,18 @@ pub trait Console {
     fn show_progress(&mut self, text: &str) -> bool;
 }
 
-/// The width and the colour support of a terminal.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Screen {
-    /// The number of columns that a line may fill.
-    pub width: usize,
-    /// True if the text may have colours.
-    pub has_colours: bool,
-    /// The full width of the terminal, which a table may fill.
-    pub(crate) columns: usize,
-}
-
-impl Screen {
-    /// Creates a terminal without colours.
-    #[doc(hidden)]
-    pub const fn plain(width: usize) -> Self {
-        let has_colours = false;
-        Self {
-            width,
-            has_colours,
-            columns: width,
-        }
+/// Returns `None` if the stream is not a terminal.
+fn detect_screen(stream: &impl IsTerminal) -> Option<Screen> {
+    if !is_known_terminal(stream) {
+        return None;
     }
-
-    /// Returns `None` if the stream is not a terminal.
-    fn detect(stream: &impl IsTerminal) -> Option<Self> {
-        if !is_known_terminal(stream) {
-            return None;
-        }
-        let columns = terminal_columns().unwrap_or(80).into();
-        Some(Self {
-            // Longer lines of prose are hard to read.
-            width: usize::clamp(columns, 40, 100),
-            has_colours: are_colours_wanted(),
-            columns,
-        })
-    }
+    let columns = terminal_columns().unwrap_or(80).into();
+    Some(Screen {
+        // Longer lines of prose are hard to read.
+        width: usize::clamp(columns, 40, 100),
+        has_colours: are_colours_wanted(),
+        columns,
+    })
 }
 
 /// The state of standard output.
@@ -160,7 +135,7 @@ impl Console for ProcessStreams {
         match &self.terminals {
             Some(terminals) => terminals.stderr.and(terminals.stdout),
             None if cfg!(target_os = "wasi") => None,
-            None => Screen::detect(&io::stderr()).and(Screen::detect(&io::stdout())),
+            None => detect_screen(&io::stderr()).and(detect_screen(&io::stdout())),
         }
     }
 
@@ -185,8 +160,8 @@ impl ProcessStreams {
         Self {
             stdout: Stdout::Open,
             terminals: Some(Terminals {
-                stdout: Screen::detect(&io::stdout()),
-                stderr: Screen::detect(&io::stderr()),
+                stdout: detect_screen(&io::stdout()),
+                stderr: detect_screen(&io::stderr()),
                 print: Self::print_wrapped,
             }),
         }
@@ -261,7 +236,7 @@ pub fn terminal_columns() -> Option<u16> {
 
 /// Fits the help texts of a command to the terminal, if one shows standard output.
 pub(crate) fn fitted_to_terminal(command: clap::Command) -> clap::Command {
-    match Screen::detect(&io::stdout()) {
+    match detect_screen(&io::stdout()) {
         Some(screen) => render::with_narrow_help(command, screen.width),
         None => command,
     }

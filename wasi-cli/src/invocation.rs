@@ -6,7 +6,6 @@ use clap::{ArgMatches, Command, FromArgMatches as _, Subcommand};
 use krabka_format_check::registry::RuleExplanation;
 use krabka_format_formatter::Code;
 
-use crate::command_line::overview;
 use crate::commands::check::CheckInvocation;
 use crate::commands::configured::{ConfiguredInvocation, Task};
 use crate::commands::doctor::{DoctorArguments, DoctorInvocation};
@@ -18,7 +17,6 @@ use crate::commands::features::{
 use crate::commands::format::{self, FormatInvocation};
 use crate::commands::info::{InfoArguments, InfoInvocation};
 use crate::commands::initial_controllers::InitialControllersInvocation;
-use crate::commands::names;
 use crate::commands::query::{JsonQuery, Query};
 use crate::commands::quorum::QuorumInvocation;
 use crate::commands::random_uuid::RandomUuidArguments;
@@ -28,7 +26,8 @@ use crate::commands::restore_from;
 use crate::console::fitted_to_terminal;
 use crate::form::Inputs;
 use crate::kafka_storage::Delegated;
-use crate::usage::Usage;
+use crate::names;
+use crate::usage::{Usage, overview};
 
 // The commands other than `format`, in the order of the help. clap would print a doc comment.
 #[derive(Subcommand)]
@@ -344,7 +343,7 @@ mod tests {
                     ..Inputs::default()
                 };
                 assert!(format::may_name_another_command(&inputs), "{words:?}");
-                let parsed = FormatInvocation::parse(&inputs);
+                let parsed = format::parse(&inputs);
                 assert!(matches!(parsed, Ok(None)), "{words:?}: {parsed:?}");
             }
         }

@@ -14,8 +14,12 @@ mod console;
 mod exit;
 mod form;
 mod invocation;
+mod kafka_arguments;
 #[doc(hidden)]
 pub mod kafka_storage;
+mod krabka_version;
+mod names;
+mod operands;
 pub mod render;
 mod run;
 mod secret_arguments;
@@ -37,13 +41,13 @@ pub use commands::quorum::QuorumInvocation;
 pub use commands::repair::RepairInvocation;
 #[doc(hidden)]
 pub use commands::sandbox_inputs::SandboxInputs;
-pub use console::{Console, ProcessStreams, Screen, Stdout, Styled};
+pub use console::{Console, ProcessStreams, Stdout, Styled};
 #[doc(hidden)]
 pub use console::{HOST_COLUMNS, terminal_columns};
 pub use exit::{Ended, print_usage};
 pub use form::{Form, Inputs};
 pub use invocation::{Invocation, Typed, command};
 pub use krabka_format_os::{InputFiles, OpenFile, SystemEntropy, ThisProcess, fault, read_bounded};
-pub use render::{Line, Stream};
+pub use render::{Line, Screen, Stream};
 pub use run::{execute, run, run_init};
 pub use usage::Usage;

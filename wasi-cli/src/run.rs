@@ -35,7 +35,7 @@ pub fn run(inputs: &Inputs, form: &mut dyn Form, console: &mut dyn Console) -> E
 pub fn run_init(inputs: &Inputs, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
     let console = &mut Styled::new(console, inputs.has("--codes"));
     let restores = |word: &OsString| word.as_encoded_bytes().starts_with(b"--restore-from");
-    let usage = match format::FormatInvocation::parse(inputs) {
+    let usage = match format::parse(inputs) {
         Ok(Some(invocation)) => {
             return format::run(&invocation, Vec::new(), form, console).exit_code;
         }

@@ -1,5 +1,5 @@
-//! Inside each crate of the core, neither files nor top-level folders import each other in a cycle.
-//! The compiler checks this only between crates.
+//! Inside each crate of the core and in `wasi-cli`, neither files nor top-level folders import each
+//! other in a cycle. The compiler checks this only between crates.
 //!
 //! An import counts for the file that defines the name, and not for one that exports it again. A
 //! file may use what the `mod.rs` above it defines, since the two are one module.
@@ -133,8 +133,13 @@ fn cyclic_imports(graph: &Graph) -> Vec<String> {
     found
 }
 
-pub(crate) fn none() {
-    for source_folder in ["core/format/src/", "core/disks/src/", "core/check/src/"] {
+pub(crate) fn the_core_and_the_cli_have_no_import_cycle() {
+    for source_folder in [
+        "core/format/src/",
+        "core/disks/src/",
+        "core/check/src/",
+        "wasi-cli/src/",
+    ] {
         let files = file_graph(source_folder);
         let count: usize = files.values().map(BTreeSet::len).sum();
         assert!(count > 300, "{source_folder}: only {count} imports");

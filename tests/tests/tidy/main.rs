@@ -29,6 +29,7 @@ macro_rules! suite_of {
 
 fn main() -> ExitCode {
     suite_of![
+        cycles::the_core_and_the_cli_have_no_import_cycle,
         dependencies::a_release_lists_the_packages_that_it_contains,
         dependencies::the_guest_depends_on_no_host_package,
         dependencies::the_workspace_is_layered,
@@ -41,7 +42,6 @@ fn main() -> ExitCode {
         documents::the_manual_names_the_known_kafka_versions,
         tree::only_the_renderers_create_lines
     ]
-    .plain("the_core_has_no_import_cycle", cycles::none)
     .plain(
         "the_wasm_imports_only_allowed_functions",
         the_wasm_imports_only_allowed_functions,

@@ -8,13 +8,13 @@ use std::ffi::OsString;
 use krabka_format_check::properties::Storage;
 use krabka_format_formatter::ExitCode;
 
-use super::operands::as_operand;
 use crate::commands::configuration::{CommandContext, NodeOptions};
 use crate::commands::configured::storage;
-use crate::commands::names;
 use crate::console::Console;
 use crate::form::{Form, Inputs};
 use crate::invocation::command;
+use crate::names;
+use crate::operands::as_operand;
 
 /// A command line, split into its `-c` values and the remaining words.
 struct ConfigFlags {

@@ -12,12 +12,12 @@ use krabka_format_formatter::meta_properties::{FILE_NAME, KafkaMetaProperties, M
 use krabka_format_formatter::partition_name::PartitionName;
 use krabka_format_formatter::shown::Shown;
 
-use super::operands::{open_existing_directory, replace_last};
-use super::tips::shell_quoted;
-use crate::commands::names;
 use crate::commands::server_log::{has_log_content, is_log_operand};
 use crate::form::{Form, Inputs, MAX_INPUT_BYTES};
+use crate::names;
+use crate::operands::{open_existing_directory, replace_last};
 use crate::usage::Usage;
+use crate::usage::tips::shell_quoted;
 
 /// The maximum number of entries that are searched for nested log directories.
 const MAX_ENTRIES: usize = 100;

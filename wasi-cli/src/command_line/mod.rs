@@ -5,29 +5,25 @@
 //! | 1 | `config_flag` | replaces `-c FILE` with paths, for commands that take only paths |
 //! | 2 | `operands` | expands comma-separated lists and folders of reports |
 //! | 3 | `mistaken_paths` | rejects a path that is clearly not a log directory |
-//! | 4 | `overview` | handles `-h` and `help` |
+//! | 4 | `usage::overview` | handles `-h` and `help` |
 //! | 5 | clap | parses the flags |
-//! | 6 | `tips` | adds advice to clap's error |
+//! | 6 | `usage::tips` | adds advice to clap's error |
 //!
 //! Steps 1 to 3 read the file system, and are run by [`resolve_path_arguments`]. Steps 4 to 6 do not, and are
 //! run by [`Typed::parse`](crate::Typed::parse).
 
 mod config_flag;
 mod mistaken_paths;
-pub(crate) mod operands;
-pub(crate) mod overview;
-pub(crate) mod tips;
 
 use std::borrow::Cow;
 
 use clap::ArgMatches;
 use krabka_format_formatter::ExitCode;
 
-use crate::commands::names;
 use crate::console::Console;
 use crate::exit::print_usage;
 use crate::form::{Form, Inputs};
-use crate::invocation;
+use crate::{invocation, names, operands};
 
 /// Rewrites the command line so that each path is a separate argument, and checks those paths.
 ///

@@ -10,11 +10,11 @@ use krabka_format_formatter::{Code, ExitCode};
 use super::configuration::{ConfigurationArguments, NodeOptions, kafka_version};
 use super::directories::DirectoryArguments;
 use super::dump::Printer;
-use super::names;
 use super::server_log;
 use crate::console::Console;
 use crate::exit::{finish, print_usage};
 use crate::form::Form;
+use crate::names;
 use crate::render::{self, SourceFiles};
 use crate::usage::Usage;
 

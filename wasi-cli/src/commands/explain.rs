@@ -8,9 +8,9 @@ use krabka_format_formatter::json::encoded;
 use krabka_format_formatter::{Code, ExitCode};
 
 use super::json_result::JsonResult;
-use super::names;
 use crate::console::Console;
 use crate::exit::finish;
+use crate::names;
 use crate::render;
 
 /// The arguments of `explain`.

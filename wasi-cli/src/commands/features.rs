@@ -12,9 +12,9 @@ use krabka_format_formatter::{Code, ExitCode};
 
 use super::configuration::kafka_version;
 use super::json_result::JsonResult;
-use super::names;
 use crate::console::Console;
 use crate::exit::{finish, finish_with_error};
+use crate::names;
 use crate::render;
 
 /// The arguments of `version-mapping`.

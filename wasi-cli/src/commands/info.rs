@@ -6,10 +6,10 @@ use krabka_format_formatter::ExitCode;
 
 use super::configuration::{ConfigurationArguments, NodeOptions};
 use super::directories::DirectoryArguments;
-use super::names;
 use crate::console::Console;
 use crate::exit::finish;
 use crate::form::Form;
+use crate::names;
 use crate::render;
 use crate::usage::Usage;
 

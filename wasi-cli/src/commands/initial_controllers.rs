@@ -11,11 +11,11 @@ use krabka_format_formatter::voters::{Voter, VoterSet};
 
 use super::configuration::{CommandContext, NodeOptions, kafka_version, load};
 use super::json_result::JsonResult;
-use super::names;
 use super::sandbox_inputs::SandboxInputs;
 use crate::console::Console;
 use crate::exit::finish;
 use crate::form::{Form, Inputs};
+use crate::names;
 use crate::render;
 
 const AFTER_LONG_HELP: &str = "\

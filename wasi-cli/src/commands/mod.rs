@@ -14,7 +14,6 @@ pub(crate) mod info;
 pub(crate) mod initial_controllers;
 mod json_result;
 mod machine;
-pub(crate) mod names;
 pub(crate) mod query;
 pub(crate) mod quorum;
 pub(crate) mod random_uuid;

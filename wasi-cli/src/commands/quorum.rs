@@ -9,10 +9,10 @@ use krabka_format_formatter::voters::{Addresses, ListenerName};
 
 use super::configuration::config_as_paths;
 use super::directories::log_directories;
-use super::names;
 use crate::console::Console;
 use crate::exit::finish;
 use crate::form::Form;
+use crate::names;
 use crate::render;
 use crate::usage::Usage;
 

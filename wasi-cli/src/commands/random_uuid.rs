@@ -8,10 +8,10 @@ use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::json::encoded;
 
 use super::json_result::JsonResult;
-use super::names;
 use crate::console::Console;
 use crate::exit::{finish, finish_with_format_error};
 use crate::form::Form;
+use crate::names;
 use crate::render;
 
 /// The arguments of `random-uuid`.

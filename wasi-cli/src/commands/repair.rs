@@ -11,10 +11,10 @@ use super::configuration::{ConfigurationArguments, NodeOptions, kafka_version};
 use super::directories::DirectoryArguments;
 use super::doctor::parse_ignored_code;
 use super::machine;
-use super::names;
 use crate::console::Console;
 use crate::exit::{finish, finish_with_error, print_usage};
 use crate::form::Form;
+use crate::names;
 use crate::render;
 use crate::usage::Usage;
 

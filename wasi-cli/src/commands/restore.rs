@@ -13,10 +13,10 @@ use krabka_format_formatter::voters::{Addresses, ListenerName};
 use super::configuration::{ConfigurationArguments, NodeOptions};
 use super::directories::{DirectoryArguments, log_directories};
 use super::machine;
-use super::names;
 use crate::console::Console;
 use crate::exit::{finish, finish_with_error, print_usage};
 use crate::form::Form;
+use crate::names;
 use crate::render;
 use crate::usage::Usage;
 

@@ -6,10 +6,10 @@ use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::{ErrorKind, ReadFile};
 use zeroize::Zeroizing;
 
-use crate::command_line::operands::open_existing_directory;
 use crate::console::Console;
 use crate::exit::finish;
 use crate::form::Form;
+use crate::operands::open_existing_directory;
 use crate::render;
 
 /// The path prefixes of standard input and of a shell's `<(COMMAND)`. Other pipes are not read,

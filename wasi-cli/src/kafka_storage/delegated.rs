@@ -4,9 +4,9 @@ use krabka_format_formatter::ExitCode;
 
 use super::program::run_with;
 use crate::commands::configuration::variable;
-use crate::commands::names;
 use crate::console::Console;
 use crate::form::{Form, Inputs};
+use crate::names;
 
 /// The arguments of the `kafka-storage` subcommand.
 #[derive(Clone, derive_more::Debug)]

@@ -4,9 +4,9 @@
 use krabka_format_check::properties::Refusal;
 use krabka_format_formatter::ExitCode;
 
-use super::arguments::{Arguments, Flag};
 use crate::commands::configuration::{CommandContext, kafka_version};
 use crate::commands::features::{print_dependencies, print_levels};
+use crate::kafka_arguments::{Arguments, Flag};
 
 pub(super) fn version_mapping(
     arguments: &Arguments,

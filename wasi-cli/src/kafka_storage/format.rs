@@ -15,14 +15,14 @@ use krabka_format_formatter::json::{encoded, with_exit_code};
 use krabka_format_formatter::meta_properties::FILE_NAME;
 use krabka_format_formatter::{Code, ExitCode};
 
-use super::arguments::{Arguments, Command, Flag};
-use super::format_options::{self, flags};
 use super::format_output::{error_message, lines};
 use super::{help, missing_flags};
 use crate::commands::configuration::{CommandContext, environment, kafka_version, load};
 use crate::commands::doctor;
+use crate::commands::format::drop_in_options::{self, flags};
 use crate::commands::format::{Prepared, hint, prepare};
 use crate::exit::finish;
+use crate::kafka_arguments::{Arguments, Command, Flag};
 use crate::render;
 
 /// A run whose settings have passed all checks.
@@ -229,7 +229,7 @@ fn validate(
         },
     };
     let invocation =
-        settings.map(|it| format_options::without_bootstrap(it, arguments, context.inputs));
+        settings.map(|it| drop_in_options::without_bootstrap(it, arguments, context.inputs));
     let prepared = invocation
         .transpose()?
         .and_then(|it| prepare(&it, Vec::new(), context.form).ok());
@@ -253,7 +253,7 @@ fn validate_all_values(
     config: &NodeConfig,
 ) -> Result<ValidatedFormat, Refusal> {
     let chosen = command.choose(config)?;
-    let invocation = format_options::invocation(chosen.settings, arguments, context.inputs)?;
+    let invocation = drop_in_options::invocation(chosen.settings, arguments, context.inputs)?;
     let prepared = prepare(&invocation, Vec::new(), context.form).map_err(|error| {
         let mut refusal = command.refusal(&error);
         let hints = [

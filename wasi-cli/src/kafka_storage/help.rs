@@ -4,9 +4,9 @@ use std::fmt::Write as _;
 
 use krabka_format_formatter::{Code, ExitCode};
 
-use super::arguments::{Command, CommandFlags, Flag, FlagNames};
 use crate::commands::configuration::{CommandContext, Syntax};
-use crate::commands::names;
+use crate::kafka_arguments::{Command, CommandFlags, Flag, FlagNames};
+use crate::names;
 use crate::render;
 
 pub(super) const VERSION: &str = concat!(

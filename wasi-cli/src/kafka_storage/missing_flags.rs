@@ -3,8 +3,8 @@
 
 use krabka_format_check::properties::{FormatCommand, NodeConfig};
 
-use super::arguments::{Arguments, Flag};
 use crate::commands::configuration::CommandContext;
+use crate::kafka_arguments::{Arguments, Flag};
 use crate::render;
 
 const CONFIG: &str = "--config FILE, with the node's server.properties";

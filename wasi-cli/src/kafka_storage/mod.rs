@@ -3,12 +3,9 @@
 //! It maps Kafka's command line to the commands of `krabka-format`, and prints the results with
 //! Kafka's wording. It uses the same planner as `krabka-format`.
 
-mod arguments;
 mod delegated;
 mod features;
 mod format;
-pub(crate) mod format_line;
-mod format_options;
 mod format_output;
 mod help;
 mod info;
@@ -16,7 +13,6 @@ mod java;
 mod meta_properties;
 mod missing_flags;
 mod options;
-mod parser;
 mod program;
 mod properties;
 mod repair;

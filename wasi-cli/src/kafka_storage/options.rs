@@ -7,10 +7,9 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::shown::Shown;
 use zeroize::Zeroizing;
 
-use super::arguments::{Arguments, Flag};
 use crate::commands::check::parse_selector;
 use crate::commands::configuration::NodeOptions;
-use crate::commands::doctor::parse_ignored_code;
+use crate::kafka_arguments::{Arguments, Flag};
 
 /// Returns the node's options, except for `--ignore`, whose parsing can fail.
 pub(super) fn node(arguments: &Arguments) -> NodeOptions {
@@ -26,23 +25,6 @@ pub(super) fn node(arguments: &Arguments) -> NodeOptions {
         is_deep: arguments.has(Flag::Deep),
         ignored: Vec::new(),
     }
-}
-
-pub(super) fn ignored_codes(arguments: &Arguments) -> Result<Vec<Code>, Refusal> {
-    ignored(arguments, parse_ignored_code)
-}
-
-/// Parses the lists of `--ignore`.
-pub(super) fn ignored<T>(
-    arguments: &Arguments,
-    parse: fn(&str) -> Result<T, &'static str>,
-) -> Result<Vec<T>, Refusal> {
-    let parsed = |name| {
-        let refusal = |why| format!("--ignore {}: {why}", Shown(name));
-        parse(name).map_err(|why| Refusal::new(Code::Usage, refusal(why)))
-    };
-    let lists = arguments.all(Flag::Ignore);
-    lists.flat_map(|list| list.split(',')).map(parsed).collect()
 }
 
 /// Builds the request of `check`.
@@ -65,7 +47,7 @@ pub(super) fn check(arguments: &Arguments) -> Result<Request, Refusal> {
     };
     let names = arguments.all(Flag::OutsideName).map(outside);
     request.outside = names.collect::<Result<_, _>>()?;
-    request.ignored = ignored(arguments, parse_selector)?;
+    request.ignored = arguments.ignored(parse_selector)?;
     request.excluded = arguments.all(Flag::Exclude).map(String::from).collect();
     request.program = Program::KafkaStorage;
     Ok(request)

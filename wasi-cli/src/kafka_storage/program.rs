@@ -5,17 +5,17 @@ use std::ffi::OsString;
 use krabka_format_check::properties::Refusal;
 use krabka_format_formatter::ExitCode;
 
-use super::arguments::{Arguments, Command, Flag};
-use super::parser::{self, Parsed};
 use super::{features, format, help, info, options, properties};
 use crate::commands::configuration::{CommandContext, NodeOptions, Syntax, Variables, variable};
 use crate::commands::configured::{self, Task};
-use crate::commands::names;
 use crate::commands::repair::{self, RepairArguments, RepairInvocation};
-use crate::commands::{check, random_uuid};
+use crate::commands::{check, doctor, random_uuid};
 use crate::console::{Console, Styled};
 use crate::exit::{finish, print_usage};
 use crate::form::{Form, Inputs};
+use crate::kafka_arguments::parser::{self, Parsed};
+use crate::kafka_arguments::{Arguments, Command, Flag};
+use crate::names;
 use crate::render;
 
 /// Prints the help or the version, and returns the exit code.
@@ -138,7 +138,7 @@ fn execute(arguments: &Arguments, context: &mut CommandContext<'_>) -> Result<Ex
         }
         Command::RandomUuid => Ok(random_uuid::run(1, context.form, context.console)),
         Command::Doctor => {
-            context.node.ignored = options::ignored_codes(arguments)?;
+            context.node.ignored = arguments.ignored(doctor::parse_ignored_code)?;
             configured::run(&Task::Doctor, context)
         }
         Command::Properties => properties::run(arguments, context),

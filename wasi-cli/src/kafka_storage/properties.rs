@@ -7,9 +7,9 @@ use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
 
-use super::arguments::{Arguments, Flag};
 use crate::commands::configuration::{CommandContext, kafka_version, load};
 use crate::exit::finish;
+use crate::kafka_arguments::{Arguments, Flag};
 use crate::render;
 
 pub(super) fn run(

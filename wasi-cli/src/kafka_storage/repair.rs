@@ -4,11 +4,11 @@ use std::ffi::OsString;
 
 use clap::{CommandFactory as _, FromArgMatches as _};
 
-use crate::command_line::operands::split_lists;
-use crate::commands::names;
 use crate::commands::repair::RepairArguments;
 use crate::console::fitted_to_terminal;
 use crate::form::{Form, Inputs};
+use crate::names;
+use crate::operands::split_lists;
 use crate::usage::Usage;
 
 /// Parses the command line of `kafka-storage`, if it is for `repair`. Kafka's tool has no such

@@ -11,8 +11,8 @@ use super::annotations::without_workflow_command;
 use super::diagnostic::{Detail, Diagnostic, Location, Severity, SourceFiles};
 use super::explain::explain_rule_hint;
 use super::note_groups::{NoteGroup, note_groups, short_list};
+use super::screen::Screen;
 use super::wrap::wrap_escaped;
-use crate::console::Screen;
 
 /// With more clusters than this, the clusters with the same verdict share a line.
 const MAX_CLUSTER_LINES: usize = 3;

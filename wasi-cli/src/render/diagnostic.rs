@@ -11,8 +11,8 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::shown::Shown;
 use zeroize::Zeroizing;
 
+use super::screen::Screen;
 use super::wrap::{wrap_escaped, wrap_long_lines};
-use crate::console::Screen;
 
 /// The narrowest column of text beside a label. With less room, the text continues under the label.
 const MIN_COLUMN: usize = 36;

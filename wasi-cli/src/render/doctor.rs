@@ -10,8 +10,8 @@ use krabka_format_formatter::shown::{Shown, counted};
 use super::Line;
 use super::diagnostic::{Detail, Diagnostic, Severity, SourceFiles};
 use super::explain::explain_hint;
+use super::screen::Screen;
 use super::wrap::wrap_escaped;
-use crate::console::Screen;
 
 /// The maximum number of further paths that a finding lists.
 const MAX_PATHS: usize = 3;

@@ -9,8 +9,8 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Severity;
 
 use super::Line;
+use super::screen::Screen;
 use super::wrap::wrap_escaped;
-use crate::console::Screen;
 
 /// The page that lists all codes. The links in explanations are relative to it.
 const CATALOGUE: &str = "docs/reference/codes.md";

@@ -17,6 +17,7 @@ mod note_groups;
 mod quorum;
 mod repair;
 mod restore;
+mod screen;
 mod server_log;
 mod terminal;
 mod wrap;
@@ -33,6 +34,7 @@ pub(crate) use narrow_help::with_narrow_help;
 pub(crate) use quorum::quorum_result;
 pub(crate) use repair::{repair_error, repair_result};
 pub(crate) use restore::{restore_error, restore_result};
+pub use screen::Screen;
 pub(crate) use server_log::server_log_diagnosis;
 pub(crate) use terminal::on_terminal;
 
@@ -45,8 +47,8 @@ use krabka_format_formatter::format::{Event, Failure, Note, Refusal, Remark, Rep
 use krabka_format_formatter::shown::{Shown, noun};
 use krabka_format_formatter::{Code, ExitCode};
 
-use crate::command_line::overview::OVERVIEW;
 use crate::usage::Usage;
+use crate::usage::overview::OVERVIEW;
 
 /// A line that the program prints, or several lines of one stream.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -9,7 +9,7 @@ use super::Line;
 use super::diagnostic::SourceFiles;
 use super::doctor::{entry, entry_on_screen};
 use super::narrow_help::reflowed;
-use crate::console::Screen;
+use super::screen::Screen;
 
 const COLUMNS: [&str; 9] = [
     "NodeId",

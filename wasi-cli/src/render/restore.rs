@@ -6,8 +6,8 @@ use krabka_format_formatter::format::Failure;
 use krabka_format_formatter::shown::Shown;
 
 use super::Line;
+use super::screen::Screen;
 use super::wrap::{fill, wrap_escaped};
-use crate::console::Screen;
 
 const WIDTH: usize = 80;
 

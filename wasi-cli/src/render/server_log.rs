@@ -7,8 +7,8 @@ use super::Line;
 use super::diagnostic::{Detail, SourceFiles};
 use super::doctor::{coloured_verdict, headline};
 use super::explain::explain_hint;
+use super::screen::Screen;
 use super::wrap::wrap_escaped;
-use crate::console::Screen;
 
 /// The number of findings that a terminal shows with their details.
 const MAX_DETAILED_FINDINGS: usize = 1;

@@ -4,10 +4,10 @@ use krabka_format_formatter::Code;
 
 use super::diagnostic::{Diagnostic, Severity, SourceFiles};
 use super::narrow_help::reflowed;
+use super::screen::Screen;
 use super::wrap::wrap_long_lines;
 use super::{Line, Stream};
-use crate::command_line::overview::OVERVIEW;
-use crate::console::Screen;
+use crate::usage::overview::OVERVIEW;
 
 /// Returns the text that a terminal shows, with its last newline.
 pub(crate) fn on_terminal(line: &Line, screen: Screen) -> String {

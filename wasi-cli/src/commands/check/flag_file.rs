@@ -8,9 +8,9 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::is_absolute;
 use krabka_format_formatter::text_file::{EncodingFault, TextFile};
 
+use super::drop_in_command::{LineContext, check_line, config_path, drop_in_arguments};
 use super::format_command;
 use crate::InputFiles;
-use crate::kafka_storage::format_line::{LineContext, check_line, config_path, drop_in_arguments};
 
 /// Checks each line, and then the nodes as one cluster. Secrets are masked in the findings.
 pub(super) fn check(bytes: &[u8], context: &LineContext<'_>) -> Checked {

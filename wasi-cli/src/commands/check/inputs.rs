@@ -14,13 +14,13 @@ use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem, Operatio
 use krabka_format_os::HOST_WINDOWS_PATHS;
 use zeroize::Zeroizing;
 
+use super::drop_in_command::{LineContext, ReadConfig, check_line};
 use super::flag_file;
 use super::format_command;
 use crate::commands::configuration::CommandContext;
-use crate::commands::names;
 use crate::commands::sandbox_inputs::WITHHELD_VARIABLES;
 use crate::form::MAX_INPUT_BYTES;
-use crate::kafka_storage::format_line::{LineContext, ReadConfig, check_line};
+use crate::names;
 use crate::render::SourceFiles;
 
 pub(super) struct CheckInputs<'a, 'c> {

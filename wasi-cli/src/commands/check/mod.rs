@@ -1,6 +1,7 @@
 //! `check` in `krabka-format` and `kafka-storage`: its flags, I/O and output. The rules are in the
 //! `krabka_format_check` crate.
 
+mod drop_in_command;
 pub(crate) mod flag_file;
 mod format_command;
 mod inputs;
@@ -21,10 +22,10 @@ use super::configuration::{
     CommandContext, NodeOptions, Syntax, config_as_paths, kafka_version, variable,
 };
 use super::sandbox_inputs::SandboxInputs;
-use crate::commands::names;
 use crate::console::{Console, Styled};
 use crate::exit::{finish, finish_with_error, print_usage};
 use crate::form::{Form, Inputs};
+use crate::names;
 use crate::render;
 use crate::usage::Usage;
 use inputs::CheckInputs;

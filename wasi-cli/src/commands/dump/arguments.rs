@@ -6,7 +6,7 @@ use krabka_format_formatter::records::kafka::schema::METADATA_TYPES;
 
 use super::help;
 use crate::commands::configuration::config_as_paths;
-use crate::commands::names;
+use crate::names;
 
 /// The reason for refusing a time.
 const TIME_FORMS: &str = "it must be a time such as 2026-01-31T12:00:00Z, 2026-01-31 or \

@@ -12,11 +12,10 @@ use krabka_format_formatter::voters::{ControllerListener, ListenerName};
 
 use super::secret::SecretText;
 use super::{found_until, help};
-use crate::command_line::tips;
-use crate::commands::names;
 use crate::console::is_known_terminal;
 use crate::form::Inputs;
-use crate::usage::Usage;
+use crate::names;
+use crate::usage::{Usage, tips};
 
 /// The arguments. Each value is parsed independently of the other flags.
 #[derive(Debug, Clone, Parser)]

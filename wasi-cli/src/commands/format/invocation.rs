@@ -9,16 +9,18 @@ use std::mem;
 use clap::{ArgMatches, FromArgMatches as _};
 use krabka_format_check::properties::{Refusal, check_newer_kafka};
 use krabka_format_disks::restore::legacy::Restore;
+use krabka_format_formatter::Code;
 use krabka_format_formatter::features::KafkaRelease;
-use krabka_format_formatter::format::{NeededFor, QuorumSettings, RunOptions, Settings};
+use krabka_format_formatter::format::{
+    FormatError, NeededFor, QuorumSettings, RunOptions, Settings,
+};
 use krabka_format_formatter::ids::NegativeNodeId;
 use krabka_format_formatter::java::properties::LAST_SECOND;
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::shown::Shown;
 
-use super::arguments::{Arguments, NegativeNumber, format_only_command, matches, parse_warning};
+use super::arguments::{Arguments, NegativeNumber, parse_warning};
 use super::found_until;
-use super::rerun::{InvalidArgument, parse_without_invalid_values};
 use super::secret::SecretText;
 use crate::commands::directories::{log_directories, metadata_log_directory};
 use crate::form::Inputs;
@@ -47,6 +49,19 @@ pub struct FormatInvocation {
     pub restore: Option<Restore>,
     /// The invalid values whose errors are deferred, because a rerun may not need them.
     pub(crate) invalid_arguments: Vec<InvalidArgument>,
+}
+
+/// A refused value of a command line with `--ignore-formatted`.
+#[derive(Debug, Clone)]
+pub(crate) struct InvalidArgument {
+    pub(crate) usage: Usage,
+    pub(crate) needed_for: NeededFor,
+}
+
+impl InvalidArgument {
+    pub(crate) fn error(&self) -> FormatError {
+        FormatError::argument(Code::Usage, self.usage.summary())
+    }
 }
 
 impl FormatInvocation {
@@ -105,32 +120,11 @@ impl FormatInvocation {
         self.quiet && !self.json && !self.options.dry_run
     }
 
-    /// Parses a command line without knowing the flags of other commands. Returns `None` if it
-    /// names another command.
-    pub(crate) fn parse(inputs: &Inputs) -> Result<Option<Self>, Usage> {
-        let matches = match matches(format_only_command(), std::convert::identity, inputs) {
-            Ok(matches) => matches,
-            Err(usage) => return parse_without_invalid_values(inputs).map(Some).ok_or(usage),
-        };
-        let formats = matches.subcommand().is_none();
-        formats.then(|| Self::new(&matches, inputs)).transpose()
-    }
-
     pub(crate) fn new(matches: &ArgMatches, inputs: &Inputs) -> Result<Self, Usage> {
-        Self::with_invalid(matches, inputs, Vec::new())
-    }
-
-    /// Like [`Self::new`], for matches from which `invalid_arguments` were removed.
-    pub(super) fn with_invalid(
-        matches: &ArgMatches,
-        inputs: &Inputs,
-        invalid_arguments: Vec<InvalidArgument>,
-    ) -> Result<Self, Usage> {
         check_split_credential(&inputs.typed_words()).map_err(Usage::new)?;
         let mut arguments = Arguments::from_arg_matches(matches)
             .map_err(|error| Usage::from_clap(error, inputs))?;
         let mut invocation = Self::from_settings(settings(&arguments, inputs)?, inputs)?;
-        invocation.invalid_arguments.splice(..0, invalid_arguments);
         invocation.json = arguments.json;
         invocation.quiet = arguments.quiet;
         invocation.scram = mem::take(&mut arguments.add_scram);

@@ -1,10 +1,10 @@
 //! `krabka-format [format]`: formats log directories.
 
 mod arguments;
-pub(crate) mod found_until;
+pub(crate) mod drop_in_options;
+mod found_until;
 mod help;
 mod invocation;
-mod krabka_version;
 mod prepare;
 mod rerun;
 mod secret;
@@ -19,7 +19,7 @@ use krabka_format_formatter::records::MetadataRecord;
 
 use crate::console::{Console, Stdout, Styled};
 use crate::exit::{Ended, finish, finish_with_format_error, print_usage};
-use crate::form::{Form, MAX_INPUT_BYTES};
+use crate::form::{Form, Inputs, MAX_INPUT_BYTES};
 use crate::render;
 use crate::usage::Usage;
 
@@ -28,6 +28,19 @@ pub use invocation::FormatInvocation;
 pub(crate) use prepare::check_first_format;
 pub use prepare::{Prepared, prepare};
 pub(crate) use rerun::parse_without_invalid_values;
+
+/// Parses a command line without knowing the flags of other commands. Returns `None` if it
+/// names another command.
+pub(crate) fn parse(inputs: &Inputs) -> Result<Option<FormatInvocation>, Usage> {
+    let matches = match matches(format_only_command(), std::convert::identity, inputs) {
+        Ok(matches) => matches,
+        Err(usage) => return parse_without_invalid_values(inputs).map(Some).ok_or(usage),
+    };
+    let formats = matches.subcommand().is_none();
+    formats
+        .then(|| FormatInvocation::new(&matches, inputs))
+        .transpose()
+}
 
 /// Validates the invocation, formats the log directories, and prints the result.
 pub(crate) fn run(

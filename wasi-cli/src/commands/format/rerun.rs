@@ -5,26 +5,12 @@
 
 use clap::error::{ContextKind, ErrorKind};
 use clap::{Command, value_parser};
-use krabka_format_formatter::Code;
-use krabka_format_formatter::format::{FormatError, NeededFor};
+use krabka_format_formatter::format::NeededFor;
 
 use super::arguments::{self, for_target};
-use super::invocation::FormatInvocation;
+use super::invocation::{FormatInvocation, InvalidArgument};
 use crate::form::Inputs;
 use crate::usage::Usage;
-
-/// A refused value of a command line with `--ignore-formatted`.
-#[derive(Debug, Clone)]
-pub(crate) struct InvalidArgument {
-    pub(crate) usage: Usage,
-    pub(crate) needed_for: NeededFor,
-}
-
-impl InvalidArgument {
-    pub(crate) fn error(&self) -> FormatError {
-        FormatError::argument(Code::Usage, self.usage.summary())
-    }
-}
 
 /// Returns the kind of run that needs the flag's value, or `None` if every run needs it.
 fn needed_for(flag_id: &str, inputs: &Inputs) -> Option<NeededFor> {
@@ -63,7 +49,8 @@ pub(crate) fn parse_without_invalid_values(inputs: &Inputs) -> Option<FormatInvo
     for id in &invalid_ids {
         matches.try_clear_id(id).ok()?;
     }
-    let invocation = FormatInvocation::with_invalid(&matches, inputs, invalid_arguments).ok()?;
+    let mut invocation = FormatInvocation::new(&matches, inputs).ok()?;
+    invocation.invalid_arguments.splice(..0, invalid_arguments);
     invocation.settings.ignore_formatted.then_some(invocation)
 }
 

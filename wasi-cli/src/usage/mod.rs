@@ -1,5 +1,8 @@
 //! Help, the version and usage errors. No error repeats a secret.
 
+pub(crate) mod overview;
+pub(crate) mod tips;
+
 use std::borrow::Cow;
 use std::fmt::Display;
 
@@ -10,10 +13,10 @@ use krabka_format_formatter::mask::HIDDEN;
 use krabka_format_formatter::pasted::{self, NamedCharacter};
 use krabka_format_formatter::shown::{NOT_SHOWN, Refused, Shown};
 
-use crate::command_line::tips::{self, context_text};
-use crate::commands::names;
 use crate::form::Inputs;
+use crate::names;
 use crate::secret_arguments::{self, HiddenArgument};
+use tips::context_text;
 
 /// Help, the version or a usage error: text that is printed instead of running a command.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,9 +2,9 @@
 
 use krabka_format_formatter::ExitCode;
 
-use crate::commands::names;
+use super::Usage;
 use crate::form::Inputs;
-use crate::usage::Usage;
+use crate::names;
 
 /// The summary. It fits an 80 by 24 terminal, including the prompts before and after it.
 pub(crate) const OVERVIEW: &str = "\

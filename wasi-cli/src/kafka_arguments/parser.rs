@@ -7,17 +7,17 @@ use std::ffi::OsString;
 use krabka_format_formatter::shown::Shown;
 use zeroize::Zeroizing;
 
-use super::arguments::{Arguments, Command, CommandFlags, Flag, GivenFlag};
+use super::{Arguments, Command, CommandFlags, Flag, GivenFlag};
 use crate::InputFiles;
-use crate::commands::names;
 use crate::form::MAX_INPUT_BYTES;
+use crate::names;
 use crate::secret_arguments::{HiddenArgument, check_split_credential, may_contain_secret};
 
 /// The maximum number of `@FILE` arguments. A file may name itself.
 const MAX_ARGUMENT_FILES: usize = 16;
 
 /// The result of parsing a command line.
-pub(super) enum Parsed {
+pub(crate) enum Parsed {
     Command(Arguments),
     /// `--help`, of a command or of the program.
     Help(Option<Command>),
@@ -28,7 +28,7 @@ pub(super) enum Parsed {
     Refused(Option<Command>, String),
 }
 
-pub(super) fn parse(words: &[OsString], files: &dyn InputFiles) -> Parsed {
+pub(crate) fn parse(words: &[OsString], files: &dyn InputFiles) -> Parsed {
     let words = words.iter().skip(1).map(|word| word.to_str());
     let Some(words) = words.collect::<Option<Vec<&str>>>() else {
         return Parsed::Refused(None, "an argument is not valid UTF-8".into());

@@ -16,25 +16,24 @@ use krabka_format_formatter::format::FormatError;
 use krabka_format_formatter::pasted::invisible_character;
 use krabka_format_formatter::shown::Refused;
 
-use super::arguments::{Arguments, Command, Flag};
-use super::format_options;
-use super::parser::{self, Parsed};
 use crate::InputFiles;
 use crate::commands::configuration::kafka_version;
-use crate::commands::format::check_first_format;
-use crate::commands::names;
+use crate::commands::format::{check_first_format, drop_in_options};
 use crate::form::{Inputs, MAX_INPUT_BYTES};
+use crate::kafka_arguments::parser::{self, Parsed};
+use crate::kafka_arguments::{Arguments, Command, Flag};
+use crate::names;
 
-pub(crate) type ReadConfig<'a> = &'a dyn Fn(&str) -> Result<Vec<u8>, Fault>;
+pub(super) type ReadConfig<'a> = &'a dyn Fn(&str) -> Result<Vec<u8>, Fault>;
 
 /// The Kafka version and the files against which a command is checked.
-pub(crate) struct LineContext<'a> {
+pub(super) struct LineContext<'a> {
     /// The Kafka of a command without `--kafka-version`.
-    pub(crate) kafka: &'a Kafka,
+    pub(super) kafka: &'a Kafka,
     /// Returns the file of `--config`, if it is among the checked files.
-    pub(crate) config: ReadConfig<'a>,
-    pub(crate) sources: &'a dyn Sources,
-    pub(crate) files: &'a dyn InputFiles,
+    pub(super) config: ReadConfig<'a>,
+    pub(super) sources: &'a dyn Sources,
+    pub(super) files: &'a dyn InputFiles,
 }
 
 /// Log directories that are always empty: `check` assumes a first format, and reads no disks.
@@ -51,7 +50,7 @@ impl Disks for EmptyDisks {
 }
 
 /// Returns the words after the program, if they are a command of `kafka-storage`.
-pub(crate) fn drop_in_arguments(words: &[String]) -> Option<&[String]> {
+pub(super) fn drop_in_arguments(words: &[String]) -> Option<&[String]> {
     let words = match words {
         [first, rest @ ..] if program_name(first) == "krabka-format" => rest,
         all => all,
@@ -61,7 +60,7 @@ pub(crate) fn drop_in_arguments(words: &[String]) -> Option<&[String]> {
 }
 
 /// Returns the value of `--config` of a command.
-pub(crate) fn config_path(words: &[String], files: &dyn InputFiles) -> Option<String> {
+pub(super) fn config_path(words: &[String], files: &dyn InputFiles) -> Option<String> {
     parse(words, files)
         .ok()?
         .get(Flag::Config)
@@ -70,7 +69,7 @@ pub(crate) fn config_path(words: &[String], files: &dyn InputFiles) -> Option<St
 
 /// Checks the arguments of `kafka-storage` as a first format would. A finding with the code
 /// `NotChecked` means that the result depends on something that `check` does not have.
-pub(crate) fn check_line(
+pub(super) fn check_line(
     words: &[String],
     line: usize,
     context: &LineContext<'_>,
@@ -127,7 +126,7 @@ fn checked_node(
         .map_err(|refusal| with_notes(refusal, &file))?;
     let cluster_id = arguments.get(Flag::ClusterId);
     let command = FormatCommand::new(
-        format_options::flags(arguments, cluster_id),
+        drop_in_options::flags(arguments, cluster_id),
         &kafka,
         &EmptyDisks,
     );
@@ -144,7 +143,7 @@ fn checked_node(
             Code::ReleaseRequired => not_checked("--kafka-version"),
             _ => refusal,
         })?;
-    let invocation = format_options::invocation(chosen.settings, arguments, &Inputs::default())?;
+    let invocation = drop_in_options::invocation(chosen.settings, arguments, &Inputs::default())?;
     let refused = |error: FormatError| command.refusal(&error);
     let mut node = check_first_format(invocation, line, context.files).map_err(refused)?;
     command.check_levels(&config, node.request.features())?;

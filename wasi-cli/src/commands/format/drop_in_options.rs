@@ -4,14 +4,14 @@ use krabka_format_check::properties::{FormatFlags, QuorumFlag, Refusal};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::{NeededFor, RunOptions, Settings};
 
-use super::arguments::{Arguments, Flag};
-use super::options::ignored;
-use crate::commands::format::{FormatInvocation, found_until};
+use super::found_until;
+use super::invocation::FormatInvocation;
 use crate::form::Inputs;
+use crate::kafka_arguments::{Arguments, Flag};
 use crate::usage::Usage;
 
 /// Returns the flags that Kafka's own tool has.
-pub(super) fn flags<'a>(arguments: &'a Arguments, cluster_id: Option<&'a str>) -> FormatFlags<'a> {
+pub(crate) fn flags<'a>(arguments: &'a Arguments, cluster_id: Option<&'a str>) -> FormatFlags<'a> {
     let mut flags = FormatFlags::default();
     flags.cluster_id = cluster_id.unwrap_or_default();
     flags.omits_cluster_id = cluster_id.is_none();
@@ -30,7 +30,7 @@ pub(super) fn flags<'a>(arguments: &'a Arguments, cluster_id: Option<&'a str>) -
 
 /// Returns the invocation with these settings, and with the credentials and options of the
 /// arguments.
-pub(super) fn invocation(
+pub(crate) fn invocation(
     settings: Settings,
     arguments: &Arguments,
     inputs: &Inputs,
@@ -51,7 +51,7 @@ pub(super) fn invocation(
 }
 
 /// Returns the invocation of a rerun, which needs no credentials.
-pub(super) fn without_bootstrap(
+pub(crate) fn without_bootstrap(
     settings: Settings,
     arguments: &Arguments,
     inputs: &Inputs,
@@ -94,7 +94,8 @@ fn set_ignored(arguments: &Arguments, options: &mut RunOptions) -> Result<(), Us
     let parse = |name: &str| {
         Code::from_name(name).ok_or("it must be the code of a warning, which --codes shows")
     };
-    options.ignored = ignored(arguments, parse)
+    options.ignored = arguments
+        .ignored(parse)
         .map_err(|refused| Usage::bare(arguments.hide_secrets(&refused.text)))?;
     Ok(())
 }

@@ -6,8 +6,8 @@ use std::ffi::OsString;
 
 use krabka_format_formatter::features::KrabkaRelease;
 
-use crate::commands::names;
 use crate::form::Inputs;
+use crate::names;
 
 const FLAG: &str = "--krabka-version";
 
@@ -45,7 +45,7 @@ impl Inputs {
     }
 
     /// Returns whether a flag asks for Kafka's layout.
-    pub(super) fn names_kafka(&self) -> bool {
+    pub(crate) fn names_kafka(&self) -> bool {
         self.has("--kafka-layout") || self.has_flag("--kafka-version")
     }
 

@@ -1,15 +1,19 @@
 //! The commands and flags of `kafka-storage`, and the arguments of one call.
 
+pub(crate) mod parser;
+
 use std::cmp::Reverse;
 
+use krabka_format_check::properties::Refusal;
+use krabka_format_formatter::Code;
 use krabka_format_formatter::shown::{Shown, looks_like_a_credential};
 use zeroize::Zeroizing;
 
-use crate::commands::names;
+use crate::names;
 use crate::secret_arguments::{HiddenArgument, is_secret_setting};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Command {
+pub(crate) enum Command {
     Info,
     Format,
     VersionMapping,
@@ -21,7 +25,7 @@ pub(super) enum Command {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Flag {
+pub(crate) enum Flag {
     Help,
     Config,
     ClusterId,
@@ -80,22 +84,22 @@ const OPTIONAL_FORMAT_FLAGS: &[Flag] = &[
 ];
 
 /// The flags that a command accepts.
-pub(super) struct CommandFlags {
-    pub(super) required: &'static [Flag],
-    pub(super) optional: &'static [Flag],
+pub(crate) struct CommandFlags {
+    pub(crate) required: &'static [Flag],
+    pub(crate) optional: &'static [Flag],
 }
 
 /// The spellings of a flag.
-pub(super) struct FlagNames {
-    pub(super) long: &'static str,
+pub(crate) struct FlagNames {
+    pub(crate) long: &'static str,
     /// Empty if the flag has no short form.
-    pub(super) short: &'static str,
+    pub(crate) short: &'static str,
     /// The placeholder for the value in the help. Empty if the flag takes no value.
-    pub(super) value: &'static str,
+    pub(crate) value: &'static str,
 }
 
 impl Command {
-    pub(super) const ALL: [Self; 8] = [
+    pub(crate) const ALL: [Self; 8] = [
         Self::Info,
         Self::Format,
         Self::VersionMapping,
@@ -106,7 +110,7 @@ impl Command {
         Self::Properties,
     ];
 
-    pub(super) const fn name(self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Info => names::INFO,
             Self::Format => names::FORMAT,
@@ -119,12 +123,12 @@ impl Command {
         }
     }
 
-    pub(super) const fn exists_in_kafka(self) -> bool {
+    pub(crate) const fn exists_in_kafka(self) -> bool {
         !matches!(self, Self::Doctor | Self::Check | Self::Properties)
     }
 
     /// Returns the flags of a command, or those of the program itself for `None`.
-    pub(super) const fn flags(command: Option<Self>) -> CommandFlags {
+    pub(crate) const fn flags(command: Option<Self>) -> CommandFlags {
         use Flag::{
             Config, Feature, FromEnvironment, Help, Image, Json, KafkaVersion, Override, Release,
         };
@@ -185,7 +189,7 @@ impl Command {
 }
 
 impl Flag {
-    pub(super) const fn names(self) -> FlagNames {
+    pub(crate) const fn names(self) -> FlagNames {
         let (long, short, value) = match self {
             Self::Help => ("--help", "-h", ""),
             Self::Config => ("--config", "-c", "CONFIG"),
@@ -222,7 +226,7 @@ impl Flag {
         FlagNames { long, short, value }
     }
 
-    pub(super) fn error_label(self) -> String {
+    pub(crate) fn error_label(self) -> String {
         let FlagNames { long, short, .. } = self.names();
         if short.is_empty() {
             format!("argument {long}")
@@ -231,11 +235,11 @@ impl Flag {
         }
     }
 
-    pub(super) fn required_message(self) -> String {
+    pub(crate) fn required_message(self) -> String {
         format!("{} is required", self.error_label())
     }
 
-    pub(super) const fn is_quorum_mode(self) -> bool {
+    pub(crate) const fn is_quorum_mode(self) -> bool {
         matches!(
             self,
             Self::Standalone | Self::NoInitialControllers | Self::InitialControllers
@@ -244,39 +248,52 @@ impl Flag {
 }
 
 /// A flag of the command line, and its value.
-pub(super) struct GivenFlag {
-    pub(super) flag: Flag,
-    pub(super) value: Zeroizing<String>,
+pub(crate) struct GivenFlag {
+    pub(crate) flag: Flag,
+    pub(crate) value: Zeroizing<String>,
     /// The position of the argument that has the value.
-    pub(super) position: usize,
+    pub(crate) position: usize,
 }
 
 /// A command with its flags, in their order.
-pub(super) struct Arguments {
-    pub(super) command: Command,
-    pub(super) given: Vec<GivenFlag>,
+pub(crate) struct Arguments {
+    pub(crate) command: Command,
+    pub(crate) given: Vec<GivenFlag>,
     /// The files of `check`.
-    pub(super) files: Vec<String>,
+    pub(crate) files: Vec<String>,
 }
 
 impl Arguments {
-    pub(super) fn all(&self, flag: Flag) -> impl Iterator<Item = &str> {
+    pub(crate) fn all(&self, flag: Flag) -> impl Iterator<Item = &str> {
         let given = self.given.iter().filter(move |given| given.flag == flag);
         given.map(|given| given.value.as_str())
     }
 
     /// Returns the last value of a flag.
-    pub(super) fn get(&self, flag: Flag) -> Option<&str> {
+    pub(crate) fn get(&self, flag: Flag) -> Option<&str> {
         self.all(flag).last()
     }
 
-    pub(super) fn has(&self, flag: Flag) -> bool {
+    /// Parses the lists of `--ignore`.
+    pub(crate) fn ignored<T>(
+        &self,
+        parse: fn(&str) -> Result<T, &'static str>,
+    ) -> Result<Vec<T>, Refusal> {
+        let parsed = |name| {
+            let refusal = |why| format!("--ignore {}: {why}", Shown(name));
+            parse(name).map_err(|why| Refusal::new(Code::Usage, refusal(why)))
+        };
+        let lists = self.all(Flag::Ignore);
+        lists.flat_map(|list| list.split(',')).map(parsed).collect()
+    }
+
+    pub(crate) fn has(&self, flag: Flag) -> bool {
         self.get(flag).is_some()
     }
 
     /// Replaces each value that may be a secret by its position. Kafka's messages repeat the values
     /// that they reject, or the parts of `NAME=LEVEL`.
-    pub(super) fn hide_secrets(&self, message: &str) -> String {
+    pub(crate) fn hide_secrets(&self, message: &str) -> String {
         // A shorter text would also match Kafka's own words and numbers.
         const MIN_LENGTH: usize = 4;
         let mut parts = Vec::new();

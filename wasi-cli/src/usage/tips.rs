@@ -5,8 +5,8 @@ use std::ffi::OsString;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use krabka_format_formatter::shown::Shown;
 
-use crate::commands::names;
 use crate::form::Inputs;
+use crate::names;
 
 /// Flags that krabka-format does not have, and what to type instead.
 const FLAG_TIPS: [(&str, &str); 17] = [
