@@ -1,7 +1,9 @@
 //! The flags of `format`, which are at the top level of the command line.
 
-use std::ffi::OsString;
+use std::ffi::{OsStr, OsString};
 
+use clap::builder::TypedValueParser;
+use clap::error::{ContextKind, ContextValue};
 use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Command, CommandFactory as _, Parser};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::features::{
@@ -37,12 +39,12 @@ use crate::usage::{Usage, tips};
 pub(crate) struct Arguments {
     /// The lowest Kafka version that the nodes run, such as 4.3.1. Always pass it for Apache Kafka:
     /// without it, the files are for krabka
-    #[arg(long, value_name = "VERSION", value_parser = parse_kafka_version, conflicts_with = "krabka_version", help_heading = "Target")]
+    #[arg(long, value_name = "VERSION", value_parser = WithFlagId(parse_kafka_version), conflicts_with = "krabka_version", help_heading = "Target")]
     pub(crate) kafka_version: Option<TargetKafka>,
 
     /// The lowest krabka version that the nodes run. Not for Apache Kafka [default:
     /// `KRABKA_VERSION`]
-    #[arg(long, value_name = "VERSION", value_parser = str::parse::<KrabkaRelease>, conflicts_with = "kafka_layout", help_heading = "Target")]
+    #[arg(long, value_name = "VERSION", value_parser = WithFlagId(str::parse::<KrabkaRelease>), conflicts_with = "kafka_layout", help_heading = "Target")]
     pub(crate) krabka_version: Option<KrabkaRelease>,
 
     /// A log directory (log.dirs); repeatable or comma-separated
@@ -78,7 +80,7 @@ pub(crate) struct Arguments {
     /// Set a feature level; repeatable
     #[arg(
         short = 'f', long, value_name = "NAME=LEVEL", action = ArgAction::Append,
-        allow_hyphen_values = true, value_parser = parse_feature_argument, help_heading = "Features"
+        allow_hyphen_values = true, value_parser = WithFlagId(parse_feature_argument), help_heading = "Features"
     )]
     pub(crate) feature: Vec<(String, i16)>,
 
@@ -113,20 +115,20 @@ pub(crate) struct Arguments {
 
     /// Deadline for bootstrapping the cluster, such as 2026-01-31T12:00:00Z. After it, a node with
     /// an empty disk joins the existing quorum
-    #[arg(long, value_name = "TIME", value_parser = found_until::parse, conflicts_with = "directory_id", help_heading = "Quorum")]
+    #[arg(long, value_name = "TIME", value_parser = WithFlagId(found_until::parse), conflicts_with = "directory_id", help_heading = "Quorum")]
     pub(crate) found_until: Option<i64>,
 
     /// Nodes that may get a new disk under --strict or after --found-until. Any other node exits
     /// with 3. May be empty
-    #[arg(long, value_name = "IDS", value_parser = found_until::parse_replaced, requires = "new_disk_guard", help_heading = "Quorum")]
+    #[arg(long, value_name = "IDS", value_parser = WithFlagId(found_until::parse_replaced), requires = "new_disk_guard", help_heading = "Quorum")]
     pub(crate) replaced_nodes: Option<found_until::ReplacedNodes>,
 
     /// This controller's address, for --standalone
-    #[arg(long, value_name = "HOST:PORT", value_parser = ControllerListener::parse, help_heading = "Quorum")]
+    #[arg(long, value_name = "HOST:PORT", value_parser = WithFlagId(ControllerListener::parse), help_heading = "Quorum")]
     pub(crate) controller_listener: Option<ControllerListener>,
 
     /// The first entry of controller.listener.names [default: CONTROLLER]
-    #[arg(long, value_name = "NAME", value_parser = ListenerName::parse, help_heading = "Quorum")]
+    #[arg(long, value_name = "NAME", value_parser = WithFlagId(ListenerName::parse), help_heading = "Quorum")]
     pub(crate) controller_listener_name: Option<ListenerName>,
 
     /// Create a SCRAM user, as `SCRAM-SHA-256=[name=…,password=…]` or `SCRAM-SHA-512=[…]`;
@@ -191,6 +193,34 @@ pub(crate) struct Arguments {
     /// Append its code to each note, warning and error, for `krabka-format explain`
     #[arg(long, global = true, help_heading = "Behaviour")]
     pub(crate) codes: bool,
+}
+
+/// The key under which an error of [`WithFlagId`] has the flag's id. clap does not print it.
+pub(super) const FLAG_ID: ContextKind = ContextKind::Custom;
+
+/// A value parser whose errors identify the flag, so that a rerun can continue without its value.
+#[derive(Clone)]
+struct WithFlagId<P>(P);
+
+impl<P: TypedValueParser> TypedValueParser for WithFlagId<P> {
+    type Value = P::Value;
+
+    fn parse_ref(
+        &self,
+        command: &Command,
+        flag: Option<&Arg>,
+        value: &OsStr,
+    ) -> Result<P::Value, clap::Error> {
+        let parsed = self.0.parse_ref(command, flag, value);
+        parsed.map_err(|error| add_flag_id(error, flag))
+    }
+}
+
+fn add_flag_id(mut error: clap::Error, flag: Option<&Arg>) -> clap::Error {
+    if let Some(flag) = flag {
+        error.insert(FLAG_ID, ContextValue::String(flag.get_id().to_string()));
+    }
+    error
 }
 
 /// A node id below zero, as it was given.

@@ -3,16 +3,16 @@
 //! Such a value becomes an error if the run needs it, and a note otherwise. Unknown flags and
 //! missing values are always errors.
 
-use clap::error::{ContextKind, ErrorKind};
-use clap::{Command, value_parser};
+use clap::value_parser;
 use krabka_format_formatter::format::NeededFor;
 
-use super::arguments::{self, for_target};
+use super::arguments::{self, FLAG_ID, for_target};
 use super::invocation::{FormatInvocation, InvalidArgument};
 use crate::form::Inputs;
 use crate::usage::Usage;
 
 /// Returns the kind of run that needs the flag's value, or `None` if every run needs it.
+/// Each flag here has a `WithFlagId` parser.
 fn needed_for(flag_id: &str, inputs: &Inputs) -> Option<NeededFor> {
     match flag_id {
         "found_until" | "replaced_nodes" => Some(NeededFor::AnyDirectory),
@@ -38,7 +38,7 @@ pub(crate) fn parse_without_invalid_values(inputs: &Inputs) -> Option<FormatInvo
             Ok(matches) => break matches,
             Err(error) => error,
         };
-        let id = refused_flag(&error, &command)?;
+        let id = error.get(FLAG_ID)?.to_string();
         invalid_arguments.push(InvalidArgument {
             needed_for: needed_for(&id, inputs)?,
             usage: Usage::from_clap(error, inputs),
@@ -52,18 +52,4 @@ pub(crate) fn parse_without_invalid_values(inputs: &Inputs) -> Option<FormatInvo
     let mut invocation = FormatInvocation::new(&matches, inputs).ok()?;
     invocation.invalid_arguments.splice(..0, invalid_arguments);
     invocation.settings.ignore_formatted.then_some(invocation)
-}
-
-/// Returns the id of the flag whose value parser has failed.
-fn refused_flag(error: &clap::Error, command: &Command) -> Option<String> {
-    if error.kind() != ErrorKind::ValueValidation {
-        return None;
-    }
-    // clap names the flag as `--flag <VALUE>`.
-    let named = error.get(ContextKind::InvalidArg)?.to_string();
-    let long = named.strip_prefix("--")?.split(' ').next()?;
-    let flag = command
-        .get_arguments()
-        .find(|flag| flag.get_long() == Some(long))?;
-    Some(flag.get_id().to_string())
 }
