@@ -284,11 +284,7 @@ fn finding(finding: &Finding, repeats: Option<String>, layout: CheckLayout) -> L
         return finding_at_line(path, *line, *code, message);
     }
     let message = Shown(message);
-    if code.is_note() {
-        Line::with_code(*code, format_args!("Note: line {line}: {message}"))
-    } else {
-        Line::with_code(*code, format_args!("line {line}: {message}"))
-    }
+    Line::note_or_error(*code, format_args!("line {line}: {message}"))
 }
 
 /// Returns the line for an error or a note about a line of a file.
@@ -298,9 +294,5 @@ pub(crate) fn finding_at_line(path: &str, line: usize, code: Code, message: &str
 
 /// Returns the line for an error or a note about a place, such as a variable.
 pub(crate) fn finding_at(place: &str, code: Code, message: &str) -> Line {
-    let label = if code.is_note() { "Note: " } else { "" };
-    Line::with_code(
-        code,
-        format_args!("{label}{}: {}", Shown(place), Shown(message)),
-    )
+    Line::note_or_error(code, format_args!("{}: {}", Shown(place), Shown(message)))
 }

@@ -7,11 +7,11 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::shown::{Shown, counted};
 
-use super::Line;
 use super::diagnostic::{Detail, Diagnostic, Severity, SourceFiles};
 use super::explain::explain_hint;
 use super::screen::Screen;
 use super::wrap::wrap_escaped;
+use super::{Label, Line};
 
 /// The maximum number of further paths that a finding lists.
 const MAX_PATHS: usize = 3;
@@ -166,6 +166,7 @@ pub(super) fn entry(entry: &Entry) -> Vec<Line> {
     let consequence = entry.consequence.name();
     let mut first = Line::stdout(format!("{consequence}{ignored}: {}", entry.message));
     first.code = Some(entry.code);
+    first.label = (entry.consequence == Effect::Note && !entry.ignored).then_some(Label::Note);
     let details = details(entry).into_iter().map(Line::stdout);
     [first]
         .into_iter()

@@ -62,9 +62,34 @@ pub struct Line {
     has_newline: bool,
     /// The code of the cause, for a note or an error.
     code: Option<Code>,
+    label: Option<Label>,
     is_error: bool,
     /// True for data and for commands to paste, which are never wrapped.
     pub(crate) is_verbatim: bool,
+}
+
+/// The first word of a note or a warning.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Label {
+    Note,
+    Warning,
+}
+
+impl Label {
+    const fn new(is_warning: bool) -> Self {
+        if is_warning {
+            Self::Warning
+        } else {
+            Self::Note
+        }
+    }
+
+    const fn text(self) -> &'static str {
+        match self {
+            Self::Note => "Note:",
+            Self::Warning => "Warning:",
+        }
+    }
 }
 
 /// The two output streams of a program.
@@ -89,6 +114,7 @@ impl Line {
             text: text.into(),
             has_newline: false,
             code: None,
+            label: None,
             is_error: false,
             is_verbatim: false,
         }
@@ -100,6 +126,30 @@ impl Line {
             code: Some(code),
             is_error: !code.is_note(),
             ..Self::stderr(text)
+        }
+    }
+
+    fn labelled(label: Label, code: Code, text: impl Display) -> Self {
+        Self {
+            label: Some(label),
+            ..Self::with_code(code, format_args!("{} {text}", label.text()))
+        }
+    }
+
+    fn note_or_error(code: Code, text: impl Display) -> Self {
+        if code.is_note() {
+            Self::labelled(Label::Note, code, text)
+        } else {
+            Self::with_code(code, text)
+        }
+    }
+
+    /// Creates a note that is part of a command's result.
+    fn stdout_note(code: Code, text: &str) -> Self {
+        Self {
+            code: Some(code),
+            label: Some(Label::Note),
+            ..Self::stdout(format!("note: {text}"))
         }
     }
 
@@ -155,11 +205,11 @@ impl Line {
     /// or a warning, only the label is coloured.
     pub(crate) fn coloured(&self) -> String {
         let text = self.with_newline();
-        if let Some(rest) = text.strip_prefix("Note:") {
-            return format!("\x1b[36mNote:\x1b[0m{rest}");
-        }
-        if let Some(rest) = text.strip_prefix("Warning:") {
-            return format!("\x1b[33mWarning:\x1b[0m{rest}");
+        // A guest's lines arrive as plain text, without `self.label`.
+        for (label, colour) in [(Label::Note.text(), 36), (Label::Warning.text(), 33)] {
+            if let Some(rest) = text.strip_prefix(label) {
+                return format!("\x1b[{colour}m{label}\x1b[0m{rest}");
+            }
         }
         match text.split_once('\n') {
             Some((first, rest)) if self.is_error => format!("\x1b[1;31m{first}\x1b[0m\n{rest}"),
@@ -171,6 +221,7 @@ impl Line {
     pub(crate) fn copy_for_caller(&self) -> Self {
         Self {
             code: self.code,
+            label: self.label,
             is_error: self.is_error,
             ..Self::on_stream(self.stream, self.text())
         }
@@ -197,12 +248,7 @@ pub fn usage(usage: &Usage) -> Line {
 
 /// Returns the line for a note.
 pub fn note(note: &Note) -> Line {
-    let label = label(note.is_warning());
-    Line::with_code(note.code(), format_args!("{label} {note}"))
-}
-
-const fn label(is_warning: bool) -> &'static str {
-    if is_warning { "Warning:" } else { "Note:" }
+    Line::labelled(Label::new(note.is_warning()), note.code(), note)
 }
 
 /// Returns the line that names the command which the user may have meant.
@@ -217,7 +263,7 @@ pub(crate) fn remark(remark: &Remark) -> Line {
     let message = Shown(message);
     match code {
         Code::LogDirectoryUnreadable => Line::with_code(*code, message),
-        _ => Line::with_code(*code, format_args!("{} {message}", label(remark.warning))),
+        _ => Line::labelled(Label::new(remark.warning), *code, message),
     }
 }
 
@@ -344,23 +390,14 @@ pub(crate) fn prose(text: impl Into<String>) -> Line {
 /// Wraps complete lines of a dump, which the core has rendered.
 pub(crate) fn dumped(lines: String) -> Line {
     Line {
-        stream: Stream::Stdout,
-        text: lines,
         has_newline: true,
-        code: None,
-        is_error: false,
-        is_verbatim: true,
+        ..Line::verbatim(lines)
     }
 }
 
 /// Returns the line for a diagnosis of a dump.
 pub fn diagnosis(diagnosis: &Diagnosis) -> Line {
-    let Diagnosis { code, text, .. } = diagnosis;
-    if code.is_note() {
-        Line::with_code(*code, format_args!("Note: {text}"))
-    } else {
-        Line::with_code(*code, text)
-    }
+    Line::note_or_error(diagnosis.code, &diagnosis.text)
 }
 
 /// Returns the lines of a guest's output. The guest has rendered them with this module.

@@ -255,9 +255,7 @@ fn recovery(recovery: &Recovery, screen: Option<Screen>) -> Vec<Line> {
 fn losses(recovery: &Recovery, screen: Option<Screen>) -> Vec<Line> {
     let mut lines = text_block(LOSSES, screen);
     for note in &recovery.notes {
-        let mut line = Line::stdout(format!("note: {}", note.message));
-        line.code = Some(note.code);
-        lines.push(line);
+        lines.push(Line::stdout_note(note.code, &note.message));
     }
     lines
 }

@@ -24,9 +24,7 @@ pub(crate) fn restore_result(answer: &Answer, screen: Option<Screen>) -> Vec<Lin
     let mut lines: Vec<Line> = answer.summary.iter().map(paragraph).collect();
     for note in answer.shown_notes() {
         let text = message_text(&note.message, screen).replace('\n', "\n      ");
-        let mut line = Line::stdout(format!("note: {text}"));
-        line.code = Some(note.code);
-        lines.push(line);
+        lines.push(Line::stdout_note(note.code, &text));
     }
     for next in &answer.next {
         if !lines.is_empty() {

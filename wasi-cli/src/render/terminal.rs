@@ -6,7 +6,7 @@ use super::diagnostic::{Diagnostic, Severity, SourceFiles};
 use super::narrow_help::reflowed;
 use super::screen::Screen;
 use super::wrap::wrap_long_lines;
-use super::{Line, Stream};
+use super::{Label, Line, Stream};
 use crate::usage::overview::OVERVIEW;
 
 /// Returns the text that a terminal shows, with its last newline.
@@ -31,10 +31,11 @@ pub(crate) fn on_terminal(line: &Line, screen: Screen) -> String {
 /// parser.
 fn finding<'a>(line: &Line, text: &'a str) -> Option<Diagnostic<'a>> {
     let code = line.code.filter(|code| *code != Code::Usage)?;
-    Some(match text.split_once(": ") {
-        Some(("Note" | "note", title)) => Diagnostic::new(Severity::Note, "note", code, title),
-        Some(("Warning", title)) => Diagnostic::new(Severity::Warning, "warning", code, title),
-        _ if line.is_error => Diagnostic::new(Severity::Error, "error", code, text),
-        _ => return None,
+    let title = text.split_once(' ').map_or(text, |(_label, title)| title);
+    Some(match line.label {
+        Some(Label::Note) => Diagnostic::new(Severity::Note, "note", code, title),
+        Some(Label::Warning) => Diagnostic::new(Severity::Warning, "warning", code, title),
+        None if line.is_error => Diagnostic::new(Severity::Error, "error", code, text),
+        None => return None,
     })
 }

@@ -2,7 +2,6 @@
 
 use alloc::borrow::ToOwned as _;
 use alloc::collections::BTreeMap;
-use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
 use super::Consequence::{self, Fails, MayNotStart, NeedsFormat, Unknown};
@@ -15,7 +14,7 @@ use crate::filesystem::{ErrorKind, join};
 use crate::ids::{ClusterId, DirectoryId, NodeId};
 use crate::layout::Layout;
 use crate::log_directories::{
-    EnsembleError, ForeignDirectory, State, Survey, SurveyError, Unreadable,
+    EnsembleError, ForeignDirectory, State, Survey, SurveyError, Unreadable, node_id_mismatch,
 };
 use crate::meta_properties::{FILE_NAME, MetaProperties};
 use crate::shown::Shown;
@@ -143,14 +142,15 @@ pub fn check_ids(node: &NodeFacts) -> Vec<Finding> {
 
 /// Describes an id conflict that stops a node, without Kafka's advice to remove all data.
 pub fn id_conflict_problem(error: &EnsembleError) -> Problem {
-    let text = error.to_string();
-    let split_at_advice = text.rsplit_once(". If you moved");
-    let cause = &split_at_advice.map_or(&*text, |(cause, _)| cause);
     match error {
-        EnsembleError::ClusterId { .. } => other_cluster(cause),
-        EnsembleError::NodeId { .. } => other_node(cause),
-        EnsembleError::ReservedDirectoryId { .. } => reserved_id(cause),
-        EnsembleError::DuplicateDirectoryId { .. } => repeated_id(cause),
+        EnsembleError::ClusterId { .. } => other_cluster(error),
+        EnsembleError::NodeId {
+            path,
+            expected,
+            stored,
+        } => other_node(&node_id_mismatch(path, *expected, *stored)),
+        EnsembleError::ReservedDirectoryId { .. } => reserved_id(error),
+        EnsembleError::DuplicateDirectoryId { .. } => repeated_id(error),
     }
 }
 

@@ -1,5 +1,6 @@
 //! The errors of Kafka's `MetaPropertiesEnsemble.verify`.
 
+use alloc::format;
 use alloc::string::String;
 
 use crate::Code;
@@ -29,10 +30,9 @@ pub enum EnsembleError {
     },
     /// A directory belongs to another node.
     #[error(
-        "Stored node id {stored} doesn't match previous node id {expected} in {}. If you moved \
-         your data, make sure your configured node id matches. If you intend to create a new \
-         node, you should remove all data in your data directories.",
-        Shown(path)
+        "{}. If you moved your data, make sure your configured node id matches. If you intend to \
+         create a new node, you should remove all data in your data directories.",
+        node_id_mismatch(path, *expected, *stored)
     )]
     NodeId {
         /// The path of the directory's `meta.properties`.
@@ -64,6 +64,12 @@ pub enum EnsembleError {
         /// The second directory that has the id.
         second: String,
     },
+}
+
+/// Returns the message of [`EnsembleError::NodeId`] without Kafka's advice.
+pub(crate) fn node_id_mismatch(path: &str, expected: NodeId, stored: i32) -> String {
+    let path = Shown(path);
+    format!("Stored node id {stored} doesn't match previous node id {expected} in {path}")
 }
 
 impl EnsembleError {
