@@ -7,12 +7,10 @@ use krabka_format_check::properties::{
     Dialect, FormatCommand, Kafka, NodeConfig, ParsedConfig, Refusal, Review, Surroundings,
 };
 use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::filesystem::join;
 use krabka_format_formatter::format::{
     Event, FormatError, Note, Plan, Remark, Report, Run, note_on_refusal,
 };
 use krabka_format_formatter::json::{encoded, with_exit_code};
-use krabka_format_formatter::meta_properties::FILE_NAME;
 use krabka_format_formatter::{Code, ExitCode};
 
 use super::format_output::{error_message, lines};
@@ -20,7 +18,7 @@ use super::{help, missing_flags};
 use crate::commands::configuration::{CommandContext, environment, kafka_version, load};
 use crate::commands::doctor;
 use crate::commands::format::drop_in_options::{self, flags};
-use crate::commands::format::{Prepared, hint, prepare};
+use crate::commands::format::{Prepared, has_meta_properties, hint, prepare};
 use crate::exit::finish;
 use crate::kafka_arguments::{Arguments, Command, Flag};
 use crate::render;
@@ -159,12 +157,9 @@ impl Configuration {
         // The review opens key stores and JAAS files, which a restart must not depend on.
         let may_write = parsed.storage.as_ref().is_some_and(|storage| {
             let paths = storage.directories();
-            paths.into_iter().any(|path| {
-                context
-                    .form
-                    .open_input_file(&join(path, FILE_NAME))
-                    .is_err()
-            })
+            !paths
+                .into_iter()
+                .all(|path| has_meta_properties(path, context.form))
         });
         let review = (may_write && parsed.config.is_ok())
             .then(|| Review::of(loaded.file, &format_surroundings(context)));

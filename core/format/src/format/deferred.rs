@@ -32,7 +32,7 @@ pub(super) struct InvalidValue {
 #[derive(Debug, Clone)]
 #[doc(hidden)]
 pub struct Deferred {
-    /// False without `--ignore-formatted`: such a run either writes or is refused.
+    /// False for a first format, which either writes or is refused.
     may_be_rerun: bool,
     layout: Layout,
     pub(super) values: Vec<InvalidValue>,
@@ -45,6 +45,15 @@ impl Deferred {
             layout,
             values: Vec::new(),
         }
+    }
+
+    /// Stops deferring errors, because a first format needs every value.
+    ///
+    /// # Errors
+    /// The first error that was deferred so far.
+    pub fn disable(&mut self) -> Result<(), FormatError> {
+        self.may_be_rerun = false;
+        self.first_error().cloned().map_or(Ok(()), Err)
     }
 
     /// Defers an error until planning.

@@ -145,7 +145,7 @@ fn checked_node(
         })?;
     let invocation = drop_in_options::invocation(chosen.settings, arguments, &Inputs::default())?;
     let refused = |error: FormatError| command.refusal(&error);
-    let mut node = check_first_format(invocation, line, context.files).map_err(refused)?;
+    let mut node = check_first_format(invocation, line).map_err(refused)?;
     command.check_levels(&config, node.request.features())?;
 
     let mut bootstrap = PlannedBootstrap::from_request(&node.request);

@@ -47,9 +47,7 @@ pub(super) fn check(bytes: &[u8], context: &LineContext<'_>) -> Checked {
         }
         let checked = match drop_in_arguments(&words) {
             Some(arguments) => check_line(arguments, line, context),
-            None => {
-                format_command::check(&words, line, context.files).inspect(|_| hidden.add(&words))
-            }
+            None => format_command::check(&words, line).inspect(|_| hidden.add(&words)),
         };
         match checked {
             Ok(node) => nodes.push(node),

@@ -10,7 +10,6 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::pasted::invisible_character;
 use zeroize::Zeroizing;
 
-use crate::InputFiles;
 use crate::commands::format::check_first_format;
 use crate::commands::restore_from;
 use crate::form::Inputs;
@@ -18,11 +17,11 @@ use crate::form::Inputs;
 type CheckResult = Result<CheckedNode, Box<Finding>>;
 
 /// Checks one format command, without reading its credentials file.
-pub(super) fn check(words: &[String], line: usize, files: &dyn InputFiles) -> CheckResult {
-    parse(words, line, files).map_err(|mut refusal| {
+pub(super) fn check(words: &[String], line: usize) -> CheckResult {
+    parse(words, line).map_err(|mut refusal| {
         refusal.message = joined_flag_message(words)
-            .or_else(|| invisible_character_message(words, files))
-            .unwrap_or_else(|| masked_message(&refusal, words, files));
+            .or_else(|| invisible_character_message(words))
+            .unwrap_or_else(|| masked_message(&refusal, words));
         refusal
     })
 }
@@ -42,7 +41,7 @@ fn joined_flag_message(words: &[String]) -> Option<String> {
 
 /// Reports an invisible character if removing it makes the command valid. The message omits the
 /// value, which may be a secret.
-fn invisible_character_message(words: &[String], files: &dyn InputFiles) -> Option<String> {
+fn invisible_character_message(words: &[String]) -> Option<String> {
     let position = words
         .iter()
         .position(|word| invisible_character(word).is_some())?;
@@ -52,7 +51,7 @@ fn invisible_character_message(words: &[String], files: &dyn InputFiles) -> Opti
         .iter()
         .map(|word| word.replace(character.0, ""))
         .collect();
-    parse(&Zeroizing::new(cleaned), 1, files).ok()?;
+    parse(&Zeroizing::new(cleaned), 1).ok()?;
     let flag = if word.starts_with("--") {
         word.split('=').next()?
     } else {
@@ -74,12 +73,8 @@ fn is_long_flag(word: &str) -> bool {
 ///
 /// If the masked arguments fail with the same code, their message is used, because it also hides a
 /// secret's punctuation. Otherwise, the secret words are masked in the original message.
-fn masked_message(refusal: &Finding, words: &[String], files: &dyn InputFiles) -> String {
-    match parse(
-        &Zeroizing::new(masked_arguments(words)),
-        refusal.line,
-        files,
-    ) {
+fn masked_message(refusal: &Finding, words: &[String]) -> String {
+    match parse(&Zeroizing::new(masked_arguments(words)), refusal.line) {
         Err(masked) if masked.code == refusal.code => masked.message,
         _ => {
             let mut hidden = HiddenWords::default();
@@ -89,7 +84,7 @@ fn masked_message(refusal: &Finding, words: &[String], files: &dyn InputFiles) -
     }
 }
 
-fn parse(words: &[String], line: usize, files: &dyn InputFiles) -> CheckResult {
+fn parse(words: &[String], line: usize) -> CheckResult {
     const PROGRAM: &str = "krabka-format";
     let typed = words
         .iter()
@@ -108,6 +103,5 @@ fn parse(words: &[String], line: usize, files: &dyn InputFiles) -> CheckResult {
     let invocation = parsed
         .map_err(|error| usage(&error.summary()))?
         .ok_or_else(|| usage("the command does not format log directories"))?;
-    check_first_format(invocation, line, files)
-        .map_err(|error| Finding::refused(line, &error).into())
+    check_first_format(invocation, line).map_err(|error| Finding::refused(line, &error).into())
 }

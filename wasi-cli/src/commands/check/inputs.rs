@@ -137,7 +137,7 @@ impl FormatParser for CheckInputs<'_, '_> {
         if !words.first().is_none_or(is_format) {
             return None;
         }
-        Some(format_command::check(&words, 1, self.context.form).map_err(|finding| *finding))
+        Some(format_command::check(&words, 1).map_err(|finding| *finding))
     }
 
     fn parse_drop_in(

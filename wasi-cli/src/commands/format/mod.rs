@@ -25,8 +25,8 @@ use crate::usage::Usage;
 
 pub(crate) use arguments::{command, format_only_command, matches, may_name_another_command};
 pub use invocation::FormatInvocation;
-pub(crate) use prepare::check_first_format;
 pub use prepare::{Prepared, prepare};
+pub(crate) use prepare::{check_first_format, has_meta_properties};
 pub(crate) use rerun::parse_without_invalid_values;
 
 /// Parses a command line without knowing the flags of other commands. Returns `None` if it

@@ -5,10 +5,8 @@
 //! Any other run is a *first format*.
 
 use krabka_format_check::cluster::CheckedNode;
-use krabka_format_formatter::filesystem::join;
-use krabka_format_formatter::format::{
-    FormatError, NeededFor, Note, Request, RunOptions, Seed, Settings,
-};
+use krabka_format_formatter::filesystem::{Fault, join};
+use krabka_format_formatter::format::{FormatError, Note, Request, RunOptions, Seed, Settings};
 use krabka_format_formatter::meta_properties::FILE_NAME;
 use krabka_format_formatter::records::MetadataRecord;
 use krabka_format_formatter::seed::{AclSpecification, ScramSpecification, parse_scram_file};
@@ -31,6 +29,21 @@ pub struct Prepared {
     pub scram_file: Option<Zeroizing<Vec<u8>>>,
 }
 
+/// The run for which values are validated.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum RunKind {
+    /// The first invalid value is an error.
+    FirstFormat,
+    /// Invalid values are deferred. The plan decides from the survey whether they matter.
+    Rerun,
+}
+
+/// A request, and the valid credentials and ACLs that are still to be added to it.
+struct Validated {
+    request: Request,
+    seed: Seed,
+}
+
 /// Checks an invocation, in the order of docs/reference/format.md: the settings, then the SCRAM
 /// credentials and the entries of the access control list. The options may get a note on
 /// the permissions of the file of credentials, which the sandbox's guest cannot check.
@@ -48,37 +61,19 @@ pub fn prepare(
     records: Vec<MetadataRecord>,
     files: &dyn InputFiles,
 ) -> Result<Prepared, FormatError> {
-    let is_rerun = || is_rerun(&invocation.settings, files);
-    let mut request = check_settings(invocation, &is_rerun)?;
-    let mut seed = Seed::default();
-    seed.records = records;
-    let mut scram_file = None;
-    let mut errors = Vec::new();
-    let has_credentials = !invocation.scram.is_empty() || invocation.scram_file.is_some();
-    // Like Kafka, this checks the release before any credential is parsed.
-    if has_credentials && let Err(error) = request.check_scram() {
-        errors.push(error);
-    } else {
-        seed.credentials = parse_credentials(invocation, &mut errors);
-        // A first format ends at its first error, without waiting for standard input.
-        if let Some(path) = invocation
-            .scram_file
-            .as_ref()
-            .filter(|_| errors.is_empty() || is_rerun())
-        {
-            // In place of an unreadable file, the sandbox's guest gets an empty one.
-            let bytes = scram_file.insert(Zeroizing::default());
-            match read_credentials(path, files, bytes) {
-                Ok(credentials) => seed.credentials.extend(credentials),
-                Err(error) => errors.push(error),
+    let mut scram_file = invocation.scram_file.as_deref().map(|path| ScramFile {
+        path,
+        files,
+        content: None,
+    });
+    let Validated { request, mut seed } =
+        match validate(invocation, RunKind::FirstFormat, scram_file.as_mut()) {
+            Err(_) if may_be_rerun(&invocation.settings, files) => {
+                validate(invocation, RunKind::Rerun, scram_file.as_mut())?
             }
-        }
-    }
-    seed.acls = parse_acls(invocation, &mut errors);
-    for error in errors {
-        request.deferred.add(error, NeededFor::Bootstrap)?;
-        fail_unless_rerun(&request, &is_rerun)?;
-    }
+            validated => validated?,
+        };
+    seed.records = records;
     let request = request.with_seed(seed)?;
     let mut options = invocation.options.clone();
     if let Some(path) = &invocation.scram_file
@@ -87,6 +82,10 @@ pub fn prepare(
         let path = path.clone();
         options.notes.push(Note::ScramFileExposed { path });
     }
+    // In place of an unreadable file, the sandbox's guest gets an empty one.
+    let scram_file = scram_file
+        .and_then(|file| file.content)
+        .map(Result::unwrap_or_default);
     Ok(Prepared {
         request,
         options,
@@ -96,106 +95,100 @@ pub fn prepare(
 
 /// Checks an invocation as `check` does: for empty directories, and without its credentials file.
 pub(crate) fn check_first_format(
-    mut invocation: FormatInvocation,
+    invocation: FormatInvocation,
     line: usize,
-    files: &dyn InputFiles,
 ) -> Result<CheckedNode, FormatError> {
-    let has_scram_file = invocation.scram_file.take().is_some();
-    if has_scram_file {
-        // A run checks the release before it parses the access control entries.
-        check_settings(&invocation, &|| false)?.check_scram()?;
-    }
-    let request = prepare(&invocation, Vec::new(), files)?.request;
-    // `prepare` defers errors if the machine that runs `check` has a formatted directory at the
-    // same path.
-    fail_unless_rerun(&request, &|| false)?;
-    let mut node = CheckedNode::new(line, request);
-    node.has_scram_file = has_scram_file;
+    let Validated { request, seed } = validate(&invocation, RunKind::FirstFormat, None)?;
+    let mut node = CheckedNode::new(line, request.with_seed(seed)?);
+    node.has_scram_file = invocation.scram_file.is_some();
     node.options = Some(invocation.options);
     Ok(node)
 }
 
-fn check_settings(
+fn validate(
     invocation: &FormatInvocation,
-    is_rerun: &dyn Fn() -> bool,
-) -> Result<Request, FormatError> {
-    if let Some(first) = invocation.invalid_arguments.first().filter(|_| !is_rerun()) {
+    kind: RunKind,
+    scram_file: Option<&mut ScramFile<'_>>,
+) -> Result<Validated, FormatError> {
+    if kind == RunKind::FirstFormat
+        && let Some(first) = invocation.invalid_arguments.first()
+    {
         return Err(first.error());
     }
     let mut request = invocation.settings.clone().check()?;
-    fail_unless_rerun(&request, is_rerun)?;
+    let scram_support = request.check_scram();
+    let deferred = &mut request.deferred;
+    if kind == RunKind::FirstFormat {
+        deferred.disable()?;
+    }
     for argument in &invocation.invalid_arguments {
-        request
-            .deferred
-            .add(argument.error(), argument.needed_for)?;
+        deferred.add(argument.error(), argument.needed_for)?;
     }
-    Ok(request)
+
+    let mut seed = Seed::default();
+    let has_credentials = !invocation.scram.is_empty() || invocation.scram_file.is_some();
+    // Like Kafka, this checks the release before any credential is parsed.
+    if has_credentials && deferred.check(scram_support)?.is_some() {
+        for (number, text) in (1..).zip(&invocation.scram) {
+            let credential = ScramSpecification::parse(text.reveal())
+                .map_err(|cause| FormatError::Scram { number, cause });
+            seed.credentials.extend(deferred.check(credential)?);
+        }
+        if let Some(file) = scram_file {
+            let credentials = deferred.check(file.credentials())?;
+            seed.credentials.extend(credentials.unwrap_or_default());
+        }
+    }
+    for (number, text) in (1..).zip(&invocation.acls) {
+        let acl = AclSpecification::parse(text).map_err(|cause| FormatError::Acl { number, cause });
+        seed.acls.extend(deferred.check(acl)?);
+    }
+    Ok(Validated { request, seed })
 }
 
-/// Returns the first deferred error, so that a first format fails before it inspects any directory.
-/// On a rerun, the planner decides whether the error matters.
-fn fail_unless_rerun(request: &Request, is_rerun: &dyn Fn() -> bool) -> Result<(), FormatError> {
-    match request.deferred.first_error() {
-        Some(error) if !is_rerun() => Err(error.clone()),
-        _ => Ok(()),
-    }
-}
-
-/// Returns whether the run will leave the metadata log directory as it is.
-fn is_rerun(settings: &Settings, files: &dyn InputFiles) -> bool {
+/// Returns whether a run with an invalid value goes on to the survey, which alone can waive it.
+///
+/// A first format cannot wait for the survey: it has to fail before it blocks on standard input,
+/// and before the sandbox's host grants any directory.
+fn may_be_rerun(settings: &Settings, files: &dyn InputFiles) -> bool {
     let mut paths = settings
         .metadata_log_directory
         .iter()
         .chain(&settings.log_directories);
     let metadata = paths.find(|path| !path.is_empty());
-    let is_formatted = |path: &String| files.open_input_file(&join(path, FILE_NAME)).is_ok();
-    settings.ignore_formatted && metadata.is_some_and(is_formatted)
+    settings.ignore_formatted && metadata.is_some_and(|path| has_meta_properties(path, files))
 }
 
-fn parse_credentials(
-    invocation: &FormatInvocation,
-    errors: &mut Vec<FormatError>,
-) -> Vec<ScramSpecification> {
-    let mut credentials = Vec::new();
-    for (number, text) in (1..).zip(&invocation.scram) {
-        match ScramSpecification::parse(text.reveal()) {
-            Ok(credential) => credentials.push(credential),
-            Err(cause) => errors.push(FormatError::Scram { number, cause }),
-        }
+/// Returns whether a directory's `meta.properties` can be opened. Only the survey parses it.
+pub(crate) fn has_meta_properties(directory: &str, files: &dyn InputFiles) -> bool {
+    files.open_input_file(&join(directory, FILE_NAME)).is_ok()
+}
+
+/// The file of `--add-scram-file`. It is read at most once, since it may be a pipe.
+struct ScramFile<'a> {
+    path: &'a str,
+    files: &'a dyn InputFiles,
+    content: Option<Result<Zeroizing<Vec<u8>>, Fault>>,
+}
+
+impl ScramFile<'_> {
+    fn credentials(&mut self) -> Result<Vec<ScramSpecification>, FormatError> {
+        let source = match self.path {
+            "-" => "standard input",
+            path => shown_path(path),
+        };
+        let content = self.content.get_or_insert_with(|| {
+            let read = self.files.read_input_file(self.path, MAX_INPUT_BYTES);
+            read.map(Zeroizing::new)
+        });
+        let bytes = content
+            .as_ref()
+            .map_err(|fault| FormatError::ScramFile(fault.clone().at(source)))?;
+        parse_scram_file(bytes).map_err(|cause| FormatError::ScramFileContent {
+            path: shown_path(self.path).to_owned(),
+            cause,
+        })
     }
-    credentials
-}
-
-fn parse_acls(
-    invocation: &FormatInvocation,
-    errors: &mut Vec<FormatError>,
-) -> Vec<AclSpecification> {
-    let mut acls = Vec::new();
-    for (number, text) in (1..).zip(&invocation.acls) {
-        match AclSpecification::parse(text) {
-            Ok(entry) => acls.push(entry),
-            Err(cause) => errors.push(FormatError::Acl { number, cause }),
-        }
-    }
-    acls
-}
-
-/// Reads the file of credentials into `bytes`, and parses it.
-fn read_credentials(
-    path: &str,
-    files: &dyn InputFiles,
-    bytes: &mut Zeroizing<Vec<u8>>,
-) -> Result<Vec<ScramSpecification>, FormatError> {
-    let source = match path {
-        "-" => "standard input",
-        path => shown_path(path),
-    };
-    let read = files.read_input_file(path, MAX_INPUT_BYTES);
-    *bytes = Zeroizing::new(read.map_err(|fault| FormatError::ScramFile(fault.at(source)))?);
-    parse_scram_file(bytes).map_err(|cause| FormatError::ScramFileContent {
-        path: shown_path(path).to_owned(),
-        cause,
-    })
 }
 
 /// Returns the path of a file of credentials for messages. A path with an equals sign is
