@@ -12,7 +12,8 @@ use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::features::Feature;
 use krabka_format_formatter::format::{
-    Note, Quorum, Request, RunOptions, note_on_sample_id, notes_on_first_format, notes_on_request,
+    KafkaSupport, Note, Quorum, Request, RunOptions, note_on_sample_id, notes_on_first_format,
+    notes_on_request,
 };
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::log_directories::refuse_nested_paths;
@@ -145,7 +146,9 @@ impl Checked {
             };
             Finding::new(line, code, note.to_string())
         };
-        let mut for_newer_kafka = nodes.iter().filter(|node| node.request.is_kafka_newer);
+        let mut for_newer_kafka = nodes
+            .iter()
+            .filter(|node| node.request.kafka_support == KafkaSupport::Newer);
         findings.extend(for_newer_kafka.next().map(|node| {
             let text = "not checked: whether the Kafka of this format accepts it, since that version \
                         is newer than the known ones.";

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_disks::doctor::Question;
 use krabka_format_formatter::features::KafkaVersion;
-use krabka_format_formatter::format::{QuorumSettings, Settings};
+use krabka_format_formatter::format::{ConfiguredRole, QuorumSettings, Settings};
 use krabka_format_formatter::ids::NodeId;
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::voters::reachability::Destination;
@@ -153,8 +153,10 @@ impl NodeConfig {
         if !self.quorum.is_static() {
             settings.quorum = QuorumSettings::NoInitialControllers;
         }
-        if self.quorum.is_static() || !self.roles.is_controller {
-            settings.is_initial_controller = Some(self.roles.is_controller);
+        if !self.roles.is_controller {
+            settings.role = ConfiguredRole::Broker;
+        } else if self.quorum.is_static() {
+            settings.role = ConfiguredRole::StaticVoter;
         }
         settings
     }

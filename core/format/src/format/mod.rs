@@ -64,6 +64,8 @@ pub use report::{
     DirectoryReport, FailedRun, Failure, QuorumMode, Refusal, Report, RunResult, SCHEMA, Seeded,
     SeededCredential,
 };
+#[doc(hidden)]
+pub use request::{ConfiguredRole, KafkaSupport};
 pub use request::{Quorum, QuorumSettings, Request, Seed, Settings};
 pub use restore_report::{
     KeptTopic, LossCause, PartitionLoss, RestoreError, Restored, StrayTopic, UncleanElection,

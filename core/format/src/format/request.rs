@@ -74,20 +74,41 @@ pub struct Settings {
     /// bootstrap an empty cluster with their voters.
     #[doc(hidden)]
     pub restores: bool,
-    /// Whether the node is one of the cluster's initial controllers, if its configuration decides
-    /// that regardless of the quorum flags.
+    /// The role that the node's configuration gives it, regardless of the quorum flags.
     #[doc(hidden)]
-    pub is_initial_controller: Option<bool>,
-    /// True if the node runs a version of Apache Kafka that this program knows.
+    pub role: ConfiguredRole,
+    /// The node's Kafka version, compared with those that this program knows.
     #[doc(hidden)]
-    pub is_kafka_known: bool,
-    /// True if the node runs a newer Kafka. Unless `features` names a metadata.version, it has the
-    /// defaults of the newest known release.
-    #[doc(hidden)]
-    pub is_kafka_newer: bool,
+    pub kafka_support: KafkaSupport,
     /// The address at which the node's configuration has its controller listener.
     #[doc(hidden)]
     pub own_address: Option<Destination>,
+}
+
+/// A node's part in bootstrapping the cluster, according to its configuration.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[doc(hidden)]
+#[non_exhaustive]
+pub enum ConfiguredRole {
+    /// Only the quorum flags show whether the node is an initial controller.
+    Unknown,
+    /// The node is only a broker, so it never bootstraps the cluster.
+    Broker,
+    /// The node is a controller of a static quorum, so it may bootstrap the cluster.
+    StaticVoter,
+}
+
+/// A node's Kafka version, compared with those that this program knows.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[doc(hidden)]
+#[non_exhaustive]
+pub enum KafkaSupport {
+    /// No valid version was given or detected, so it may be a newer one.
+    Unknown,
+    /// This program has the rules of the version.
+    Known,
+    /// The version is newer. The default feature levels are those of the newest known version.
+    Newer,
 }
 
 /// The requested kind of quorum (KIP-853).
@@ -167,9 +188,8 @@ impl Settings {
             is_only_controller: false,
             like_kafka_storage: false,
             restores: false,
-            is_initial_controller: None,
-            is_kafka_known: false,
-            is_kafka_newer: false,
+            role: ConfiguredRole::Unknown,
+            kafka_support: KafkaSupport::Unknown,
             own_address: None,
         }
     }
@@ -194,11 +214,6 @@ impl Settings {
         }
     }
 
-    /// Returns whether this may be a rerun on a node whose Kafka is newer than the known versions.
-    fn accepts_newer_kafka(&self) -> bool {
-        self.layout == Layout::Kafka && self.ignore_formatted && !self.is_kafka_known
-    }
-
     /// Replaces `kafka_version` with the settings that it implies. The command line calls this
     /// before [`Self::check`], to report an error as one of its usage.
     #[doc(hidden)]
@@ -208,11 +223,11 @@ impl Settings {
         };
         self.layout = Layout::Kafka;
         let Some(kafka) = target.known else {
-            self.is_kafka_newer = true;
+            self.kafka_support = KafkaSupport::Newer;
             self.features.default_version = Some(KafkaRelease::LATEST.latest(false));
             return Ok(());
         };
-        self.is_kafka_known = true;
+        self.kafka_support = KafkaSupport::Known;
         self.features.kafka = Some(kafka.release);
         self.features.default_version = Some(kafka.default_version(self.features.unstable));
         if let Some(given) = &mut self.cluster_id
@@ -298,7 +313,6 @@ impl Settings {
             return Err(FormatError::InvalidClusterId(error));
         }
         let nesting = self.nesting();
-        let accepts_newer_kafka = self.accepts_newer_kafka();
         let features = self.check_features(&mut deferred)?;
         let quorum = self.check_quorum(&mut deferred)?;
         let listener_name = self.listener_name();
@@ -323,8 +337,7 @@ impl Settings {
             features,
             requested_features: self.features.asked(),
             deferred,
-            accepts_newer_kafka,
-            is_kafka_newer: self.is_kafka_newer,
+            kafka_support: self.kafka_support,
             feature_settings: self.features,
             quorum_kind: self.quorum.kind(),
             quorum,
@@ -336,7 +349,7 @@ impl Settings {
             like_kafka_storage: self.like_kafka_storage && self.layout == Layout::Kafka,
             is_past_deadline: false,
             restores: self.restores,
-            is_initial_controller: self.is_initial_controller,
+            role: self.role,
             seed: Seed::default(),
         };
         request.check_directory_id()?;
@@ -493,11 +506,8 @@ pub struct Request {
     /// The errors of invalid values, which matter only if the run needs those values.
     #[doc(hidden)]
     pub deferred: Deferred,
-    /// True if a `meta.properties` of a newer Kafka counts as formatted.
-    pub(super) accepts_newer_kafka: bool,
-    /// See [`Settings::is_kafka_newer`].
     #[doc(hidden)]
-    pub is_kafka_newer: bool,
+    pub kafka_support: KafkaSupport,
     /// The features as the settings have them, without the levels of the seed.
     pub(super) feature_settings: FeatureSettings,
     pub(super) quorum_kind: QuorumKind,
@@ -520,8 +530,7 @@ pub struct Request {
     pub(super) is_past_deadline: bool,
     /// True if a restored log takes the place of the bootstrap records.
     pub(super) restores: bool,
-    /// See [`Settings::is_initial_controller`].
-    pub(super) is_initial_controller: Option<bool>,
+    pub(super) role: ConfiguredRole,
     pub(super) seed: Seed,
 }
 
@@ -583,7 +592,7 @@ impl Request {
     /// Returns whether the node's configuration shows that it is only a broker.
     #[doc(hidden)]
     pub fn is_known_broker(&self) -> bool {
-        self.is_initial_controller == Some(false)
+        self.role == ConfiguredRole::Broker
     }
 
     /// Returns whether a seed or any explicit feature level was requested.
@@ -647,15 +656,28 @@ impl Request {
             Quorum::InitialControllers(_) => self.listed_voter().is_some(),
             Quorum::NoInitialControllers => false,
         };
-        if self.has_defaults_of_older_kafka() && self.is_initial_controller.unwrap_or(is_voter) {
+        let may_bootstrap = match self.role {
+            ConfiguredRole::Unknown => is_voter,
+            ConfiguredRole::Broker => false,
+            ConfiguredRole::StaticVoter => true,
+        };
+        if self.has_defaults_of_older_kafka() && may_bootstrap {
             return Err(FormatError::NewerKafka);
         }
         Ok(())
     }
 
+    /// Returns whether a `meta.properties` of a newer Kafka counts as formatted.
+    pub(super) fn accepts_newer_kafka(&self) -> bool {
+        self.layout == Layout::Kafka
+            && self.ignore_formatted
+            && self.kafka_support != KafkaSupport::Known
+    }
+
     /// Returns whether the feature levels are the defaults of an older Kafka than the node runs.
     pub(super) fn has_defaults_of_older_kafka(&self) -> bool {
-        self.is_kafka_newer && !self.requested_features.contains(&Feature::MetadataVersion)
+        self.kafka_support == KafkaSupport::Newer
+            && !self.requested_features.contains(&Feature::MetadataVersion)
     }
 
     /// Returns the text with which a new node stores a cluster id. krabka's layout uses the

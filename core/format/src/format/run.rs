@@ -361,7 +361,7 @@ fn observe(request: &Request, platform: &dyn Platform) -> Result<Survey, SurveyE
         request.layout(),
         request.nesting,
     )?;
-    if request.accepts_newer_kafka {
+    if request.accepts_newer_kafka() {
         survey.accept_newer_versions();
     }
     if request.like_kafka_storage {

@@ -2,7 +2,7 @@
 //! both `krabka-format` and `kafka-storage`.
 
 use krabka_format_disks::dump::parse_zoned_time;
-use krabka_format_formatter::format::{QuorumSettings, Settings};
+use krabka_format_formatter::format::{ConfiguredRole, QuorumSettings, Settings};
 use krabka_format_formatter::ids::NodeId;
 
 /// Parses the deadline. It needs a time zone, because a wrong guess would shift it by more than a
@@ -17,7 +17,7 @@ pub(crate) fn parse(text: &str) -> Result<i64, &'static str> {
 /// Rejects `--found-until` for a possible voter of a static quorum, which the flag cannot protect.
 /// A broker never votes, so it may use the flag with any quorum.
 pub(crate) fn check(settings: &Settings) -> Result<(), &'static str> {
-    let is_broker = settings.is_initial_controller == Some(false);
+    let is_broker = settings.role == ConfiguredRole::Broker;
     match settings.quorum {
         QuorumSettings::Static if !is_broker => Err(
             "--found-until needs a dynamic quorum. In a static quorum, a controller with an \

@@ -3,7 +3,7 @@
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::features::{Feature, FinalizedFeatures, KafkaVersionError};
-use krabka_format_formatter::format::{QuorumSettings, Remark, Settings};
+use krabka_format_formatter::format::{KafkaSupport, QuorumSettings, Remark, Settings};
 use krabka_format_formatter::shown::Refused;
 use krabka_format_formatter::voters::{ListenerName, parse_initial_controllers};
 
@@ -72,7 +72,10 @@ pub fn check_newer_kafka(settings: &Settings, has_deadline: bool) -> Result<(), 
     let always_bootstraps = !settings.ignore_formatted && !has_deadline;
     let asked = settings.features.asked();
     let needs_defaults = always_bootstraps && !asked.contains(&Feature::MetadataVersion);
-    if settings.is_kafka_newer && needs_defaults && is_initial_controller(settings) {
+    if settings.kafka_support == KafkaSupport::Newer
+        && needs_defaults
+        && is_initial_controller(settings)
+    {
         return Err(version_later(&newer_kafka_advice()).into());
     }
     Ok(())

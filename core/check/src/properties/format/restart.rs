@@ -56,7 +56,7 @@ impl FormatCommand<'_> {
             settings.cluster_id = Some(GivenClusterId::as_typed(&cluster_id));
         }
         settings.ignore_formatted = true;
-        settings.is_kafka_known = self.kafka.dialect.is_known;
+        settings.kafka_support = self.kafka_support();
         let version = self.stored_version(&storage.metadata_log_dir, false)?;
         settings.features.release = Some(version.name().into());
         Some(settings)

@@ -11,7 +11,7 @@ use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::features::{
     Feature, FeatureFlag, KafkaRelease, MetadataVersion, parse_feature_argument,
 };
-use krabka_format_formatter::format::{QuorumSettings, Settings};
+use krabka_format_formatter::format::{KafkaSupport, QuorumSettings, Settings};
 use krabka_format_formatter::ids::GivenClusterId;
 use krabka_format_formatter::voters::{
     ControllerListener, ListenerName, parse_initial_controllers,
@@ -155,8 +155,7 @@ impl FormatCommand<'_> {
             Some(release.map_or_else(|| self.default_version(config), Ok)?)
         };
         settings.features.kafka = Some(self.kafka.dialect.release);
-        settings.is_kafka_known = self.kafka.dialect.is_known;
-        settings.is_kafka_newer = self.kafka.is_newer();
+        settings.kafka_support = self.kafka_support();
         settings.features.release = version.map(|version| version.name().into());
         settings.features.features = features.into_iter().collect();
         self.check_ids_ignored_by_kafka(&config.storage, &settings)?;
@@ -164,6 +163,16 @@ impl FormatCommand<'_> {
             settings,
             has_levels,
         })
+    }
+
+    pub(super) fn kafka_support(&self) -> KafkaSupport {
+        if self.kafka.dialect.is_known {
+            KafkaSupport::Known
+        } else if self.kafka.is_newer() {
+            KafkaSupport::Newer
+        } else {
+            KafkaSupport::Unknown
+        }
     }
 
     /// Returns whether the node is the only voter of its cluster, so that no other node has to agree

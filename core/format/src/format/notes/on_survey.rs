@@ -34,7 +34,7 @@ pub(crate) fn notes_on_newer_versions(request: &Request, survey: &Survey) -> Vec
     let note = |directory: &SurveyedDirectory| {
         let outcome = match directory.state {
             State::Formatted(_) => "Only its ids are checked.",
-            _ if request.accepts_newer_kafka => {
+            _ if request.accepts_newer_kafka() => {
                 "Its ids cannot be read: keep the file, and use a newer krabka-format."
             }
             _ => {

@@ -8,7 +8,7 @@ use core::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use super::Note;
 use super::declare::{declare_notes, note_enum};
 use crate::format::options::RunOptions;
-use crate::format::request::{Quorum, Request};
+use crate::format::request::{ConfiguredRole, Quorum, Request};
 use crate::ids::Uuid;
 use crate::pasted::{self, Field};
 use crate::records::{AccessControlEntry, PatternType, ResourceType};
@@ -200,8 +200,10 @@ pub(super) fn check_ignored_users(
 /// Returns whether these arguments may format the cluster's first leader. Only that node copies its
 /// bootstrap records to the metadata log.
 fn may_bootstrap(request: &Request, options: &RunOptions) -> bool {
-    if let Some(is_initial_controller) = request.is_initial_controller {
-        return is_initial_controller;
+    match request.role {
+        ConfiguredRole::Broker => return false,
+        ConfiguredRole::StaticVoter => return true,
+        ConfiguredRole::Unknown => {}
     }
     // With `--found-until`, the initial controllers and later nodes share one command line.
     match request.quorum {
