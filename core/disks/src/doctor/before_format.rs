@@ -25,12 +25,11 @@ pub fn warnings_before_format(
     open_linked: OpenLinked<'_>,
     output: &mut dyn Output,
 ) -> Vec<Remark> {
-    let examination = examine(
-        question,
-        &Preview::new(plan, filesystem),
-        open_linked,
-        output,
-    );
+    let Some(preview) = Preview::new(plan, filesystem) else {
+        let text = "doctor cannot preview this format. Run kafka-storage doctor afterwards.";
+        return Vec::from([Remark::new(Code::NotChecked, text.into()).into_warning()]);
+    };
+    let examination = examine(question, &preview, open_linked, output);
     let entries = examination.findings.iter();
     entries
         .filter_map(|entry| warning(entry, reported))

@@ -3,6 +3,7 @@
 //!
 //! The planned files are overlaid on the real directories. Every write to a planned directory
 //! fails.
+#![deny(clippy::wildcard_enum_match_arm)]
 
 use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, BTreeSet};
@@ -40,7 +41,8 @@ struct Changes {
 }
 
 impl<'a> Preview<'a> {
-    pub(super) fn new(plan: &Plan, real: &'a dyn Filesystem) -> Self {
+    /// Returns `None` if the plan has a step whose result cannot be shown.
+    pub(super) fn new(plan: &Plan, real: &'a dyn Filesystem) -> Option<Self> {
         // The steps for each directory follow the `Announce` step that names it.
         let groups = plan
             .steps
@@ -55,15 +57,15 @@ impl<'a> Preview<'a> {
                 staging @ ..,
             ] = steps
             {
-                changes.insert(clean(path), Rc::new(Changes::from_steps(staging, inode)));
+                changes.insert(clean(path), Rc::new(Changes::from_steps(staging, inode)?));
             }
         }
-        Self { real, changes }
+        Some(Self { real, changes })
     }
 }
 
 impl Changes {
-    fn from_steps(staging: &[Step], inode: u64) -> Self {
+    fn from_steps(staging: &[Step], inode: u64) -> Option<Self> {
         let mut changes = Self {
             inode,
             ..Self::default()
@@ -82,7 +84,17 @@ impl Changes {
                 }
                 Step::RemoveFile { name, .. } => drop(changes.removed.insert(name.clone())),
                 Step::RemoveDirectory { .. } => removes_metadata_log = true,
-                _ => {}
+                // The written files imply their directories and their final names, and `doctor` ignores
+                // leftovers.
+                Step::Announce(_)
+                | Step::CreateDirectory { .. }
+                | Step::Publish { .. }
+                | Step::RemoveLeftover { .. }
+                | Step::SyncDirectory { .. }
+                | Step::SyncParent { .. }
+                | Step::Lock { .. } => {}
+                // Only a broker's boot renames, and only a restore copies.
+                Step::Rename { .. } | Step::CopyFile { .. } | _ => return None,
             }
         }
         if !zero_checkpoint.is_empty() {
@@ -95,7 +107,7 @@ impl Changes {
         } else if removes_metadata_log {
             changes.removed.insert(METADATA_PARTITION.into());
         }
-        changes
+        Some(changes)
     }
 
     fn kind_of(&self, name: &str) -> Option<EntryKind> {

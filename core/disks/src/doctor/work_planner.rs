@@ -1,5 +1,6 @@
 //! Translates the actions of remedies into work for `repair`, and decides which entry's command
 //! does each piece of work.
+#![deny(clippy::wildcard_enum_match_arm)]
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;

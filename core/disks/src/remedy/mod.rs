@@ -12,6 +12,7 @@
 //! | `work`, `offer`, `id` | the changes that `repair` makes, and the id that selects them |
 //! | `shell` | renders commands for `sh` |
 //! | `quoting` | quotes untrusted names for `sh` |
+#![deny(clippy::wildcard_enum_match_arm)]
 
 pub(crate) mod directories;
 mod id;

@@ -101,6 +101,20 @@ impl ByteRange {
 }
 
 impl Edit {
+    /// Returns the number of record bytes that the edit puts back, if it returns misplaced records.
+    pub(crate) const fn returned_bytes(&self) -> Option<u64> {
+        match self {
+            Self::Return { size, .. } => Some(*size),
+            Self::MoveAside
+            | Self::Replace
+            | Self::Rename(_)
+            | Self::Write(_)
+            | Self::AddDirectory { .. }
+            | Self::Salvage(_)
+            | Self::Restore(_) => None,
+        }
+    }
+
     /// Returns the number of record bytes that the edit adds to a disk.
     pub(crate) fn new_bytes(&self) -> u64 {
         match self {
@@ -111,7 +125,12 @@ impl Edit {
                 .iter()
                 .map(|file| file.size)
                 .fold(0, u64::saturating_add),
-            _ => 0,
+            Self::MoveAside
+            | Self::Replace
+            | Self::Rename(_)
+            | Self::Return { .. }
+            | Self::Write(_)
+            | Self::AddDirectory { .. } => 0,
         }
     }
 }
@@ -155,7 +174,13 @@ impl Change {
     pub(crate) fn entry_paths(&self) -> impl Iterator<Item = &EntryPath> {
         let source = match &self.edit {
             Edit::Return { from, .. } => Some(from),
-            _ => None,
+            Edit::MoveAside
+            | Edit::Replace
+            | Edit::Rename(_)
+            | Edit::Write(_)
+            | Edit::AddDirectory { .. }
+            | Edit::Salvage(_)
+            | Edit::Restore(_) => None,
         };
         [&self.entry_path].into_iter().chain(source)
     }
@@ -175,7 +200,13 @@ impl Work {
     pub(crate) fn restored_log(&self) -> Option<&RestoredLog> {
         self.changes().find_map(|change| match &change.edit {
             Edit::Restore(log) => Some(log),
-            _ => None,
+            Edit::MoveAside
+            | Edit::Replace
+            | Edit::Rename(_)
+            | Edit::Return { .. }
+            | Edit::Write(_)
+            | Edit::AddDirectory { .. }
+            | Edit::Salvage(_) => None,
         })
     }
 

@@ -321,6 +321,7 @@ fn new_meta_properties(
 }
 
 /// Renames an entry within a log directory. Fails if `to` exists.
+#[expect(clippy::wildcard_enum_match_arm, reason = "every error is reported")]
 pub(super) fn rename(disk: &Folder, from: &[&str], to: &[&str]) -> Result<(), FsError> {
     let moved = disk.repairable()?.move_exclusively(from, to);
     moved.map_err(|fault| match fault.kind {

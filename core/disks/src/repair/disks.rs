@@ -224,7 +224,7 @@ impl Disks {
         for disk in &mut self.all {
             match disk {
                 Disk::Open(disk) if disk.holds_node_lock => disk.take_node_lock()?,
-                _ => {}
+                Disk::Open(_) | Disk::Absent { .. } | Disk::Unusable(_) => {}
             }
         }
         Ok(())

@@ -23,28 +23,49 @@ pub(super) fn lossless_changes(
 ) -> Result<BTreeSet<Change>, FsError> {
     let mut returning = BTreeMap::new();
     for change in pending {
-        if let Edit::Return { size, .. } = change.edit {
+        if let Some(size) = change.edit.returned_bytes() {
             returning.insert(&change.entry_path, size);
         }
     }
     let mut lossless = BTreeSet::new();
     for &change in pending {
-        let mut is_lossless = true;
-        for segment in leaving_segments(disks, change)? {
-            let size = disks
-                .folder(segment.disk)?
-                .size_below(&components(&segment))?;
-            let returned = returning.get(&segment).copied().unwrap_or(0);
-            is_lossless &= size.is_some_and(|size| match change.edit {
-                Edit::Replace => size <= returned,
-                _ => has_twin(disks, &segment, size),
-            });
-        }
+        let is_lossless = match change.edit {
+            Edit::Replace => all_leaving_segments(disks, change, |segment, size| {
+                size <= returning.get(segment).copied().unwrap_or(0)
+            })?,
+            Edit::MoveAside | Edit::Rename(_) => {
+                all_leaving_segments(disks, change, |segment, size| {
+                    has_twin(disks, segment, size)
+                })?
+            }
+            // These put an entry where none exists.
+            Edit::Return { .. }
+            | Edit::Write(_)
+            | Edit::AddDirectory { .. }
+            | Edit::Salvage(_)
+            | Edit::Restore(_) => true,
+        };
         if is_lossless {
             lossless.insert(change.clone());
         }
     }
     Ok(lossless)
+}
+
+/// Returns whether `has_replacement` accepts the path and size of each segment that leaves service.
+fn all_leaving_segments(
+    disks: &Disks,
+    change: &Change,
+    has_replacement: impl Fn(&EntryPath, u64) -> bool,
+) -> Result<bool, FsError> {
+    let mut all_replaced = true;
+    for segment in leaving_segments(disks, change)? {
+        let size = disks
+            .folder(segment.disk)?
+            .size_below(&components(&segment))?;
+        all_replaced &= size.is_some_and(|size| has_replacement(&segment, size));
+    }
+    Ok(all_replaced)
 }
 
 /// Lists the segments and snapshots in service that a change sets aside.
@@ -56,12 +77,7 @@ fn leaving_segments(disks: &Disks, change: &Change) -> Result<Vec<EntryPath>, Fs
             && PartitionName::parse_as_kafka(top)
                 .is_some_and(|name| name.state == PartitionState::Live)
     });
-    if !is_served
-        || !matches!(
-            change.edit,
-            Edit::MoveAside | Edit::Replace | Edit::Rename(_)
-        )
-    {
+    if !is_served {
         return Ok(Vec::new());
     }
     let disk = disks.folder(entry.disk)?;

@@ -27,6 +27,7 @@
 //! | `create` | new files and folders, which appear whole and with the node's owner |
 //! | `node_restore`, `salvage_reader` | applies a restore to one node |
 //! | `report`, `error` | the result as a value |
+#![deny(clippy::wildcard_enum_match_arm)]
 
 mod apply;
 mod blocker;

@@ -193,11 +193,18 @@ impl<'a> LockedNode<'a> {
             let disk = self.disks.folder(change.entry_path.disk)?;
             let entry = &components(&change.entry_path);
             let aside = &attempt.moved_path(change);
-            if index < done && matches!(change.edit, Edit::MoveAside | Edit::Replace) {
-                rename(disk, aside, entry)?;
-            } else if index < done {
-                let free = disk.within(&attempt.folder(), create::partial_name)?;
-                rename(disk, entry, &attempt.file(&free))?;
+            if index < done {
+                match change.edit {
+                    Edit::MoveAside | Edit::Replace => rename(disk, aside, entry)?,
+                    Edit::Write(_) | Edit::Salvage(_) | Edit::Restore(_) => {
+                        let free = disk.within(&attempt.folder(), create::partial_name)?;
+                        rename(disk, entry, &attempt.file(&free))?;
+                    }
+                    // No restore plans these edits.
+                    Edit::Rename(_) | Edit::Return { .. } | Edit::AddDirectory { .. } => {
+                        return Err(invalid_record(metadata_dir, attempt));
+                    }
+                }
             }
             // A killed run may have left its last rename without a sync.
             for path in [entry.as_slice(), aside, &attempt.file(BEGUN)] {
@@ -209,11 +216,7 @@ impl<'a> LockedNode<'a> {
 
     fn prepare_to_resume(&mut self, pending: &PendingRestore) -> Result<(), RepairError> {
         if !pending.record.has_valid_disk_indexes(&self.disks) {
-            let folder = pending.attempt.folder().join("/");
-            return Err(RepairError::InvalidRecord(join(
-                &self.disks.folder(0)?.path,
-                &folder,
-            )));
+            return Err(invalid_record(self.disks.folder(0)?, &pending.attempt));
         }
         self.disks.require_writable(&pending.record.work)?;
         self.complete_locking(&pending.record.work)
@@ -254,6 +257,10 @@ impl<'a> LockedNode<'a> {
             _ => Ok(()),
         }
     }
+}
+
+fn invalid_record(metadata_dir: &Folder, attempt: &Attempt) -> RepairError {
+    RepairError::InvalidRecord(join(&metadata_dir.path, &attempt.folder().join("/")))
 }
 
 fn abandon(metadata_dir: &Folder, attempt: &Attempt) -> Result<(), FsError> {

@@ -26,7 +26,14 @@ pub(super) fn require_untouched(disks: &Disks, pending: &[&Change]) -> Result<()
         Edit::Write(text) if change.entry_path.entry == FILE_NAME => {
             MetaProperties::parse_for_kafka(text.as_bytes()).ok()
         }
-        _ => None,
+        Edit::MoveAside
+        | Edit::Replace
+        | Edit::Rename(_)
+        | Edit::Return { .. }
+        | Edit::Write(_)
+        | Edit::AddDirectory { .. }
+        | Edit::Salvage(_)
+        | Edit::Restore(_) => None,
     });
     let node = Node {
         markers: stored.chain(planned).collect(),

@@ -108,7 +108,7 @@ fn is_offered_under_new_id(request: &Request, record: &Record, offers: &Offers) 
     let mut returns = record
         .work
         .changes()
-        .filter(|change| matches!(change.edit, Edit::Return { .. }));
+        .filter(|change| change.edit.returned_bytes().is_some());
     record.work.changes().any(is_offered) && returns.all(is_offered)
 }
 
@@ -159,14 +159,14 @@ fn has_node_run(record: &Record, current: Option<&LastSegment>) -> bool {
     let recorded = record.last_segment.as_ref();
     let mut repairs_metadata_log = false;
     for Change { entry_path, edit } in record.work.changes() {
-        let Edit::Return { size, .. } = edit else {
+        let Some(size) = edit.returned_bytes() else {
             continue;
         };
         let is_in_log = entry_path
             .top_directory()
             .is_some_and(|parent| parent.entry == METADATA_PARTITION);
         let is_last = current
-            .is_some_and(|current| current.name == entry_path.name() && current.size == *size);
+            .is_some_and(|current| current.name == entry_path.name() && current.size == size);
         if entry_path.entry == METADATA_PARTITION || is_in_log && is_last {
             return false;
         }

@@ -160,7 +160,11 @@ pub(super) const fn moved_entry(change: &Change) -> Option<&EntryPath> {
             by: Transfer::Rename,
             ..
         } => Some(from),
-        _ => None,
+        Edit::Return { .. }
+        | Edit::Write(_)
+        | Edit::AddDirectory { .. }
+        | Edit::Salvage(_)
+        | Edit::Restore(_) => None,
     }
 }
 
@@ -189,9 +193,16 @@ impl Record {
     /// Returns the index of the log directory that stores the record. A directory that is being
     /// added is avoided, because it would no longer look empty.
     pub(super) fn disk_index(&self) -> usize {
-        let mut changes = self.work.changes();
-        if changes.any(|change| matches!(change.edit, Edit::AddDirectory { .. } | Edit::Restore(_)))
-        {
+        let may_add_directory = |change: &Change| match change.edit {
+            Edit::AddDirectory { .. } | Edit::Restore(_) => true,
+            Edit::MoveAside
+            | Edit::Replace
+            | Edit::Rename(_)
+            | Edit::Return { .. }
+            | Edit::Write(_)
+            | Edit::Salvage(_) => false,
+        };
+        if self.work.changes().any(may_add_directory) {
             return 0;
         }
         self.work
@@ -227,7 +238,11 @@ impl Record {
                     is_served && (*by != Transfer::Rename || from.disk == change.entry_path.disk)
                 }
                 Edit::Restore(log) => log.files.iter().all(|file| is_plain_name(&file.name)),
-                _ => true,
+                Edit::MoveAside
+                | Edit::Replace
+                | Edit::Write(_)
+                | Edit::AddDirectory { .. }
+                | Edit::Salvage(_) => true,
             })
     }
 }

@@ -113,7 +113,11 @@ fn render(own_path: &str, attempt: &Attempt, record: &Record, paths: &[String]) 
                 lines.push(take_out(&from.path(paths))?);
                 vacated.insert(from, path);
             }
-            _ => lines.push(take_out(&attempt.undone_path(disk, index))?),
+            Edit::Return { .. }
+            | Edit::Write(_)
+            | Edit::AddDirectory { .. }
+            | Edit::Salvage(_)
+            | Edit::Restore(_) => lines.push(take_out(&attempt.undone_path(disk, index))?),
         }
     }
     lines.push(command_on("require_script", &[own_path])?);

@@ -3,6 +3,7 @@
 //! The first change moves `meta.properties` out of the metadata log directory, and the last change
 //! writes the new one. Kafka does not start without that file, so it never runs on a half-restored
 //! node. This module only lists the changes; `repair` makes them.
+#![deny(clippy::wildcard_enum_match_arm)]
 
 use alloc::collections::BTreeSet;
 use alloc::format;

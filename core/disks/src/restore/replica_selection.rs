@@ -9,6 +9,7 @@
 //! leader. Such a replica is therefore set aside, unless it preserves the most records.
 //!
 //! This module does no I/O.
+#![deny(clippy::wildcard_enum_match_arm)]
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -235,7 +236,12 @@ impl ReplicaSelection {
             for topic in &mut report.holdings.topics {
                 topic.replicas.retain(|replica| {
                     let key = partition_key(&topic.name, replica.partition);
-                    !matches!(actions.get(&key), Some(ReplicaAction::SetAside))
+                    match actions.get(&key) {
+                        Some(ReplicaAction::SetAside) => false,
+                        Some(ReplicaAction::Salvage(_) | ReplicaAction::CopyTailFrom(_)) | None => {
+                            true
+                        }
+                    }
                 });
                 // High watermarks are stored by position, and the positions may have shifted.
                 topic.high_watermarks.clear();

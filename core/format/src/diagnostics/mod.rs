@@ -28,6 +28,6 @@ pub use finding::Consequence;
 pub use finding::Finding;
 pub use parser_exception::ParserException;
 pub use problem::{Detail, Logged, Problem, problems};
-pub use remedy::{Action, Condition, Remedy, Transfer};
+pub use remedy::{Action, Condition, Remedy, ReturnedRecords, Transfer};
 pub use rule::{Rule, Severity};
 pub use target::Target;

@@ -3,6 +3,7 @@
 //! No action deletes a file. An entry is *set aside* instead: moved or renamed to a place that
 //! Kafka ignores. Misplaced records are *returned* by moving or copying them to their live
 //! partition.
+#![deny(clippy::wildcard_enum_match_arm)]
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -99,6 +100,35 @@ pub enum Action {
         log: String,
         from: i64,
     },
+}
+
+/// The records that an action puts back into service.
+#[derive(Debug, Clone, Copy)]
+pub struct ReturnedRecords<'a> {
+    pub from: &'a Target,
+    pub to: &'a Target,
+    pub by: Transfer,
+}
+
+impl Action {
+    /// Returns the records that the action puts back. The guards of INV-11 and INV-13 rely on this.
+    pub const fn returned_records(&self) -> Option<ReturnedRecords<'_>> {
+        match self {
+            Self::Return { from, to, by, .. } => Some(ReturnedRecords { from, to, by: *by }),
+            Self::MoveAside(_)
+            | Self::MoveAsideIfExists(_)
+            | Self::CopyAside(_)
+            | Self::Write { .. }
+            | Self::Rename { .. }
+            | Self::RenameAside { .. }
+            | Self::Replace(_)
+            | Self::AddDirectory { .. }
+            | Self::Restore { .. }
+            | Self::ChangeOwner { .. }
+            | Self::RunKafkaTool(_)
+            | Self::DumpRecords { .. } => None,
+        }
+    }
 }
 
 /// The way in which records are returned, cheapest first.

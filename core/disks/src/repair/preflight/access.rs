@@ -85,6 +85,7 @@ pub(super) enum Scope {
 }
 
 /// Opens every file that a copy will read, and returns the space that the copy needs.
+#[expect(clippy::wildcard_enum_match_arm, reason = "every error is reported")]
 pub(super) fn measure(parent: &Folder, name: &str, scope: Scope) -> Result<Room, RepairError> {
     measure_below(parent, name, scope, MAX_DEPTH).map_err(|error| match error.fault.kind {
         ErrorKind::PermissionDenied => blocked(error.path, Blocker::NotReadable),

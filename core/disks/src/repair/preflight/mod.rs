@@ -214,7 +214,9 @@ impl Simulation<'_> {
                 disk.within(parents(&names), |parent| Ok(inspect(parent, name)))?
                     .map(Some)
             }
-            _ => Err(blocked(join(&disk.path, &entry.entry), Blocker::Missing)),
+            Content::Existing(_) | Content::Nothing => {
+                Err(blocked(join(&disk.path, &entry.entry), Blocker::Missing))
+            }
         }
     }
 
@@ -286,7 +288,7 @@ impl Simulation<'_> {
         };
         match &latest.content {
             Content::Existing(origin) => Content::Existing([origin, rest].concat()),
-            other => other.clone(),
+            other @ (Content::Created | Content::Nothing) => other.clone(),
         }
     }
 

@@ -402,6 +402,16 @@ fn affected_entries(action: &Action) -> Vec<&Target> {
     match action {
         Action::Replace(entry) | Action::Write { target: entry, .. } => [entry].into(),
         Action::Return { from, to, .. } => [from, to].into(),
-        _ => Vec::new(),
+        // A plan moves only a checkpoint aside, which plans may share. It has none of the others.
+        Action::MoveAside(_)
+        | Action::MoveAsideIfExists(_)
+        | Action::CopyAside(_)
+        | Action::Rename { .. }
+        | Action::RenameAside { .. }
+        | Action::AddDirectory { .. }
+        | Action::Restore { .. }
+        | Action::ChangeOwner { .. }
+        | Action::RunKafkaTool(_)
+        | Action::DumpRecords { .. } => Vec::new(),
     }
 }

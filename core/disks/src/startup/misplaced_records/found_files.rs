@@ -130,7 +130,7 @@ impl<'a, 'b> FoundFiles<'a, 'b> {
         let is_settled = found_file.file.first_component() == ASIDE
             && match owner {
                 Owner::Log(log) => !logs.is_missing_records(log),
-                _ => !logs.has_losses(),
+                Owner::Deleted | Owner::OtherNodes | Owner::Unknown => !logs.has_losses(),
             };
         match (owner, found_file.content) {
             _ if is_settled => {}

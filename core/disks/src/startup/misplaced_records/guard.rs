@@ -112,7 +112,7 @@ impl<'a, 'b> Guard<'a, 'b> {
             (Ok(losses), doubt) if !losses.is_empty() => {
                 self.refuse_loss(code, proposed, &step, &losses, doubt)
             }
-            (Ok(_), Some(doubt)) if proposed.actions().iter().any(moves_source) => {
+            (Ok(_), Some(doubt)) if moved_sources(&proposed).next().is_some() => {
                 remedy::undecided(&doubt)
             }
             (Ok(_), Some(doubt)) if !needs_consent(&proposed) => {
@@ -124,15 +124,8 @@ impl<'a, 'b> Guard<'a, 'b> {
 
     /// Lists the losses of a remedy. The error is the advice for an entry that no flag may move.
     fn losses(&mut self, proposed: &Remedy, step: &Step) -> Result<Vec<Loss>, Remedy> {
-        for action in proposed.actions() {
-            if let Action::Return {
-                from,
-                by: Transfer::Rename,
-                ..
-            } = action
-            {
-                self.require_own(from, &self.logs.tree(from))?;
-            }
+        for source in moved_sources(proposed) {
+            self.require_own(source, &self.logs.tree(source))?;
         }
         let mut losses = Vec::new();
         for entry in &step.leaving {
@@ -203,6 +196,7 @@ impl<'a, 'b> Guard<'a, 'b> {
             self.needed.contains(entry)
                 || entry.entry == LOST_AND_FOUND && !self.logs.search.may_write(entry)
         };
+        #[expect(clippy::wildcard_enum_match_arm, reason = "any other loss is refused")]
         let is_backup = match code {
             Code::ForeignName => !step.leaving.iter().any(is_needed),
             Code::DuplicatePartition => losses.iter().all(|loss| loss.is_outdated),
@@ -223,12 +217,10 @@ fn needs_consent(remedy: &Remedy) -> bool {
     *remedy.condition() == Condition::OldRecordsAccepted
 }
 
-const fn moves_source(action: &Action) -> bool {
-    matches!(
-        action,
-        Action::Return {
-            by: Transfer::Rename,
-            ..
-        }
-    )
+/// Lists the entries whose records the remedy returns without leaving a copy.
+fn moved_sources(remedy: &Remedy) -> impl Iterator<Item = &Target> {
+    let returns = remedy.actions().iter().filter_map(Action::returned_records);
+    returns
+        .filter(|records| records.by == Transfer::Rename)
+        .map(|records| records.from)
 }

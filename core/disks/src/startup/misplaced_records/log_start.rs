@@ -8,7 +8,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Action, Remedy, Target};
+use krabka_format_formatter::diagnostics::{Action, Remedy, ReturnedRecords, Target};
 
 use super::logs::{LiveLogs, LogName, METADATA};
 use super::recovery::PlanError;
@@ -31,7 +31,7 @@ pub(super) fn needed(
     actions: &[Action],
 ) -> Result<Option<MissingStart>, PlanError> {
     for action in actions.iter().filter(|_| log != METADATA) {
-        let Action::Return { from, to, .. } = action else {
+        let Some(ReturnedRecords { from, to, .. }) = action.returned_records() else {
             continue;
         };
         let Some(offset) = deleted_below(logs, from, to)? else {

@@ -29,6 +29,7 @@
 //!
 //! Unlike the other rules, these read files on demand, because each comparison decides which files
 //! must be read next.
+#![deny(clippy::wildcard_enum_match_arm)]
 
 mod aside;
 mod comparison;

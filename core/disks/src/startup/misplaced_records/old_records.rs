@@ -5,7 +5,7 @@
 //! returned, when their directory gets a topic id, when a rival copy is removed, and when the log
 //! start offsets are removed.
 
-use krabka_format_formatter::diagnostics::{Action, Target};
+use krabka_format_formatter::diagnostics::{Action, ReturnedRecords, Target};
 use krabka_format_formatter::layout::{LOG_START_OFFSETS, METADATA_PARTITION, PARTITION_METADATA};
 use krabka_format_formatter::partition_name::PartitionName;
 
@@ -22,13 +22,11 @@ pub(super) fn check(logs: &LiveLogs<'_>, actions: &[Action]) -> Proof {
     }
     let mut returned_end = 0;
     let mut extended_dir = None;
-    for action in actions {
-        if let Action::Return { from, to, .. } = action {
-            let live_dir = logs.directory(&to.parent())?;
-            evidence_for(logs, to)?.for_file(from, &live_dir)?;
-            returned_end = returned_end.max(logs.extent(from)?.end().unwrap_or(0));
-            extended_dir = Some(live_dir);
-        }
+    for ReturnedRecords { from, to, .. } in actions.iter().filter_map(Action::returned_records) {
+        let live_dir = logs.directory(&to.parent())?;
+        evidence_for(logs, to)?.for_file(from, &live_dir)?;
+        returned_end = returned_end.max(logs.extent(from)?.end().unwrap_or(0));
+        extended_dir = Some(live_dir);
     }
     if let Some(live_dir) = extended_dir {
         let end = returned_end.max(logs.end_offset(&live_dir)?);
@@ -53,7 +51,18 @@ pub(super) fn check(logs: &LiveLogs<'_>, actions: &[Action]) -> Proof {
                     check_duplicate(Evidence { logs, log }, &*logs.directory(entry)?)?;
                 }
             }
-            _ => {}
+            // Returns were checked above, and the other actions put no record into service.
+            Action::CopyAside(_)
+            | Action::Write { .. }
+            | Action::Rename { .. }
+            | Action::RenameAside { .. }
+            | Action::Replace(_)
+            | Action::Return { .. }
+            | Action::AddDirectory { .. }
+            | Action::Restore { .. }
+            | Action::ChangeOwner { .. }
+            | Action::RunKafkaTool(_)
+            | Action::DumpRecords { .. } => {}
         }
     }
     Ok(())
@@ -67,19 +76,17 @@ struct DirectoryReturn {
 /// Returns the source and destination of a whole log. A log that is returned file by file brings
 /// its auxiliary files along, unlike single segments.
 fn returned_directory(action: &Action) -> Option<DirectoryReturn> {
-    match action {
-        Action::Return { from, to, .. } if to.entry == to.first_component() => {
-            Some(DirectoryReturn {
-                from: from.clone(),
-                to: to.clone(),
-            })
-        }
-        Action::Return { from, to, .. } if is_auxiliary(to.name()) => Some(DirectoryReturn {
-            from: from.parent(),
-            to: to.parent(),
-        }),
-        _ => None,
+    let ReturnedRecords { from, to, .. } = action.returned_records()?;
+    if to.entry == to.first_component() {
+        return Some(DirectoryReturn {
+            from: from.clone(),
+            to: to.clone(),
+        });
     }
+    is_auxiliary(to.name()).then(|| DirectoryReturn {
+        from: from.parent(),
+        to: to.parent(),
+    })
 }
 
 /// Returns the checks for the log that Kafka loads from the top-level directory of `entry`.

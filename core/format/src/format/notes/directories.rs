@@ -1,4 +1,5 @@
 //! Warns about log directories that suggest a wrong path, an unmounted disk or a wrong owner.
+#![deny(clippy::wildcard_enum_match_arm)]
 
 use alloc::vec::Vec;
 
@@ -172,12 +173,19 @@ fn gives_everything_to(user: u32, survey: &Survey) -> bool {
 /// Returns whether a step creates an entry that the members of its group cannot use. A node writes
 /// to directories, but only reads the files of a format.
 fn excludes_group(step: &Step) -> bool {
-    matches!(
-        step,
-        Step::CreateDirectory { .. }
-            | Step::WriteFile {
-                readers: Readers::Owner,
-                ..
-            }
-    )
+    match step {
+        Step::CreateDirectory { .. } => true,
+        Step::WriteFile { readers, .. } => *readers == Readers::Owner,
+        // Only a restore copies files, into a directory that it creates.
+        Step::Announce(_)
+        | Step::CopyFile { .. }
+        | Step::Rename { .. }
+        | Step::Publish { .. }
+        | Step::RemoveFile { .. }
+        | Step::RemoveLeftover { .. }
+        | Step::RemoveDirectory { .. }
+        | Step::SyncDirectory { .. }
+        | Step::SyncParent { .. }
+        | Step::Lock { .. } => false,
+    }
 }

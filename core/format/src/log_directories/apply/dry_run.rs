@@ -1,5 +1,6 @@
 //! Predicts whether the steps of a plan would fail for lack of permissions or space. Nothing is
 //! changed on disk.
+#![deny(clippy::wildcard_enum_match_arm)]
 
 use alloc::collections::{BTreeMap, BTreeSet};
 

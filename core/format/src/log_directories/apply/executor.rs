@@ -1,4 +1,5 @@
 //! Executes the steps of a plan one by one, and opens each directory ([`Place`]) at its first use.
+#![deny(clippy::wildcard_enum_match_arm)]
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -95,7 +96,15 @@ impl<'a> Executor<'a> {
             Step::SyncDirectory { directory, .. } | Step::SyncParent { directory } => {
                 Some(*directory)
             }
-            _ => None,
+            Step::Announce(_)
+            | Step::WriteFile { .. }
+            | Step::CopyFile { .. }
+            | Step::Rename { .. }
+            | Step::Publish { .. }
+            | Step::RemoveFile { .. }
+            | Step::RemoveLeftover { .. }
+            | Step::RemoveDirectory { .. }
+            | Step::Lock { .. } => None,
         }
     }
 
@@ -215,7 +224,11 @@ impl<'a> Executor<'a> {
         };
         match &self.survey.directories.get(*index)?.state {
             State::Formatted(properties) => Some(properties),
-            _ => None,
+            State::Absent
+            | State::Empty
+            | State::Interrupted(_)
+            | State::Unreadable(_)
+            | State::Foreign { .. } => None,
         }
     }
 
@@ -397,22 +410,27 @@ impl<'a> Executor<'a> {
 /// Returns whether a step changed anything on disk. `error` is the error that the step
 /// ended with, if any. A file that was created but not fully written counts as a change.
 fn has_changed_disk(step: &Step, error: Option<&StepError>) -> bool {
-    match (step, error) {
-        (
-            Step::Announce(_)
-            | Step::SyncDirectory { .. }
-            | Step::SyncParent { .. }
-            | Step::Lock { .. },
-            _,
-        ) => false,
-        (_, None | Some(StepError::Injected { .. })) => true,
-        (Step::WriteFile { .. } | Step::CopyFile { .. }, Some(StepError::File(error))) => {
+    let has_finished = matches!(error, None | Some(StepError::Injected { .. }));
+    match step {
+        Step::Announce(_)
+        | Step::SyncDirectory { .. }
+        | Step::SyncParent { .. }
+        | Step::Lock { .. } => false,
+        Step::WriteFile { .. } | Step::CopyFile { .. } => {
+            let Some(StepError::File(error)) = error else {
+                return has_finished;
+            };
             // A read error counts too: the source is read only after the copy was created.
             matches!(
                 error.fault.operation,
                 Operation::Read | Operation::Write | Operation::Sync
             )
         }
-        _ => false,
+        Step::CreateDirectory { .. }
+        | Step::Rename { .. }
+        | Step::Publish { .. }
+        | Step::RemoveFile { .. }
+        | Step::RemoveLeftover { .. }
+        | Step::RemoveDirectory { .. } => has_finished,
     }
 }
