@@ -34,18 +34,18 @@ use krabka_format_formatter::{Code, ExitCode};
 use rustix::io::Errno;
 use wasi_common::pipe::{ReadPipe, WritePipe};
 use wasi_common::sync::clocks::clocks_ctx;
-use wasi_common::sync::snapshots::preview_1::add_wasi_snapshot_preview1_to_linker;
 use wasi_common::{I32Exit, StringArrayError, Table, WasiCtx, WasiFile};
-use wasmtime::{Instance, Linker, Module, Store, Trap};
+use wasmtime::{Instance, Module, Store, Trap};
 use zeroize::Zeroizing;
 
 use crate::handles::arguments;
 use crate::handles::owners::Owners;
 use crate::limits::{Allowances, Limit, TimeLimit, Work};
 use crate::runtime::engine::{Services, State};
+use crate::runtime::linker::linker;
 use crate::runtime::scheduler::NoSleep;
 use crate::runtime::stream::{GuestStream, ProcessStream};
-use crate::runtime::{buffers, engine, entropy, guest};
+use crate::runtime::{engine, entropy, guest};
 
 pub use crate::runtime::guest::guest_sha256;
 
@@ -404,10 +404,7 @@ fn add_preopens(
 fn execute(services: Services, guest: &Module, time: TimeLimit) -> Result<u8, SandboxError> {
     let engine = guest.engine();
     let mut store = engine::store(engine, services, time).map_err(SandboxError::Setup)?;
-    let mut linker = Linker::new(engine);
-    add_wasi_snapshot_preview1_to_linker(&mut linker, |state: &mut State| &mut state.wasi)
-        .map_err(SandboxError::Setup)?;
-    buffers::bound(&mut linker).map_err(SandboxError::Setup)?;
+    let linker = linker(engine).map_err(SandboxError::Setup)?;
     let instance = linker
         .instantiate(&mut store, guest)
         .map_err(instantiation_error)?;

@@ -4,7 +4,8 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use wasi_common::WasiCtx;
-use wasmtime::{CustomCodeMemory, Engine, ResourceLimiter, Store};
+use wasmtime::{Caller, CustomCodeMemory, Engine, Extern, ResourceLimiter, Store};
+use wiggle::GuestMemory;
 
 use crate::limits::{Allowances, Limit, TABLE_LIMIT, TimeLimit};
 use crate::runtime::config::config;
@@ -19,6 +20,17 @@ pub(crate) struct Services {
 pub(crate) struct State {
     pub(crate) wasi: WasiCtx,
     pub(crate) growth: GrowthLimiter,
+}
+
+/// Borrows the memory and the services of the calling guest.
+pub(super) fn memory_and_wasi<'a>(
+    caller: &'a mut Caller<'_, State>,
+) -> wasmtime::Result<(GuestMemory<'a>, &'a mut WasiCtx)> {
+    let Some(Extern::Memory(memory)) = caller.get_export("memory") else {
+        return Err(wasmtime::Error::msg("it exports no memory"));
+    };
+    let (memory, state) = memory.data_and_store_mut(caller);
+    Ok((GuestMemory::Unshared(memory), &mut state.wasi))
 }
 
 /// Creates the engine.

@@ -7,6 +7,7 @@
 mod dump_access;
 mod fixture;
 mod format_access;
+mod listings;
 mod puppet;
 mod random_calls;
 mod resource_limits;

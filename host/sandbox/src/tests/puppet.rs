@@ -46,9 +46,7 @@ impl Puppet {
         let services = services(&["puppet"], &inputs, opened, streams).expect("they are given");
         let engine = guest.engine();
         let mut store = engine::store(engine, services, TimeLimit::default()).expect("a store");
-        let mut linker = Linker::new(engine);
-        add_wasi_snapshot_preview1_to_linker(&mut linker, |state: &mut State| &mut state.wasi)
-            .expect("it is linked");
+        let linker = linker(engine).expect("it is linked");
         let instance = linker.instantiate(&mut store, guest).expect("it starts");
         let memory = instance.get_memory(&mut store, "memory");
         let memory = memory.expect("it has a memory");
