@@ -242,7 +242,7 @@ pub fn examine_node(
 pub(crate) fn warnings_before_format(
     question: &Question,
     plan: &Plan,
-    reported: &[Remark],
+    reported: doctor::Reported<'_>,
     form: &dyn Form,
     console: &mut dyn Console,
 ) -> Vec<Remark> {

@@ -7,6 +7,7 @@ use krabka_format_check::properties::{
     Dialect, FormatCommand, Kafka, NodeConfig, ParsedConfig, Refusal, Review, Surroundings,
 };
 use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_disks::doctor::Reported;
 use krabka_format_formatter::format::{
     Event, FormatError, Note, Plan, Remark, Report, Run, note_on_refusal,
 };
@@ -77,15 +78,16 @@ pub(super) fn run(
         detected.err(),
         &configuration.parsed,
     );
+    let config_notes = Vec::from_iter(configuration.findings.iter().map(ConfigFinding::remark));
     let mut validated = validated.map_err(|error| {
-        let notes = configuration.notes.iter().map(render::remark);
+        let notes = config_notes.iter().map(render::remark);
         context.console.print_all(&notes.collect::<Vec<_>>());
         missing_flags::print(&error.missing_flags, context);
         with_hint(error.refusal)
     })?;
 
     let options = &mut validated.prepared.options;
-    let early_notes = configuration.notes.iter().chain(&validated.waived).cloned();
+    let early_notes = config_notes.iter().chain(&validated.waived).cloned();
     options.notes.splice(..0, early_notes.map(Note::Other));
     let Prepared {
         request, options, ..
@@ -144,16 +146,15 @@ struct Configuration {
     /// The result of all rules, if Kafka's tool accepts the file.
     review: Option<Review>,
     /// The notes and warnings that every run prints.
-    notes: Vec<Remark>,
+    findings: Vec<ConfigFinding>,
 }
 
 impl Configuration {
     fn read(context: &CommandContext<'_>, dialect: Dialect) -> Result<Self, Refusal> {
         let loaded = load::properties(context, dialect)?;
         let parsed = ParsedConfig::of(&loaded.file);
-        let findings = loaded.findings();
-        let notes = findings.iter().chain(&parsed.value_notes);
-        let notes = notes.map(ConfigFinding::remark).collect();
+        let mut findings = loaded.findings();
+        findings.extend_from_slice(&parsed.value_notes);
         // The review opens key stores and JAAS files, which a restart must not depend on.
         let may_write = parsed.storage.as_ref().is_some_and(|storage| {
             let paths = storage.directories();
@@ -166,7 +167,7 @@ impl Configuration {
         Ok(Self {
             parsed,
             review,
-            notes,
+            findings,
         })
     }
 }
@@ -283,14 +284,18 @@ fn format(
         && let (Ok(config), Some(review)) = (configuration.parsed.config, configuration.review)
     {
         let earlier = prepared.options.notes.iter().chain(&notes);
-        let reported: Vec<Remark> = earlier.map(Note::remark).collect();
+        let remarks: Vec<Remark> = earlier.map(Note::remark).collect();
+        let reported = Reported {
+            remarks: &remarks,
+            config_findings: &configuration.findings,
+        };
         let mut question = config.question_with(review);
         config.name_kafka(kafka, &mut question);
         let mut warnings = Vec::from_iter(check_installed_jars(&config, &plan, prepared, context));
         warnings.extend(doctor::warnings_before_format(
             &question,
             &plan,
-            &reported,
+            reported,
             context.form,
             context.console,
         ));

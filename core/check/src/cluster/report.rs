@@ -218,10 +218,14 @@ impl ClusterReport {
     /// Returns a verdict for each group. A finding without a service applies to every group.
     /// Findings about services outside all groups get one extra verdict.
     fn verdict_per_group(&self) -> Vec<ClusterVerdict> {
-        let verdict = |group: &ComparedNodes| ClusterVerdict {
-            name: format!("{} ({})", group.file, group.first_service),
-            nodes: group.nodes,
-            ..ClusterVerdict::default()
+        let verdict = |group: &ComparedNodes| {
+            let mut cluster = ClusterVerdict {
+                service: Some(String::from(&*group.first_service)),
+                nodes: group.nodes,
+                ..ClusterVerdict::default()
+            };
+            cluster.name_after(&group.file);
+            cluster
         };
         let mut clusters: Vec<ClusterVerdict> = self.groups.iter().map(verdict).collect();
         let mut groups_by_service = BTreeMap::<&str, Vec<usize>>::new();
@@ -245,7 +249,8 @@ impl ClusterReport {
                     ungrouped.findings.push(position);
                     if ungrouped.name.is_empty() {
                         let file = row.finding.file.as_deref().unwrap_or_default();
-                        ungrouped.name = format!("{file} ({service})");
+                        ungrouped.service = Some(String::from(&**service));
+                        ungrouped.name_after(file);
                     }
                 }
             }
@@ -275,7 +280,7 @@ impl Row {
                 0 => String::new(),
                 count => format!(" and {count} more"),
             };
-            self.finding.message = format!("{listed}{others}: {}", self.finding.message);
+            self.finding.add_prefix(&format!("{listed}{others}: "));
         }
         self.finding
     }

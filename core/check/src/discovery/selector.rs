@@ -45,7 +45,7 @@ fn former_names(rule: &str) -> &'static [&'static str] {
 /// both invalid values and removed classes, and only the class findings changed their code.
 fn former_code(finding: &Finding) -> Option<Code> {
     let is_about_class = finding.rule.as_deref() == Some("values/refused-by-kafka-4")
-        && finding.message.contains("which Kafka 4.0 has removed");
+        && finding.original_code == Some(Code::ClassRemoved);
     is_about_class.then_some(Code::ClassNotKnown)
 }
 

@@ -162,7 +162,7 @@ fn check_mode(shell: &mut ScriptState<'_>, utility: Utility) {
     } else if !shell.dialect.is_at_least(3, 4) {
         shell.require(ZOOKEEPER, " before 7.4");
     } else if shell.is_empty(ROLES) {
-        shell.require(ZOOKEEPER, " or KAFKA_PROCESS_ROLES");
+        shell.require_either(ZOOKEEPER, ROLES, " or KAFKA_PROCESS_ROLES");
     }
     // The image defaults `CLUSTER_ID` to an empty string, which `ub` and Kafka's tool accept.
     if utility == Utility::Dub && shell.has_value(ROLES) && shell.dialect.is_at_least(3, 4) {

@@ -79,7 +79,8 @@ pub(super) fn find_bitnami_names(shell: &ScriptState<'_>) -> Vec<Misnamed> {
 /// replaces the script's errors about missing variables.
 pub(super) fn report(shell: &mut ScriptState<'_>, mut misnamed: Vec<Misnamed>) {
     let is_cause = |variable: &Misnamed| {
-        is_required_by_script(shell, variable) || is_required_by_kafka(shell, variable)
+        shell.missing_variables.contains(&variable.intended)
+            || is_required_by_kafka(shell, variable)
     };
     if let Some(position) = misnamed.iter().position(is_cause) {
         let cause = misnamed.remove(position);
@@ -104,16 +105,6 @@ pub(super) fn report(shell: &mut ScriptState<'_>, mut misnamed: Vec<Misnamed>) {
         let note = ConfigFinding::new(shell.place(&given), problem);
         shell.result.script_notes.push(note);
     }
-}
-
-/// Returns whether the script fails because the intended variable is missing.
-fn is_required_by_script(shell: &ScriptState<'_>, variable: &Misnamed) -> bool {
-    let errors = shell.result.script_faults.iter();
-    let mut omissions = errors.filter(|error| error.place() == shell.container.place);
-    omissions.any(|error| {
-        let mut words = error.text().split([' ', ',', '.']);
-        words.any(|word| word == variable.intended)
-    })
 }
 
 /// Returns whether Kafka refuses the generated configuration because the intended key is missing.

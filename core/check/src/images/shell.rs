@@ -95,6 +95,8 @@ pub(super) struct ScriptState<'a> {
     pub(super) container: &'a Container<'a>,
     pub(super) dialect: Dialect,
     pub(super) result: Translation,
+    /// The unset variables for lack of which the script fails.
+    pub(super) missing_variables: Vec<String>,
     variables: BTreeMap<Cow<'a, str>, Cow<'a, Variable>>,
 }
 
@@ -105,6 +107,7 @@ impl<'a> ScriptState<'a> {
             container,
             dialect,
             result: Translation::default(),
+            missing_variables: Vec::new(),
             variables: container.variables.iter().map(named).collect(),
         };
         shell.result.is_complete = container.has_all_variables;
@@ -187,6 +190,9 @@ impl<'a> ScriptState<'a> {
     /// Records that the script fails because of the variable `name`.
     pub(super) fn refuse(&mut self, name: &str, problem: Problem) {
         let refusal = ConfigFinding::new(self.place(name), problem);
+        if refusal.place() == self.container.place {
+            self.missing_variables.push(name.into());
+        }
         if !self.result.script_faults.contains(&refusal) {
             self.result.script_faults.push(refusal);
         }
@@ -210,6 +216,14 @@ impl<'a> ScriptState<'a> {
     pub(super) fn require(&mut self, name: &str, reason: &'static str) {
         if self.is_empty(name) {
             self.refuse(name, needs(name, StaticText(reason)));
+        }
+    }
+
+    /// Like [`Self::require`], for a script that would accept the empty variable `alternative` too.
+    pub(super) fn require_either(&mut self, name: &str, alternative: &str, reason: &'static str) {
+        self.require(name, reason);
+        if self.missing_variables.iter().any(|missing| missing == name) {
+            self.missing_variables.push(alternative.into());
         }
     }
 

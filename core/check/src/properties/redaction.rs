@@ -46,11 +46,7 @@ impl Redaction {
         if self.secret_words.is_empty() && self.repeated_words.is_empty() {
             return problem;
         }
-        let message = problem.quoting().map_values(|part| self.mask(part));
-        match problem.rule() {
-            Some(rule) => Problem::from_rule(rule, format_args!("{message}")),
-            None => Problem::from_error(problem.code(), &message.text()),
-        }
+        problem.map_values(&|part| self.mask(part))
     }
 
     /// Returns a value, or a piece of one, up to its first unprintable word.

@@ -21,8 +21,9 @@ pub struct Refusal {
     pub text: String,
     /// True if Kafka's own tool refuses the same input. False if it may accept it.
     kafka_also_refuses: bool,
-    /// True if the cause is a Kafka version newer than this program knows.
-    is_about_newer_kafka: bool,
+    /// If the cause is a Kafka version newer than this program knows: the message without its
+    /// advice, which applies only to a format.
+    pub(super) newer_kafka: Option<String>,
     /// The name of the rule that produced the refusal.
     pub(crate) rule: Option<&'static str>,
 }
@@ -34,7 +35,7 @@ impl Refusal {
             code,
             text: text.to_string(),
             kafka_also_refuses: true,
-            is_about_newer_kafka: false,
+            newer_kafka: None,
             rule: None,
         }
     }
@@ -47,15 +48,15 @@ impl Refusal {
     }
 
     #[must_use]
-    pub(super) fn about_newer_kafka(mut self) -> Self {
-        self.is_about_newer_kafka = true;
+    pub(super) fn about_newer_kafka(mut self, without_advice: String) -> Self {
+        self.newer_kafka = Some(without_advice);
         self
     }
 
     /// Returns whether the cause is a Kafka version newer than this program knows.
     #[doc(hidden)]
     pub fn is_about_newer_kafka(&self) -> bool {
-        self.is_about_newer_kafka
+        self.newer_kafka.is_some()
     }
 
     /// Turns the refusal into a note that the command continues anyway, for the reason `why`.

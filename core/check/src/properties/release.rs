@@ -56,8 +56,7 @@ impl Kafka {
         if refusal.code != Code::UnknownRelease {
             return None;
         }
-        // Strip the advice, which applies only to a format.
-        let fact = refusal.text.strip_suffix(&newer_kafka_advice());
+        let fact = refusal.newer_kafka.as_ref();
         Some(fact.unwrap_or(&refusal.text).trim_end())
     }
 }
@@ -78,7 +77,9 @@ pub fn parse_version(version: &str, source: &str) -> Result<Dialect, Refusal> {
     let refusal = |advice: &str| Refusal::from(version_unknown(source, version, latest, &advice));
     match ParsedVersion::parse(version) {
         ParsedVersion::Known { version, build } => Ok(Dialect::of_build(version, build)),
-        ParsedVersion::Newer => Err(refusal(&newer_kafka_advice()).about_newer_kafka()),
+        ParsedVersion::Newer => {
+            Err(refusal(&newer_kafka_advice()).about_newer_kafka(refusal("").text))
+        }
         ParsedVersion::TooOld => Err(refusal(
             "Before Kafka 3.3 and Confluent Platform 7.3, use the tools of that release.",
         )),

@@ -112,6 +112,12 @@ pub struct Finding {
     /// redaction.
     #[serde(skip)]
     quoting: Option<MarkedMessage>,
+    /// The length of the prefix of service names in the message, in bytes.
+    #[serde(skip)]
+    prefix_length: usize,
+    /// The code of the problem before another rule restated it.
+    #[serde(skip)]
+    pub(crate) original_code: Option<Code>,
     /// True for an error that prevented the remaining rules from running on a node.
     #[serde(skip)]
     pub(crate) blocks_other_rules: bool,
@@ -144,6 +150,8 @@ impl Finding {
             other: None,
             hides_no_node: false,
             quoting: None,
+            prefix_length: 0,
+            original_code: None,
             blocks_other_rules: false,
             rule: None,
         }
@@ -168,14 +176,23 @@ impl Finding {
             other: other.map(Box::new),
             hides_no_node: found.is_about_nodeless_file(),
             quoting: Some(found.quoting()),
+            original_code: Some(found.original_problem().code()),
             rule: found.rule().map(|rule| rule.name.into()),
             ..Self::new(line.number, found.code(), found.text()).in_file(&line.path)
         }
     }
 
+    /// Puts the names of the affected services before the message.
+    pub(crate) fn add_prefix(&mut self, prefix: &str) {
+        self.message.insert_str(0, prefix);
+        self.prefix_length = self.prefix_length.saturating_add(prefix.len());
+    }
+
     /// Redacts every quoted value, for a finding that depends on a Kubernetes Secret.
     pub(crate) fn hide_values(&mut self) {
         const EXPLANATION: &str = "The values depend on a Secret, and are not shown.";
+        // Redacted messages may hide different values, so their services stay part of the reason.
+        let prefix_length = core::mem::take(&mut self.prefix_length);
         let Some(quoting) = self.quoting.take() else {
             self.message = EXPLANATION.into();
             return;
@@ -186,10 +203,9 @@ impl Finding {
         });
         let is_other_location =
             |part: &str| other.as_ref().is_some_and(|other| part.starts_with(other));
-        let original = quoting.text();
         let redacted = quoting.without_values(is_other_location);
-        if redacted != original {
-            let services = self.message.strip_suffix(&original).unwrap_or_default();
+        if redacted != quoting.text() {
+            let services = self.message.get(..prefix_length).unwrap_or_default();
             self.message = format!(
                 "{services}{}. {EXPLANATION}",
                 redacted.trim_end_matches('.')
@@ -200,10 +216,8 @@ impl Finding {
     /// Returns the message without its prefix of service names.
     #[doc(hidden)]
     pub fn reason(&self) -> &str {
-        let own_text = self.quoting.as_ref().map(MarkedMessage::text);
-        let start = own_text.and_then(|text| self.message.find(&text));
-        start
-            .and_then(|start| self.message.get(start..))
+        self.message
+            .get(self.prefix_length..)
             .unwrap_or(&self.message)
     }
 
@@ -395,9 +409,8 @@ impl Checked {
     pub(crate) fn name_clusters(&mut self, files: &str) {
         let has_several = self.clusters.len() > 1;
         for cluster in &mut self.clusters {
-            let service = cluster.name.rfind(" (").filter(|_| has_several);
-            let service = service.and_then(|at| cluster.name.get(at..));
-            cluster.name = [files, service.unwrap_or_default()].concat();
+            cluster.service.take_if(|_| !has_several);
+            cluster.name_after(files);
         }
     }
 

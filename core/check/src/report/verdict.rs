@@ -1,5 +1,6 @@
 //! The verdict on one cluster.
 
+use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -36,4 +37,16 @@ pub struct ClusterVerdict {
     pub nodes_in_part: usize,
     /// The indexes of the cluster's findings in the list of all findings.
     pub findings: Vec<usize>,
+    /// The service or pod that tells the cluster from the others of its file.
+    #[serde(skip)]
+    pub(crate) service: Option<String>,
+}
+
+impl ClusterVerdict {
+    pub(crate) fn name_after(&mut self, files: &str) {
+        self.name = match &self.service {
+            Some(service) => format!("{files} ({service})"),
+            None => files.into(),
+        };
+    }
 }

@@ -147,6 +147,11 @@ impl ConfigFinding {
         self.0.problem.text()
     }
 
+    /// Returns the problem as it was before another rule restated it.
+    pub fn original_problem(&self) -> &Problem {
+        self.0.problem.original()
+    }
+
     pub fn quoting(&self) -> MarkedMessage {
         self.0.problem.quoting()
     }

@@ -10,7 +10,16 @@ use krabka_format_formatter::format::{Plan, Remark};
 use super::examination::{Effect, Entry};
 use super::preview::Preview;
 use super::{OpenLinked, Question, examine};
+use crate::config_finding::ConfigFinding;
 use crate::metadata_log::Output;
+
+/// What a format has reported before `doctor` runs.
+#[doc(hidden)]
+#[derive(Debug, Clone, Copy)]
+pub struct Reported<'a> {
+    pub remarks: &'a [Remark],
+    pub config_findings: &'a [ConfigFinding],
+}
 
 /// Examines the node as `plan` would leave it.
 ///
@@ -20,7 +29,7 @@ use crate::metadata_log::Output;
 pub fn warnings_before_format(
     question: &Question,
     plan: &Plan,
-    reported: &[Remark],
+    reported: Reported<'_>,
     filesystem: &dyn Filesystem,
     open_linked: OpenLinked<'_>,
     output: &mut dyn Output,
@@ -36,17 +45,19 @@ pub fn warnings_before_format(
         .collect()
 }
 
-fn warning(entry: &Entry, reported: &[Remark]) -> Option<Remark> {
-    let mut reported = reported.iter().filter(|remark| remark.warning);
+fn warning(entry: &Entry, reported: Reported<'_>) -> Option<Remark> {
     if let Some(finding) = &entry.config_finding {
-        // Many configuration rules share a code, so only the text identifies one.
-        let is_new = !reported.any(|remark| remark.message.ends_with(finding.text()));
+        // Many configuration rules share a code, so the whole problems are compared.
+        let is_new = !reported.config_findings.iter().any(|earlier| {
+            earlier.is_format_warning() && earlier.original_problem() == finding.original_problem()
+        });
         // Only the node's environment, which the format cannot see, decides whether these work.
         let may_fail = matches!(finding.code(), Code::LoginNotSeen | Code::ListenerUnusable);
         return (is_new && (finding.is_format_warning() || may_fail)).then(|| finding.remark());
     }
     let is_prediction = !matches!(entry.consequence, Effect::Note | Effect::Unknown);
-    if !is_prediction || reported.any(|remark| remark.code == entry.code) {
+    let mut warnings = reported.remarks.iter().filter(|remark| remark.warning);
+    if !is_prediction || warnings.any(|remark| remark.code == entry.code) {
         return None;
     }
     // A command would refer to files that do not exist yet.

@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Consequence, Finding};
+use krabka_format_formatter::diagnostics::{Consequence, Finding, Remedy};
 use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::json::encoded;
 use krabka_format_formatter::layout::Layout;
@@ -13,7 +13,7 @@ use krabka_format_formatter::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
 use serde::Serialize;
 
-use crate::remedy::{PATH, command};
+use crate::remedy::command;
 
 use crate::config_finding::ConfigFinding;
 
@@ -265,16 +265,18 @@ impl Entry {
     /// Replaces the path placeholder in the remedy. A remedy spells out its path, because the
     /// message may mention several.
     pub(crate) fn name_path_in_remedy(&mut self) {
-        let Some((remedy, path)) = self.remedy.as_mut().zip(self.path.as_ref()) else {
-            return;
-        };
-        let has_others = self.paths.iter().any(|other| other != path);
-        let others = if has_others {
-            " (and each of the others)"
-        } else {
-            ""
-        };
-        *remedy = remedy.replace(PATH, &format!("{}{others}", Shown(path)));
+        let path = self.path.as_ref().map(|path| {
+            let has_others = self.paths.iter().any(|other| other != path);
+            let others = if has_others {
+                " (and each of the others)"
+            } else {
+                ""
+            };
+            format!("{}{others}", Shown(path))
+        });
+        if let Some(remedy) = &mut self.remedy {
+            *remedy = Remedy::fill_path(remedy, path.as_deref());
+        }
     }
 
     /// Converts a finding. The entry gets only read-only commands: repairs are added later.

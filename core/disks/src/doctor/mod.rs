@@ -46,7 +46,7 @@ use repairs::StoppedNode;
 
 pub use crate::node::{OpenLinked, node_user};
 #[doc(hidden)]
-pub use before_format::warnings_before_format;
+pub use before_format::{Reported, warnings_before_format};
 #[doc(hidden)]
 pub use configuration::Configuration;
 pub use examination::{Assumed, Effect, Entry, Examination, Source, SourceLine, Verdict};

@@ -166,6 +166,6 @@ impl fmt::Display for Finding {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.message())?;
         let mut remedy = self.remedy.iter();
-        remedy.try_for_each(|remedy| write!(f, ". {}", remedy.advice()))
+        remedy.try_for_each(|remedy| write!(f, ". {}", Remedy::fill_path(remedy.advice(), None)))
     }
 }

@@ -1,6 +1,7 @@
 //! A [`Problem`] is a code, a text, and the line that Kafka logs. Each rule about a disk declares
 //! its problems beside its logic, with [`problems!`].
 
+use alloc::boxed::Box;
 use alloc::string::{String, ToString as _};
 use core::fmt::{Arguments, Display};
 
@@ -46,6 +47,8 @@ pub struct Problem {
     quoting: Option<MarkedMessage>,
     /// Only the rules of `check` have a name and a severity.
     rule: Option<&'static Rule>,
+    /// The problem that this one restates with another severity.
+    cause: Option<Box<Self>>,
 }
 
 /// A fragment of a line that Kafka logs, and the code of its cause.
@@ -64,6 +67,7 @@ impl Problem {
             log_line: log_line.map(String::from),
             quoting: None,
             rule: None,
+            cause: None,
         }
     }
 
@@ -81,7 +85,37 @@ impl Problem {
             log_line: None,
             quoting: Some(quoting),
             rule: Some(rule),
+            cause: None,
         }
+    }
+
+    /// Restates the problem under another rule, and keeps the original as the cause.
+    #[must_use]
+    pub fn restated(&self, rule: fn(&Self) -> Self) -> Self {
+        Self {
+            cause: Some(Box::new(self.clone())),
+            ..rule(self)
+        }
+    }
+
+    /// Returns the problem as it was before it was [restated](Self::restated).
+    pub fn original(&self) -> &Self {
+        self.cause.as_deref().unwrap_or(self)
+    }
+
+    /// Replaces each quoted value, also in the cause.
+    #[must_use]
+    pub fn map_values(&self, replace: &dyn Fn(&str) -> String) -> Self {
+        let message = self.quoting().map_values(replace);
+        let mut mapped = match self.rule {
+            Some(rule) => Self::from_rule(rule, format_args!("{message}")),
+            None => Self::from_error(self.code, &message.text()),
+        };
+        mapped.cause = self
+            .cause
+            .as_ref()
+            .map(|cause| Box::new(cause.map_values(replace)));
+        mapped
     }
 
     /// Returns the text with markers around quoted input. Without a rule, the whole text counts as

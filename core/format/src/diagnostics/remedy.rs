@@ -143,6 +143,14 @@ pub enum Transfer {
 }
 
 impl Remedy {
+    /// The slot for the finding's path in advice. No sentence or path can contain it.
+    pub const PATH: &str = "\0";
+
+    /// Returns the advice with `path` in each [slot](Self::PATH).
+    pub fn fill_path(advice: &str, path: Option<&str>) -> String {
+        advice.replace(Self::PATH, path.unwrap_or("the reported path"))
+    }
+
     /// Creates a remedy without actions.
     pub fn new(advice: impl Into<String>) -> Self {
         Self {

@@ -41,7 +41,7 @@ pub(super) fn check(shell: &mut ScriptState<'_>) {
     if shell.dialect.is_at_least(4, 0) {
         shell.require(ROLES, "");
     } else if shell.is_empty(ZOOKEEPER) {
-        shell.require(ROLES, " or KAFKA_CFG_ZOOKEEPER_CONNECT");
+        shell.require_either(ROLES, ZOOKEEPER, " or KAFKA_CFG_ZOOKEEPER_CONNECT");
     } else if shell.has_value(ZOOKEEPER) && shell.has_value(ROLES) {
         let is_migration_off = shell.text(MIGRATION).is_some_and(|text| !is_yes(text));
         if is_migration_off {

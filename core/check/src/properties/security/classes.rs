@@ -170,7 +170,7 @@ fn check_class(file: &ServerProperties<'_>, key: &str, name: &str, findings: &mu
     } else if name == ZOOKEEPER_AUTHORIZER && !file.has(ZOOKEEPER) {
         class_needs_zookeeper(key, name, successor)
     } else if !dialect.is_known && removed == StaticText("4.0") && is_loaded_by_kafka(key) {
-        refused_by_kafka_4(&class_removed(key, name, removed, successor))
+        class_removed(key, name, removed, successor).restated(refused_by_kafka_4)
     } else if may_be_removed {
         class_may_be_removed(key, name, removed, successor)
     } else {

@@ -132,7 +132,7 @@ impl KeyRefusal {
 
     fn note(&self) -> Problem {
         if self.is_certain {
-            return refused_at_start(&self.problem);
+            return self.problem.restated(refused_at_start);
         }
         refused_by_some(&self.releases.join(", "), &self.problem)
     }

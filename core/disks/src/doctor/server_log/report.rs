@@ -17,10 +17,8 @@ use super::node::{Node, NodeSummary};
 use super::start::Outcome;
 use crate::doctor::server_log::mask::{Trust, masked_log_line};
 use crate::doctor::{Effect, Entry, Examination, Verdict};
-use crate::explain::causes::{Cause, CauseKind, RUN_CHECK, VERSION_FLAG};
+use crate::explain::causes::{Advice, Cause, CauseKind};
 
-const RUN_OTHER_CHECKS: &str = "Run krabka-format check{version} on the configuration, and \
-    krabka-format doctor{version} on the disks of the stopped node. Delete nothing before that.";
 const SEARCH_FOR_ERROR: &str = "doctor does not know this error, and cannot tell whether it \
     matters. If the node misbehaves, search Kafka's issue tracker for its text. Delete nothing.";
 const PASS_LATER_LINES: &str = "Run doctor again with more of the log. kubectl logs --previous \
@@ -54,6 +52,8 @@ pub(super) struct ReportBuilder<'a> {
 
 struct RankedEntry {
     entry: Entry,
+    /// Becomes the entry's remedy once the node's version and operator are known.
+    advice: Vec<Advice>,
     /// True if the node only waits, perhaps for a node that has failed. Such entries sort last.
     is_secondary: bool,
 }
@@ -83,6 +83,7 @@ impl<'a> ReportBuilder<'a> {
         let entry = Entry::without_path(code, Effect::Unknown, fault.at(name).to_string());
         self.findings.push(RankedEntry {
             entry,
+            advice: Vec::new(),
             is_secondary: false,
         });
     }
@@ -137,12 +138,12 @@ impl<'a> ReportBuilder<'a> {
             let flag = version.map_or_else(String::new, |name| format!(" --kafka-version {name}"));
             for mut new in self.node_findings(summary).into_iter().chain(note) {
                 new.entry.path = (path != "-").then(|| path.into());
-                if let Some(remedy) = &mut new.entry.remedy {
-                    if let Some(operator) = operator {
-                        *remedy = remedy_for_operator(remedy, operator);
-                    }
-                    *remedy = remedy.replace(VERSION_FLAG, &flag);
-                }
+                let sentences: Vec<String> = new
+                    .advice
+                    .iter()
+                    .map(|advice| advice.render(&flag, operator))
+                    .collect();
+                new.entry.remedy = (!sentences.is_empty()).then(|| sentences.join(" "));
                 self.merge(new, name.clone());
             }
         }
@@ -215,14 +216,18 @@ impl<'a> ReportBuilder<'a> {
                 previous,
             ) => {
                 if error.is_none() && summary.ends_at_format {
-                    unknown_finding(ENDS_AT_FORMAT, Some(SHOW_FORMAT_ERROR), None)
+                    unknown_finding(ENDS_AT_FORMAT, Some(Advice::Text(SHOW_FORMAT_ERROR)), None)
                 } else if error.is_none() && !summary.is_understood {
-                    unknown_finding(NOT_UNDERSTOOD, Some(USE_KNOWN_FORMAT), None)
+                    unknown_finding(NOT_UNDERSTOOD, Some(Advice::Text(USE_KNOWN_FORMAT)), None)
                 } else if started.is_none() && previous.is_none() && !summary.has_beginning {
                     if summary.has_formatted && error.is_none() {
-                        unknown_finding(ONLY_FORMAT, Some(START_THE_NODE), None)
+                        unknown_finding(ONLY_FORMAT, Some(Advice::Text(START_THE_NODE)), None)
                     } else {
-                        unknown_finding(BEGINNING_MISSING, Some(PASS_EARLIER_LINES), error.as_ref())
+                        unknown_finding(
+                            BEGINNING_MISSING,
+                            Some(Advice::Text(PASS_EARLIER_LINES)),
+                            error.as_ref(),
+                        )
                     }
                 } else {
                     no_cause_finding(started, signalled, error.as_ref())
@@ -234,12 +239,16 @@ impl<'a> ReportBuilder<'a> {
 
     /// A healthy node logs the same while a peer is down, so the line is only a hint, not a cause.
     fn partial_log_finding(&self, hit: &CauseMatch) -> RankedEntry {
-        let mut finding = unknown_finding(BEGINNING_MISSING, Some(PASS_EARLIER_LINES), None);
+        let mut finding = unknown_finding(
+            BEGINNING_MISSING,
+            Some(Advice::Text(PASS_EARLIER_LINES)),
+            None,
+        );
         set_log_line(&mut finding.entry, &hit.quote, &[], Trust::Known);
         if let Some(cause) = self.cause(hit).filter(|_| hit.is_routine()) {
-            let advice = cause.advice.first().copied().unwrap_or_default();
+            let advice = cause.advice.first().copied();
             finding.entry.message = format!("{ONLY_HINT} {}", cause.meaning);
-            finding.entry.remedy = Some(format!("{advice} {PASS_EARLIER_LINES}"));
+            finding.advice.splice(..0, advice);
         }
         finding
     }
@@ -282,9 +291,9 @@ impl<'a> ReportBuilder<'a> {
         let mut explained = self.match_finding(error, Effect::Degraded, &prefix);
         explained.entry.line = finding.entry.line;
         explained.entry.kafka_logs = finding.entry.kafka_logs;
-        if let Some(remedy) = &mut explained.entry.remedy {
-            remedy.push_str(" The directory stays offline until the node restarts.");
-        }
+        explained.advice.push(Advice::Text(
+            "The directory stays offline until the node restarts.",
+        ));
         explained
     }
 
@@ -294,13 +303,14 @@ impl<'a> ReportBuilder<'a> {
 
     fn match_finding(&self, hit: &CauseMatch, consequence: Effect, prefix: &str) -> RankedEntry {
         let mut entry = Entry::without_path(Code::NoCauseInLog, consequence, prefix.into());
+        let mut advice = Vec::new();
         if let Some(cause) = self.cause(hit)
             && let Some((code, others)) = cause.codes.split_first()
         {
             entry.code = *code;
             entry.other_codes = others.into();
             entry.message.push_str(cause.meaning);
-            entry.remedy = Some(cause.advice.join(" "));
+            advice.extend(cause.advice);
             let texts: Vec<&str> = cause
                 .patterns
                 .iter()
@@ -316,6 +326,7 @@ impl<'a> ReportBuilder<'a> {
         let is_secondary = matches!(hit.kind, CauseKind::Waiting | CauseKind::GaveUp);
         RankedEntry {
             entry,
+            advice,
             is_secondary,
         }
     }
@@ -366,18 +377,6 @@ impl<'a> ReportBuilder<'a> {
     }
 }
 
-/// Replaces the advice to run `check`, which cannot read the resources of a Kubernetes operator.
-fn remedy_for_operator(remedy: &str, operator: &str) -> String {
-    let review =
-        format!("Review the {operator} resources from which the configuration is generated.");
-    if remedy == RUN_OTHER_CHECKS {
-        return format!(
-            "{review} Run krabka-format doctor{VERSION_FLAG} on the disks of the stopped node."
-        );
-    }
-    remedy.replace(RUN_CHECK, &review)
-}
-
 fn set_log_line(entry: &mut Entry, quote: &Quote, texts: &[&str], trust: Trust) {
     let trust = if quote.is_cut {
         Trust::Sensitive
@@ -414,32 +413,34 @@ fn no_cause_finding(
         ),
         (Some(_), _, Some(_)) => (
             "The last start succeeded. This is the first error after it.",
-            Some(SEARCH_FOR_ERROR),
+            Some(Advice::Text(SEARCH_FOR_ERROR)),
         ),
         (None, _, Some(_)) => (
             "No known cause matches. This is the first error of the last start.",
-            Some(RUN_OTHER_CHECKS),
+            Some(Advice::RunCheckAndDoctor),
         ),
         (None, Some(_), None) => (
             "A signal stopped the node during its last start, before any error.",
-            Some("If a probe or a timeout sent the signal, give the node more time."),
+            Some(Advice::Text(
+                "If a probe or a timeout sent the signal, give the node more time.",
+            )),
         ),
         (None, None, None) => (
             "The log shows neither an error nor a completed start.",
-            Some(PASS_LATER_LINES),
+            Some(Advice::Text(PASS_LATER_LINES)),
         ),
     };
     unknown_finding(message, remedy, error)
 }
 
-fn unknown_finding(message: &str, remedy: Option<&str>, error: Option<&Quote>) -> RankedEntry {
+fn unknown_finding(message: &str, remedy: Option<Advice>, error: Option<&Quote>) -> RankedEntry {
     let mut entry = Entry::without_path(Code::NoCauseInLog, Effect::Unknown, message.into());
-    entry.remedy = remedy.map(Into::into);
     if let Some(error) = error {
         set_log_line(&mut entry, error, &[], Trust::Unknown);
     }
     RankedEntry {
         entry,
+        advice: Vec::from_iter(remedy),
         is_secondary: error.is_none(),
     }
 }

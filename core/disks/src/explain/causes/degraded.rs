@@ -3,10 +3,12 @@
 //!
 //! Each row is `Kind Codes, patterns, meaning, advice;`. The parent module defines the syntax.
 
-use super::{KEEP_FILES, RUN_DOCTOR};
+use super::{Advice, KEEP_FILES, RUN_DOCTOR};
 
-const CHECK_STRAYS: &str = "That is harmless if the topic was deleted or the replica was reassigned, \
-    which the log does not show. Otherwise:";
+const CHECK_STRAYS: Advice = Advice::Text(
+    "That is harmless if the topic was deleted or the replica was reassigned, \
+    which the log does not show. Otherwise:",
+);
 
 causes! {
     Offline DamagedFiles | NoAccess | NoSpace | InputOutput,

@@ -2,8 +2,12 @@
 //!
 //! Each row is `Kind Codes, patterns, meaning, advice;`. The parent module defines the syntax.
 
-const OPTIONS: &str = "Correct KAFKA_HEAP_OPTS, KAFKA_OPTS or KAFKA_JVM_PERFORMANCE_OPTS. krabka-format check reads \
-     them in compose files and manifests.";
+use super::Advice;
+
+const OPTIONS: Advice = Advice::Text(
+    "Correct KAFKA_HEAP_OPTS, KAFKA_OPTS or KAFKA_JVM_PERFORMANCE_OPTS. krabka-format check reads \
+     them in compose files and manifests.",
+);
 
 causes! {
     // Java itself

@@ -2,9 +2,11 @@
 //!
 //! Each row is `Kind Codes, patterns, meaning, advice;`. The parent module defines the syntax.
 
-use super::{KEEP_FILES, RUN_CHECK, RUN_DOCTOR};
+use super::{Advice, KEEP_FILES, RUN_CHECK, RUN_DOCTOR};
 
-const AVOID_WINDOWS: &str = "To keep this from recurring, run Kafka on a Linux file system, as in WSL 2 or a Docker volume.";
+const AVOID_WINDOWS: Advice = Advice::Text(
+    "To keep this from recurring, run Kafka on a Linux file system, as in WSL 2 or a Docker volume.",
+);
 
 causes! {
     // Ports and addresses

@@ -12,22 +12,26 @@ use alloc::vec::Vec;
 use krabka_format_formatter::Code;
 
 use super::explanation;
+use advice::{KEEP_FILES, KEEP_IDENTITY, RUN_CHECK, RUN_DOCTOR, RUN_QUORUM};
 use logged::logged;
 
 /// Defines a table. Each row has a kind, codes, alternative patterns, a meaning, and sentences of
 /// advice.
 macro_rules! causes {
-    ($($kind:ident $($code:ident)|+, $($pattern:literal)|+, $meaning:literal, $($advice:expr),+;)+) => {
+    ($($kind:ident $($code:ident)|+, $($pattern:literal)|+, $meaning:literal, $($advice:tt),+;)+) => {
         pub(super) const ROWS: &[super::CauseRow] = &[$(super::CauseRow {
             kind: super::CauseKind::$kind,
             codes: &[$(krabka_format_formatter::Code::$code),+],
             patterns: &[$($pattern),+],
             meaning: $meaning,
-            advice: &[$($advice),+],
+            advice: &[$(causes!(@advice $advice)),+],
         }),+];
     };
+    (@advice $text:literal) => { super::Advice::Text($text) };
+    (@advice $constant:ident) => { $constant };
 }
 
+mod advice;
 mod configuration;
 mod degraded;
 mod disks;
@@ -41,22 +45,8 @@ mod quorum;
 mod scripts;
 mod security;
 
+pub(crate) use advice::Advice;
 pub(crate) use marks::{MARKS, Mark, STRIMZI_BANNER, Stage, VERSION_PREFIXES};
-
-/// The place in an advice for `--kafka-version`, if the log shows the version.
-pub(crate) const VERSION_FLAG: &str = "{version}";
-
-/// A log cannot show that changing a disk is safe, so the advice is to inspect the disks.
-const RUN_DOCTOR: &str =
-    "Stop the node, and run krabka-format doctor{version} -c server.properties on its disks.";
-const RUN_QUORUM: &str = "Stop the nodes, and run krabka-format quorum on their log directories.";
-pub(crate) const RUN_CHECK: &str =
-    "Run krabka-format check{version} on the server.properties, compose file or manifests.";
-
-// These warn against the popular fixes, which lose data.
-const KEEP_IDENTITY: &str = "Do not delete meta.properties or the data, and do not format: the node \
-    would lose its records, and can then erase other replicas.";
-const KEEP_FILES: &str = "Do not delete files or the data: they may be the only copy.";
 
 /// Predicted log lines that are not used as patterns, because other failures or healthy nodes log
 /// them too.
@@ -107,7 +97,7 @@ struct CauseRow {
     codes: &'static [Code],
     patterns: &'static [&'static str],
     meaning: &'static str,
-    advice: &'static [&'static str],
+    advice: &'static [Advice],
 }
 
 /// A known cause, from a `causes!` table or from a disk check's predicted log line.
@@ -118,7 +108,7 @@ pub(crate) struct Cause {
     pub(crate) codes: Vec<Code>,
     pub(crate) patterns: Vec<&'static str>,
     pub(crate) meaning: &'static str,
-    pub(crate) advice: &'static [&'static str],
+    pub(crate) advice: &'static [Advice],
 }
 
 /// Returns all causes in order of precedence: the specific tables, then the log lines that disk

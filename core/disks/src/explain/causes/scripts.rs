@@ -2,9 +2,9 @@
 //!
 //! Each row is `Kind Codes, patterns, meaning, advice;`. The parent module defines the syntax.
 
-use super::{KEEP_IDENTITY, RUN_CHECK};
+use super::{Advice, KEEP_IDENTITY, RUN_CHECK};
 
-const NO_LINKS: &str = "Set enableServiceLinks: false in the pod.";
+const NO_LINKS: Advice = Advice::Text("Set enableServiceLinks: false in the pod.");
 
 causes! {
     // The variables of Kubernetes

@@ -2,9 +2,10 @@
 //!
 //! Each row is `Kind Codes, patterns, meaning, advice;`. The parent module defines the syntax.
 
-use super::RUN_CHECK;
+use super::{Advice, RUN_CHECK};
 
-const MOUNT: &str = "Check the path and the mount, and that the node's user can read the file.";
+const MOUNT: Advice =
+    Advice::Text("Check the path and the mount, and that the node's user can read the file.");
 
 causes! {
     // Key stores
