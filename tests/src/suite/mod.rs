@@ -25,6 +25,7 @@
 
 mod context;
 mod failure;
+mod macros;
 mod sample;
 
 use std::collections::BTreeMap;
@@ -42,15 +43,6 @@ pub use sample::ALL_CASES_VARIABLE;
 
 /// The variable that names the forms to run, separated by commas.
 pub const FORMS_VARIABLE: &str = "KRABKA_FORMAT_FORMS";
-
-/// Adds each function to a [`Suite`] as a [case](Suite::case) with the function's name, and returns
-/// the suite.
-#[macro_export]
-macro_rules! cases {
-    ($suite:expr, [$($case:ident),+ $(,)?]) => {
-        $suite$(.case(stringify!($case), $case))+
-    };
-}
 
 /// Cases, and the forms in which they are run.
 #[derive(Debug)]

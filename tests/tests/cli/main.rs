@@ -5,13 +5,6 @@
     reason = "the tests read and change real files themselves"
 )]
 
-/// Like `cases!`, for cases that run only in `$forms`. `$reason` says why.
-macro_rules! cases_in {
-    ($suite:expr, $forms:expr, $reason:expr, [$($case:ident),+ $(,)?]) => {
-        $suite$(.case_in($forms, $reason, stringify!($case), $case))+
-    };
-}
-
 mod config_access;
 mod examples;
 mod features;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use krabka_format_tests::cases_in;
 use krabka_format_tests::command_line::{
     CLUSTER, run_script, terminal_output, terminal_output_with,
 };

@@ -1,6 +1,7 @@
 //! Tests the `.wasm` in Node.js and wasmtime: preopened directories, their names in the guest, the
 //! message if none is suitable, and how a failed run exits.
 
+use krabka_format_tests::cases_in;
 use krabka_format_tests::forms::{Form, Invocation, Run, wasi_conformance};
 use krabka_format_tests::suite::{Context, Suite};
 

@@ -5,7 +5,7 @@ use std::fs;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::kept_logs::{SavedLogs, codes};
 use krabka_format_tests::suite::{Context, Suite};
-use krabka_format_tests::{cases, golden};
+use krabka_format_tests::{cases, cases_in, golden};
 
 use crate::logs::{
     HEALTHY, OTHER_NODE, assert_diagnosis, assert_verdict, diagnose, map_lines, pipe_to_doctor,

@@ -7,7 +7,7 @@ use krabka_format_tests::command_line::terminal_output;
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::kept_logs::{SavedLogs, codes};
 use krabka_format_tests::suite::{Context, Suite};
-use krabka_format_tests::{cases, golden, schema};
+use krabka_format_tests::{cases, cases_in, golden, schema};
 use serde_json::{Value, json};
 
 /// The logs of `kept-logs.tar.gz` are named `SCENARIO.EXPECTED-CODE`.

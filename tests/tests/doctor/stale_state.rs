@@ -1,6 +1,7 @@
 //! Tests that `doctor` detects disks on which a node starts without an error, but from an older
 //! state.
 
+use krabka_format_tests::cases_in;
 use krabka_format_tests::command_line::run_script;
 use krabka_format_tests::doctor::{findings, json};
 use krabka_format_tests::forms::Form;

@@ -1,6 +1,7 @@
 //! Compares the verdicts of `doctor` with what real nodes did on the disks of
 //! `tests/data/used-disks`.
 
+use krabka_format_tests::cases_in;
 use krabka_format_tests::doctor::{HOST_FORMS, json};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::process::Command;
 
-use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{CLUSTER, documented_output, run_line, run_script};
 use krabka_format_tests::doctor::{ASIDE, HOST_FORMS, doctor, findings, json, while_running};
 use krabka_format_tests::forms::Form;
@@ -13,6 +12,7 @@ use krabka_format_tests::golden::{node_state, shell, unpack};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::verdict_exceptions;
+use krabka_format_tests::{cases, cases_in};
 use serde_json::Value;
 
 use crate::findings::codes;

@@ -6,7 +6,7 @@ use krabka_format_core::filesystem::{ErrorKind, Filesystem as _, Operation};
 use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::suite::{Context, Suite};
-use krabka_format_tests::{forms, golden};
+use krabka_format_tests::{forms, golden, plain_cases};
 use std::os::unix::fs::symlink;
 
 use super::support::{SEGMENT, batch_at, dump_directory, log, options_for};

@@ -8,7 +8,7 @@ use krabka_format_core::records::kafka::log::Log;
 use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::suite::{Context, Suite};
-use krabka_format_tests::{cases, golden};
+use krabka_format_tests::{cases, golden, plain_cases};
 
 use super::support::{SEGMENT, batch_ranges, logs_below, options_for};
 

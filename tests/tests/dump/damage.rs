@@ -6,7 +6,7 @@ use std::ops::Range;
 use krabka_format_core::dump::Form;
 use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
 use krabka_format_tests::suite::{Context, Suite};
-use krabka_format_tests::{cases, golden};
+use krabka_format_tests::{cases, golden, plain_cases};
 
 use super::records::{batch_of, payload};
 use super::support::{

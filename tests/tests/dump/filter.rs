@@ -3,7 +3,7 @@
 use krabka_format_core::dump::{Form, Options};
 use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
 use krabka_format_tests::suite::{Context, Suite};
-use krabka_format_tests::{cases, golden};
+use krabka_format_tests::{cases, golden, plain_cases};
 
 use super::records::{self, batch_of, payload, string};
 use super::support::{EVERY_TYPE, SEGMENT, log, write_log};

@@ -10,7 +10,7 @@ use krabka_format::filesystem::{Filesystem as _, join};
 use krabka_format_core::dump::{Dump, Form};
 use krabka_format_tests::dumped::CapturedDump;
 use krabka_format_tests::suite::{Context, Suite};
-use krabka_format_tests::{forms, golden};
+use krabka_format_tests::{forms, golden, plain_cases};
 
 use super::support::{EVERY_TYPE, FIRST_BATCH_SIZE, SEGMENT, batch_at, log, options_for};
 

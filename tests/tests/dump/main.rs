@@ -5,13 +5,6 @@
     reason = "the suite makes directories, links and pipes itself"
 )]
 
-/// Like `cases!`, but for [`Suite::plain`].
-macro_rules! plain_cases {
-    ($suite:expr, [$($case:ident),+ $(,)?]) => {
-        $suite$(.plain(stringify!($case), $case))+
-    };
-}
-
 mod changing_files;
 mod command_line;
 mod compressed;

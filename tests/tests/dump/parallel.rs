@@ -5,9 +5,9 @@ use krabka_format_core::dump::{Diagnosis, Dump, Form, Options, Output, Verdict};
 use krabka_format_core::records::kafka::batch::HEADER_LENGTH;
 use krabka_format_disks::dump::Both;
 use krabka_format_tests::dumped::MemoryFile;
-use krabka_format_tests::golden;
 use krabka_format_tests::random::Random;
 use krabka_format_tests::suite::Suite;
+use krabka_format_tests::{golden, plain_cases};
 
 use super::support::{SEGMENT, set_checksum};
 

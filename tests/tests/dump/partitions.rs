@@ -11,7 +11,7 @@ use krabka_format_core::dump;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::suite::{Context, Suite};
-use krabka_format_tests::{cases, golden};
+use krabka_format_tests::{cases, golden, plain_cases};
 
 use super::support::{CLUSTER, EVERY_TYPE, SEGMENT, batch_at, dump_directory, log, options_for};
 

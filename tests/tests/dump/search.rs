@@ -7,8 +7,8 @@ use std::ops::Range;
 use krabka_format_core::dump::{Form, Options};
 use krabka_format_core::records::kafka::log::Log;
 use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
-use krabka_format_tests::golden;
 use krabka_format_tests::suite::Suite;
+use krabka_format_tests::{golden, plain_cases};
 
 use super::records::{self, batch_of, payload};
 use super::support::{EVERY_TYPE, FIRST_BATCH_SIZE, SEGMENT, batch_ranges, log};

@@ -1,19 +1,5 @@
 //! Real processes with failing disks, failing system calls and competing processes.
 
-/// Like `cases!`, but for [`Suite::case_in`].
-macro_rules! cases_in {
-    ($suite:expr, $forms:expr, $reason:expr, [$($case:ident),+ $(,)?]) => {
-        $suite$(.case_in($forms, $reason, stringify!($case), $case))+
-    };
-}
-
-/// Like `cases!`, but for [`Suite::case_requiring`].
-macro_rules! cases_where {
-    ($suite:expr, $needed:expr, $forms:expr, $reason:expr, [$($case:ident),+ $(,)?]) => {
-        $suite$(.case_requiring($needed, $forms, $reason, stringify!($case), $case))+
-    };
-}
-
 mod concurrent;
 mod disks;
 mod system_calls;

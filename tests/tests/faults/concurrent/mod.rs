@@ -13,6 +13,7 @@ use std::io::{BufRead as _, BufReader};
 use std::process::{Child, Command, Stdio};
 use std::thread;
 
+use krabka_format_tests::cases_in;
 use krabka_format_tests::forms::{Form, Invocation, Run, Unavailable};
 use krabka_format_tests::suite::{Context, Suite};
 

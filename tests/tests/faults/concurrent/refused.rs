@@ -6,6 +6,7 @@
 
 use krabka_format_tests::forms::Unavailable;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::{cases_in, cases_requiring};
 
 use super::{Broker, REASON, foreign_refusal, lock_directory, locked_lines};
 use crate::OWN_FORMS;
@@ -25,7 +26,7 @@ pub(super) fn add(suite: Suite, python: &Result<(), Unavailable>) -> Suite {
             reports_the_lock_in_a_dry_run
         ]
     );
-    cases_where!(
+    cases_requiring!(
         suite,
         python,
         &OWN_FORMS,

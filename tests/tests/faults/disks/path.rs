@@ -3,6 +3,7 @@
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 
+use krabka_format_tests::cases_in;
 use krabka_format_tests::suite::{Context, Suite};
 
 use super::{assert_formatted, dry_then_real, format};

@@ -3,6 +3,7 @@
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
 
+use krabka_format_tests::cases_requiring;
 use krabka_format_tests::forms::{Form, Unavailable};
 use krabka_format_tests::suite::{Context, Suite};
 
@@ -11,7 +12,7 @@ use super::{dry_then_real, format};
 use crate::OWN_FORMS;
 
 pub(crate) fn add(suite: Suite, mounts: &Result<(), Unavailable>) -> Suite {
-    let suite = cases_where!(
+    let suite = cases_requiring!(
         suite,
         mounts,
         &Form::ALL,

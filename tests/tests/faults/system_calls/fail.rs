@@ -3,6 +3,7 @@
 use std::fs;
 use std::os::unix::fs::symlink;
 
+use krabka_format_tests::cases_requiring;
 use krabka_format_tests::forms::{Form, Run, Unavailable};
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::tree::Tree;
@@ -106,7 +107,7 @@ pub(crate) fn last_lines(run: &Run) -> (&str, &str) {
 
 pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
     let reason = "a foreign runtime makes other calls too";
-    cases_where!(
+    cases_requiring!(
         suite,
         traced,
         &OWN_FORMS,

@@ -3,6 +3,7 @@
 use std::fs;
 use std::os::unix::fs::MetadataExt as _;
 
+use krabka_format_tests::cases_requiring;
 use krabka_format_tests::forms::{Form, Invocation, Unavailable};
 use krabka_format_tests::golden::{node_state, shell};
 use krabka_format_tests::suite::{Context, Suite};
@@ -20,7 +21,7 @@ const CALLS: [&str; 6] = [
 ];
 
 pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
-    cases_where!(
+    cases_requiring!(
         suite,
         traced,
         &[Form::Native],

@@ -3,6 +3,7 @@
 
 use std::process::{Command, Stdio};
 
+use krabka_format_tests::cases_requiring;
 use krabka_format_tests::forms::Unavailable;
 use krabka_format_tests::suite::{Context, Suite};
 
@@ -22,7 +23,7 @@ const CREDENTIAL_COUNT: usize = 5000;
 pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
     let reason = "a foreign runtime handles signals itself";
     let namespaces = available();
-    let suite = cases_where!(
+    let suite = cases_requiring!(
         suite,
         traced,
         &OWN_FORMS,
@@ -33,7 +34,7 @@ pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
             a_shell_learns_that_a_signal_ended_the_run
         ]
     );
-    cases_where!(
+    cases_requiring!(
         suite,
         &namespaces,
         &OWN_FORMS,

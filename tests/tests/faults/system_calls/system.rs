@@ -2,6 +2,7 @@
 //! such a call fails, the run ends with a message, or succeeds without the
 //! call.
 
+use krabka_format_tests::cases_requiring;
 use krabka_format_tests::forms::{Form, Unavailable};
 use krabka_format_tests::suite::{Context, Suite};
 
@@ -47,7 +48,7 @@ const REASONS: [&str; 4] = [
 
 pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
     let reason = "a foreign runtime makes other calls too";
-    let suite = cases_where!(
+    let suite = cases_requiring!(
         suite,
         traced,
         &OWN_FORMS,

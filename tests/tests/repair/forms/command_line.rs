@@ -2,7 +2,6 @@
 
 use std::fs;
 
-use krabka_format_tests::cases;
 use krabka_format_tests::command_line::run_script;
 use krabka_format_tests::doctor::{ASIDE, doctor, findings, json, while_running};
 use krabka_format_tests::forms::{Form, Run, require_root};
@@ -10,6 +9,7 @@ use krabka_format_tests::golden::{node_state, shell, unpack};
 use krabka_format_tests::memory::Contents;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::{cases, cases_in};
 use serde_json::{Value, json};
 
 use crate::NATIVE_ONLY;

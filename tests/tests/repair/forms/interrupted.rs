@@ -3,6 +3,7 @@
 
 use std::fs;
 
+use krabka_format_tests::cases_in;
 use krabka_format_tests::command_line::run_line;
 use krabka_format_tests::doctor::ASIDE;
 use krabka_format_tests::forms::Form;

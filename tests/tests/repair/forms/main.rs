@@ -4,13 +4,6 @@
     reason = "the tests read and change real files themselves"
 )]
 
-/// Like `cases!`, but for [`Suite::case_in`].
-macro_rules! cases_in {
-    ($suite:expr, $forms:expr, $reason:expr, [$($case:ident),+ $(,)?]) => {
-        $suite$(.case_in($forms, $reason, stringify!($case), $case))+
-    };
-}
-
 mod command_line;
 mod interrupted;
 mod stale_commands;

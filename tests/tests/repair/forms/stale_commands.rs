@@ -4,11 +4,11 @@
 use std::fs;
 use std::os::unix::fs::MetadataExt as _;
 
-use krabka_format_tests::cases;
 use krabka_format_tests::command_line::run_script;
 use krabka_format_tests::doctor::{ASIDE, HOST_FORMS, doctor, findings, json, while_running};
 use krabka_format_tests::golden::{node_state, shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::{cases, cases_in};
 use serde_json::Value;
 
 const LOG_DIRS: [&str; 2] = ["d1", "d2"];

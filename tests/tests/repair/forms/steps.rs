@@ -1,5 +1,6 @@
 //! The checks before the first step of a repair, copies of directories, and the undo script.
 
+use krabka_format_tests::cases_in;
 use krabka_format_tests::command_line::{run_line, run_script};
 use krabka_format_tests::doctor::{ASIDE, json};
 use krabka_format_tests::forms::{Form, require_root};
