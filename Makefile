@@ -17,7 +17,7 @@ TESTED := --profile $(TEST_PROFILE) $(SHARED)
 PROGRAMS := --bin krabka-format --bin kafka-storage
 WASM_TARGET := scripts/rust-target wasm32-wasip1
 # Runs tests with the programs of `make test-tools`, and prints their summary.
-TALLY := PATH="$(CURDIR)/target/runtimes/bin:$$PATH" scripts/tally
+SUMMARIZE := PATH="$(CURDIR)/target/runtimes/bin:$$PATH" scripts/summarize-tests
 
 define HELP
 Every day:
@@ -95,11 +95,11 @@ test-tools:
 	@scripts/test-tools || test -z "$$CI"
 
 test: test-tools test-programs
-	$(TALLY) $(CARGO) test $(TESTED) --no-fail-fast --exclude krabka-format-kafka-tests $(if $(SLOW),,-- --skip slow_)
+	$(SUMMARIZE) $(CARGO) test $(TESTED) --no-fail-fast --exclude krabka-format-kafka-tests $(if $(SLOW),,-- --skip slow_)
 
 test-kafka: test-tools test-programs
 	scripts/kafka
-	$(TALLY) $(CARGO) test $(TESTED) --no-fail-fast --test conformance --test kafka_quorum --test kafka_doctor --test swap --test cluster --test keys --test starts
+	$(SUMMARIZE) $(CARGO) test $(TESTED) --no-fail-fast --test conformance --test kafka_quorum --test kafka_doctor --test swap --test cluster --test keys --test starts
 
 test-nodes: test-programs
 	TEST_PROFILE=$(TEST_PROFILE) tests/kafka/nodes $(SUITE)
@@ -125,7 +125,7 @@ lint:
 
 # Needs the network: an old database would miss the advisories that matter.
 advisories:
-	scripts/advisories
+	scripts/check-advisories
 
 # docs/internals/releasing.md lists the files.
 init-container npm image deb wheel:

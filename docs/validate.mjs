@@ -1,4 +1,4 @@
-// Runs krabka-format for validate.html. `packaging/page` puts this script, its packages and the .wasm
+// Runs krabka-format for validate.html. `packaging/build-browser-page` puts this script, its packages and the .wasm
 // into the page.
 
 import { Directory, Fd, File, OpenFile, PreopenDirectory, WASI } from '@bjorn3/browser_wasi_shim';

@@ -21,7 +21,7 @@ jobs:
             ~/.cargo/registry
             ~/.cache/krabka-format
             target
-          key: ci-${{ hashFiles('rust-toolchain.toml', 'Cargo.toml', '**/Cargo.lock', 'scripts/tool', 'tests/kafka/pom.xml') }}
+          key: ci-${{ hashFiles('rust-toolchain.toml', 'Cargo.toml', '**/Cargo.lock', 'scripts/pinned-tool', 'tests/kafka/pom.xml') }}
       - run: sudo --preserve-env=PATH,HOME .ci/run
       - name: Let the cache read what root has written
         run: sudo chown -R "$USER" ~/.cargo/registry ~/.cache/krabka-format target

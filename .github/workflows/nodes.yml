@@ -24,5 +24,5 @@ jobs:
         suite: ${{ fromJSON(needs.suites.outputs.names) }}
     steps:
       - uses: actions/checkout@v7
-      - run: sudo scripts/require javac=default-jdk-headless mvn=maven
+      - run: sudo scripts/install-debian-packages javac=default-jdk-headless mvn=maven
       - run: sudo --preserve-env=PATH,HOME make test-nodes SUITE=${{ matrix.suite }}

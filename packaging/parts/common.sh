@@ -81,7 +81,7 @@ build_binaries() {
 
 collect_manual() {
     rm -rf "$manual"
-    packaging/manual "$manual"
+    packaging/copy-manual "$manual"
     packaging/check-links "$manual"
 }
 

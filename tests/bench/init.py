@@ -45,7 +45,7 @@ def in_crun(bundle: Path, module: Path, flags: Sequence[str] = ()) -> list[str]:
         "linux": {"namespaces": [{"type": "mount"}, {"type": "pid"}]},
     }
     (bundle / "config.json").write_text(json.dumps(config))
-    return [f"{ROOT}/packaging/crun", str(bundle)]
+    return [f"{ROOT}/packaging/run-in-crun", str(bundle)]
 
 
 def run(binary: str, folder: Path) -> list[Bound]:

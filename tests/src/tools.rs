@@ -1,6 +1,6 @@
 //! Lets a `#[test]` report that it cannot run because an external program is missing.
 //!
-//! libtest cannot ignore a test at run time. Under `scripts/tally`, the test therefore prints a
+//! libtest cannot ignore a test at run time. Under `scripts/summarize-tests`, the test therefore prints a
 //! marker and returns, and the script counts it as not run. In CI and under plain `cargo test`, the
 //! test fails, so it never counts as passed. A [`Suite`](crate::suite::Suite) has `case_requiring`
 //! instead.
@@ -10,8 +10,8 @@ use std::{env, thread};
 
 use crate::forms::in_ci;
 
-/// `scripts/tally` sets this variable to say that it reads the markers.
-const TALLY_VARIABLE: &str = "KRABKA_FORMAT_TALLY";
+/// `scripts/summarize-tests` sets this variable to say that it reads the markers.
+const SUMMARIZE_VARIABLE: &str = "KRABKA_FORMAT_SUMMARIZE";
 
 /// Returns whether one of `programs` is missing from `PATH`. If so, the current test is
 /// [reported as not run](report_missing), and must return.
@@ -31,10 +31,10 @@ pub fn skip_without(programs: &[&str]) -> bool {
 /// thread, and then return from the test.
 ///
 /// # Panics
-/// In CI, and outside `scripts/tally`.
+/// In CI, and outside `scripts/summarize-tests`.
 pub fn report_missing(program: &str) {
     assert!(
-        !in_ci() && env::var_os(TALLY_VARIABLE).is_some(),
+        !in_ci() && env::var_os(SUMMARIZE_VARIABLE).is_some(),
         "{program} is missing: run scripts/test-tools, and add target/runtimes/bin to PATH"
     );
     let thread = thread::current();

@@ -70,7 +70,7 @@ impl Pod {
         let output = Command::new("time")
             .args(["--quiet", "--format=%M", "--output"])
             .arg(&peak)
-            .arg(repository().join("packaging/crun"))
+            .arg(repository().join("packaging/run-in-crun"))
             .arg(bundle)
             .output()
             .expect("GNU time is installed");

@@ -21,7 +21,7 @@ use crate::login;
 
 const RELEASE: Release = Release::V4_3_1;
 const KAFKA_USER: u32 = 1000;
-const TOOL_SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scripts/tool");
+const TOOL_SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scripts/pinned-tool");
 
 /// Returns the task, with the test's directory in place of `/etc/kafka`.
 fn documented_task(context: &Context) -> String {
