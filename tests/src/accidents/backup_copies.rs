@@ -40,6 +40,7 @@ impl BackupCopy {
         let backup = format!("{disk}/backup{}", random.below(1000));
         let for_each_segment = format!("for f in {source}/*.log; do");
         let command = match random.below(12) {
+            // A copy beside the partitions: renamed, in a subdirectory, or as fsck leaves it.
             0 => format!("cp -a {source} {target}.bak"),
             1 => format!("mkdir -p {backup}; cp -a {source} {backup}"),
             2 => format!("mkdir -p {backup}/{partition}; cp {source}/*.log {backup}/{partition}"),
@@ -47,16 +48,20 @@ impl BackupCopy {
             4 => format!(
                 "mkdir -p {disk}/lost+found; n=100; {for_each_segment} n=$((n+1)); cp $f {disk}/lost+found/#$n; done"
             ),
+            // A backup that seems to be the metadata log of another node.
             5 => format!(
                 "mkdir -p {backup}; cp -a monday/d1/__cluster_metadata-0 {backup}; \
                  sed 's/^node.id=.*/node.id=2/; s/^directory.id=..../directory.id=Node/' \
                  monday/d1/meta.properties > {backup}/meta.properties"
             ),
+            // A partition that this directory lacks: whole, or without its segment at 20 or 25.
             6 | 7 if !exists => format!("cp -a {source} {disk}"),
             8 if !exists => format!("cp -a {source} {disk}; rm -f {target}/*2[05].*"),
+            // Copies inside the existing partition, as from logrotate or a storage snapshot.
             6 => format!("{for_each_segment} gzip < $f > {target}/${{f##*/}}.gz; done"),
             7 => format!("{for_each_segment} cp $f {target}/${{f##*/}}.1; done"),
             8 => format!("mkdir -p {target}/.snapshot; cp -a {source} {target}/.snapshot/daily.0"),
+            // The existing partition is deleted or moved away.
             9 if exists => format!("rm -r {target}; cp -a {source} {disk}"),
             10 if exists => {
                 format!("mkdir -p {backup}; mv {target} {backup}; cp -a {source} {disk}")

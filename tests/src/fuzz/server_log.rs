@@ -10,16 +10,17 @@ use serde_json::json;
 use super::assert_printable;
 use crate::dumped::MemoryFile;
 
-/// A password that no input contains by chance. The input bytes 1 and 2 insert it.
+/// A password that no input contains by chance. It replaces the byte values 1 and 2.
 const SECRET: &str = "w7Qz2kV9xT";
 
 pub(super) fn check(bytes: &[u8]) {
-    is_server_log(bytes);
-    // The fuzzer learns the password from comparisons. Without a key before it, it is not masked.
+    is_server_log(bytes); // Must not panic.
+    // The fuzzer can learn `SECRET` by tracing comparisons. Skip such inputs: `doctor` masks a
+    // secret only after a key such as `password=`.
     if String::from_utf8_lossy(bytes).contains(SECRET) {
         return;
     }
-    // Planting secrets would break a gzip stream.
+    // Check the unchanged input first, because planting secrets breaks a gzip stream.
     check_diagnosis(bytes);
     let mut log = Vec::new();
     for byte in bytes {
@@ -35,9 +36,11 @@ pub(super) fn check(bytes: &[u8]) {
 }
 
 fn check_diagnosis(log: &[u8]) {
+    // `u64::MAX` means that the size is unknown, as for a pipe.
     let file = || MemoryFile::new(log.to_vec()).with_size(u64::MAX);
     let diagnosis = examine_log(&mut file());
     assert_eq!(diagnosis, examine_log(&mut file().with_max_read(7)));
+    // A log alone never proves that the next start succeeds.
     assert_ne!(diagnosis.verdict, Verdict::Starts);
     assert!(
         !diagnosis.findings.is_empty() && !diagnosis.to_json().contains(SECRET),

@@ -77,6 +77,7 @@ fn reads_a_directory_of_manifests(context: &Context) {
     assert!(output.assert_code(0).stdout.starts_with("3 nodes checked"));
 }
 
+/// Compares `krabka-format` with this project's `kafka-storage` program, not with Kafka's tool.
 fn prints_the_same_as_kafka_storage(context: &Context) {
     context.write("s", CONFIG);
     context.write("bad", CONFIG.replace("node.id=1", "node.id=x"));
@@ -84,6 +85,7 @@ fn prints_the_same_as_kafka_storage(context: &Context) {
     for name in ["compose.yaml", "kafka.env"] {
         context.write(name, golden::bytes(&format!("compose/{name}")));
     }
+    // `format -c` is refused, and the command that it suggests formats the node.
     let output = run(context, &format!("format -c s -t {CLUSTER} -r 4.3"));
     run(context, &suggestion(output.assert_code(2))).assert_code(0);
     for (command, exit) in [
@@ -228,6 +230,7 @@ fn takes_a_list_of_directories(context: &Context) {
         let separate = run(context, &format!("{command} d1 d2"));
         run(context, &format!("{command} d1,d2")).assert_stdout(&separate.stdout);
     }
+    // An existing path is not split at its comma. Exit code 1 means unformatted.
     context.create("d1,d2");
     run(context, "info d1,d2").assert_code(1);
 }
@@ -262,6 +265,7 @@ fn suggests_the_intended_command(context: &Context) {
         .clone();
     let refusal: Value = serde_json::from_str(&refusal).unwrap();
     assert_eq!(refusal["error"]["code"], "usage");
+    // These commands take `n` for a log directory, and report its foreign files.
     run(context, "doctor --log-dir n").assert_code(3);
     run(context, "info n").assert_code(3);
     context.assert_unchanged(&before);

@@ -13,12 +13,15 @@ use super::{quorum, quorum_json};
 pub(super) struct ExecutedPlan {
     /// The member `recovery` of the answer.
     pub(super) plan: Value,
+    /// The id of the node whose metadata log is copied.
     pub(super) source: i64,
     /// The nodes that got a restored log, in the directories `new1` and so on.
     pub(super) restored: Vec<i64>,
     /// The report of the last run.
     pub(super) report: Value,
+    /// The commands of all steps, concatenated.
     pub(super) commands: String,
+    /// The instructions of all steps, concatenated.
     pub(super) texts: String,
 }
 
@@ -70,7 +73,8 @@ pub(super) fn command_of(plan: &Value, node: i64) -> &str {
     commands.next_back().unwrap()
 }
 
-/// Runs the command of a restore in the form of the case, into this directory.
+/// Runs a restore command in the case's form (native, sandboxed or WASI). `directory` is the new
+/// log directory. `kept` lists the current log directories of a surviving broker.
 pub(super) fn run(context: &Context, command: &str, directory: &str, kept: &str) -> Run {
     let variables = [
         ("FROM", "from"),
@@ -78,6 +82,7 @@ pub(super) fn run(context: &Context, command: &str, directory: &str, kept: &str)
         ("DIR", directory),
         ("KEPT", kept),
     ];
+    // No shell runs here, so expand `"${NAME:?}"` and `"${REPORTS:-$FROM}"`.
     let mut line = command.replace('\'', "").replace(":-$FROM", ":?") + " --codes";
     for (name, value) in variables {
         line = line.replace(&format!("\"${{{name}:?}}\""), value);
@@ -119,6 +124,7 @@ pub(super) fn execute_plan_with(context: &Context, arguments: &[&str], exit: u8)
             executed.restored.push(id);
             executed.run_and_compare(context, command, id, &kept);
         }
+        // In the other forms, `run_and_compare` has already restored the node.
         if !restores || context.form() == Form::Native {
             let variables = format!("FROM=from REPORTS=reports DIR=new{id} KEPT={kept}");
             let script = format!("{variables}; {command}");

@@ -46,7 +46,7 @@ fn normalized_output(context: &Context, arguments: &[&str], exit: u8) -> Value {
     answer
 }
 
-/// Compares the answers from the directories, from their reports, and from both.
+/// Compares the answers from the directories, from their reports, and from a mix.
 pub(super) fn assert_equivalent(context: &Context, directories: &[&str], flags: &[&str], exit: u8) {
     let expected = normalized_output(context, &[directories, flags].concat(), exit);
     let reports: Vec<String> = directories
@@ -68,6 +68,7 @@ fn quorum_answers_from_reports_as_from_disks(context: &Context) {
         assert_equivalent(context, &["n3", "n4"], &[], 0);
     }
     let (answer, _) = quorum_json(context, &["n1", "n4.json"], 0);
+    // Unlike a directory, a report is listed as not compared with the other logs.
     assert_eq!(answer["notCompared"], json!(["n4.json"]));
     assert!(
         quorum(context, &["n1", "n4.json"])
@@ -97,7 +98,7 @@ fn quorum_reads_a_reformatted_or_reencoded_report(context: &Context) {
     let file = &save_report(context, "n4");
     let text = fs::read_to_string(context.path(file)).unwrap();
     let answer: Value = serde_json::from_str(&text).unwrap();
-    // The quorum has the user `first`, and a topic of that name.
+    // The report must not reveal the user `first`. It may name the topic `first`.
     let facts = answer["report"].to_string();
     let facts = facts.replace("\"name\":\"first\"", "");
     assert!(!facts.contains("first"), "{text}");

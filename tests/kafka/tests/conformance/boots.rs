@@ -35,8 +35,9 @@ fn our_result(fixture: &Fixture, set: &DirectorySet) -> BootResult {
 }
 
 /// Returns the result that krabka-format must have. It follows from Kafka's result for a similar
-/// set, in which [`State::for_kafka`] has replaced some states. Listed: krabka-format treats an
-/// unformatted data directory as a new disk, and gives it a `meta.properties`.
+/// set, in which [`State::for_kafka`] has replaced some states. Listed as a difference in
+/// `docs/reference/kafka-compatibility.md`: krabka-format treats an unformatted data directory as a
+/// new disk, and gives it a `meta.properties`.
 fn expected_result(
     fixture: &Fixture,
     set: &DirectorySet,
@@ -52,6 +53,8 @@ fn expected_result(
     };
     let order = set.in_order();
     match kafka {
+        // Kafka refuses any unformatted directory. krabka-format refuses only the metadata log
+        // directory, `order[0]`, or a directory with foreign files.
         Err(message) if (0..set.states.len()).any(|number| message == unformatted(number)) => {
             if !set.states[order[0]].is_formatted() {
                 return Err(unformatted(order[0]));
@@ -126,5 +129,5 @@ fn boots_are_refused_as_by_kafka() {
         );
     }
     assert!(started > 20, "only {started} nodes of Kafka started");
-    comparison.end(812);
+    comparison.end(812); // The minimum number of cases.
 }

@@ -46,9 +46,12 @@ fn doctor_sees_full_disks(context: &Context) {
         run.assert_code(code);
         assert!(run.stdout.starts_with(beginning), "{run}");
     };
+    // The metadata disk d1 runs out of blocks, and d2 out of inodes. `doctor` sees each disk full,
+    // then with room for one file, then without the filler files.
     for (disk, bytes, code, verdict) in [(0, &[0; 4096][..], 3, "fails"), (1, &[], 4, "unknown")] {
         let mut filler = disks[disk].fill(bytes);
-        // The name of the filler's directory would stop a broker.
+        // A directory named `filler` would stop a broker, so it has a name that Kafka ignores
+        // while `doctor` runs.
         let name = format!("d{}", disk + 1);
         let [from, to] = ["filler", "remote-log-index-cache"].map(|one| format!("{name}/{one}"));
         let rename = |from, to| std::fs::rename(context.path(from), context.path(to)).unwrap();
@@ -72,7 +75,8 @@ fn doctor_sees_full_disks(context: &Context) {
     );
 }
 
-/// The accidents `root-partition-copied-with-sudo` and `root-started-once-with-sudo`.
+/// `doctor` assumes that Kafka runs as the owner of the log directories, who cannot write root's
+/// files. See the accidents `root-partition-copied-with-sudo` and `root-started-once-with-sudo`.
 fn doctor_as_root_checks_the_permissions_of_the_owner(context: &Context) {
     unpack("node-states/base.tar.gz", context.dir());
     let verdict_after = |change: &str| {
@@ -85,7 +89,7 @@ fn doctor_as_root_checks_the_permissions_of_the_owner(context: &Context) {
     assert!(verdict_after("chown -R 0:0 d2/orders-1").starts_with("degraded"));
     let printed = verdict_after("chown 0:0 d1/events-0/*.log d1/__*/*30.log");
     assert!(printed.starts_with("fails"), "{printed}");
-    // The sandbox learns no id of a user.
+    // The printed `chown` must fix the node. The sandbox cannot see user ids.
     if context.form() == Form::Native {
         let lines: Vec<&str> = printed
             .lines()

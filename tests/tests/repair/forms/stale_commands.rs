@@ -49,7 +49,8 @@ fn assert_refused(context: &Context, script: &str) {
     context.assert_unchanged(&before);
 }
 
-/// A run may have been killed after its last step, so the same command succeeds (INV-10).
+/// A repeated command must succeed, because the first run may have been killed after its last step
+/// (INV-10 in `docs/internals/durability.md`).
 fn assert_no_op(context: &Context, script: &str) {
     let before = context.tree();
     assert!(run_script(context, script), "{script}");
@@ -84,6 +85,7 @@ fn is_refused_on_another_node(context: &Context) {
             shell(&script, context.dir());
             assert_refused(context, &command);
         }
+        // A machine without the log directories: each new context is an empty directory.
         let command = command_for(&Context::new(context.form()), state);
         assert_refused(&Context::new(context.form()), &command);
     }
@@ -208,6 +210,8 @@ fn requires_confirmation_that_a_new_disk_is_mounted(context: &Context) {
     assert!(context.dir().join("d2/meta.properties").exists());
 }
 
+/// The first command of `quorum`'s plan moves node 1's metadata log aside, in the log directories
+/// `$KEPT`. It is refused without `KEPT`, on node 2, and if the log has grown since the copy.
 fn a_plan_made_from_a_copy_changes_only_the_original_node(context: &Context) {
     unpack("used-disks/cl-kill.tar.gz", context.dir());
     let script = "rm -r n?/d2/*-* n?/d1/*/*index; cp -a n1/d1 copy1; cp -a n1/d1 later";

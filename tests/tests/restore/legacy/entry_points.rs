@@ -1,4 +1,5 @@
 //! Tests that entry points without support for `--restore-from` refuse it instead of formatting.
+//! `ONE_DIRECTORY` is a valid restore. An empty `disk.steps()` means that nothing was written.
 
 use std::ffi::OsString;
 
@@ -39,9 +40,10 @@ fn a_plain_format_refuses_the_request_of_a_restore() {
 }
 
 #[test]
-fn the_library_restores_no_directory_of_krabka() {
+fn the_library_refuses_to_restore_into_the_krabka_layout() {
     let disk = (ONE_DIRECTORY.build)();
     let log = invocation(&ONE_DIRECTORY.arguments()).restore.unwrap();
+    // The default layout is krabka's, not Apache Kafka's.
     let request = Settings::new(["/d1"], NodeId::new(1).unwrap());
     let request = request.check().unwrap();
     let options = RunOptions::default();
