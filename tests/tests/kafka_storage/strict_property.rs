@@ -4,7 +4,8 @@
 
 use std::{env, fs};
 
-use krabka_format_tests::format_cases::{Case, Cluster, Member};
+use krabka_format_core::Code;
+use krabka_format_tests::format_cases::{Case, Cluster, Disks, Member};
 use krabka_format_tests::memory::SEED_VARIABLE;
 use krabka_format_tests::random::Random;
 use krabka_format_tests::storage::ScriptOutput;
@@ -84,15 +85,20 @@ fn predictions(cluster: &Cluster, member: &Member, format: &ScriptOutput) -> Vec
     cluster
         .home
         .write("one.nodes", cluster.format_command(member, true));
-    for path in [&file, "one.nodes"] {
+    // `check` reads a line as a first format, which the format of an added disk is not.
+    let line_file = (cluster.case.disks != Disks::AddedDisk).then_some("one.nodes");
+    for path in [file.as_str()].into_iter().chain(line_file) {
         let check = cluster
             .home
             .bash(&format!("krabka-format check {path} {version} --json"))
             .json();
         let findings = check["findings"].as_array().unwrap().iter();
         // One node's line cannot show the rest of its cluster.
-        let is_error =
-            |finding: &&Value| finding["severity"] == "error" && finding["code"] != "usage";
+        let is_error = |finding: &&Value| {
+            let code = Code::from_name(finding["code"].as_str().unwrap()).unwrap();
+            let needs_other_lines = matches!(code, Code::NoFirstVoter | Code::VoterWithoutNode);
+            !code.is_note() && !needs_other_lines
+        };
         predictions.extend(
             findings
                 .filter(is_error)
