@@ -48,6 +48,14 @@ fn warns_about_an_accidental_cluster_id() {
     }
 }
 
+/// Both the format and its preview by `doctor` find the value. The second line's is masked.
+#[test]
+fn warns_once_about_a_value_that_kafka_refuses() {
+    for line in ["log.segment.bytes=4000", "num.io.threads=3 # three"] {
+        assert_warning(&node(&[STATIC, line]), "", "value-refused");
+    }
+}
+
 #[test]
 fn warns_about_a_path_that_only_a_shell_expands() {
     for line in ["log.dirs=~/kafka", "log.dirs=$DATA/kafka"] {
