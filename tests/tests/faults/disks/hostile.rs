@@ -81,11 +81,12 @@ fn never_reads_a_meta_properties_of_2_gib(context: &Context) {
 fn follows_no_link(context: &Context) {
     context.write("elsewhere/file", "version=1\nnode.id=7\n");
     context.create("elsewhere/directory");
+    let absolute_target = context.dir().join("elsewhere/file");
     for name in NAMES {
         for target in [
             "../elsewhere/file",
             "../elsewhere/directory",
-            "/etc/passwd",
+            absolute_target.to_str().expect("the path is UTF-8"),
             "nowhere",
         ] {
             context.create("d");
