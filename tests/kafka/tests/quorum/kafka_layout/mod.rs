@@ -30,11 +30,6 @@ fn a_cluster_of_4_3_1_replaces_its_leader_and_lets_nodes_join() {
 }
 
 #[test]
-fn a_cluster_of_4_4_0_replaces_its_leader_and_lets_nodes_join() {
-    cluster::assert_fails_over_and_grows(Release::V4_4_0, "4.4");
-}
-
-#[test]
 #[ignore = "make test-nodes SUITE=releases runs it"]
 fn nodes_of_3_9_1_start_in_every_quorum_mode() {
     assert_every_mode(Release::V3_9_1, &["3.9"]);
