@@ -152,9 +152,6 @@ impl Oracle {
                 "-Duser.timezone=UTC",
                 "-Dfile.encoding=UTF-8",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
-                // The process runs for seconds, so a fast start matters more than fast code.
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
             ])
             .arg("Oracle")
             .stdin(Stdio::piped())

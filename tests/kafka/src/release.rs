@@ -5,6 +5,13 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fmt};
 
+/// The options for a JVM that starts fast: no process of a test runs for long.
+pub(crate) const FAST_START: [&str; 3] = [
+    "-XX:+UseSerialGC",
+    "-XX:TieredStopAtLevel=1",
+    "-XX:-UsePerfData",
+];
+
 /// A release of Apache Kafka, whose jars are in `target/kafka/<version>`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Release(&'static str);
@@ -92,6 +99,11 @@ impl Release {
         command
             .arg("-cp")
             .arg(class_path.expect("the path has no colon"));
+        // `scripts/kafka` creates this class data sharing archive. A different Java version ignores
+        // it, and would log that on standard output.
+        let archive = self.jars().join("classes.jsa");
+        command.arg(format!("-XX:SharedArchiveFile={}", archive.display()));
+        command.arg("-Xlog:disable").args(FAST_START);
         command
     }
 

@@ -9,14 +9,11 @@ use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
-use crate::release::{Release, repository};
+use crate::release::{FAST_START, Release, repository};
 
-/// Options for a small JVM that starts fast: no process of a test runs for long.
-const OPTIONS: [&str; 7] = [
+/// Options for a small JVM on the loopback interface, whose log has times.
+const OPTIONS: [&str; 4] = [
     "-Xmx256m",
-    "-XX:+UseSerialGC",
-    "-XX:TieredStopAtLevel=1",
-    "-XX:-UsePerfData",
     "-Djava.net.preferIPv4Stack=true",
     "-Dorg.slf4j.simpleLogger.showDateTime=true",
     "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS",
@@ -25,16 +22,11 @@ const OPTIONS: [&str; 7] = [
 /// Creates a command that runs the program `name` of `tests/kafka/java`. The program must end when
 /// its standard input ends. Java unpacks native libraries in `directory`, and does not remove them.
 pub(super) fn program(release: Release, directory: &Path, name: &str) -> Command {
-    let mut command = release.java_with(&[compiled(release, name)]);
-    // `scripts/kafka` creates the archive. A different Java version ignores it, and would log that
-    // on standard output.
-    let archive = release.jars().join("classes.jsa");
-    command.arg(format!("-XX:SharedArchiveFile={}", archive.display()));
-    command.arg("-Xlog:disable");
+    let command = release.java_with(&[compiled(release, name)]);
     with_options(command, directory, name)
 }
 
-/// Like [`program`], with an archive of exactly the classes that an earlier run loaded.
+/// Like [`program`], with a second archive of the other classes that an earlier run loaded.
 ///
 /// If there is no archive yet, the JVM writes `draft` when it exits. The second result is then the
 /// path to which the caller must move that file.
@@ -47,7 +39,7 @@ pub(super) fn archived_program(
     let archive = classes.with_extension("jsa");
     let mut command = release.java_with(&[classes]);
     let missing = (!archive.exists()).then(|| archive.clone());
-    command.arg("-Xlog:disable").arg(match missing {
+    command.arg(match missing {
         Some(_) => format!("-XX:ArchiveClassesAtExit={}", draft.display()),
         None => format!("-XX:SharedArchiveFile={}", archive.display()),
     });
@@ -91,7 +83,7 @@ pub(super) fn program_as_user(
     assert!(copy_command.status().expect("sh starts").success());
     let mut command = Command::new("java");
     command.args(["-cp", "lib/*:lib"]).current_dir(directory);
-    command.uid(user).gid(user);
+    command.args(FAST_START).uid(user).gid(user);
     with_options(command, directory, name)
 }
 

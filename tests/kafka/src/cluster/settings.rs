@@ -70,6 +70,8 @@ impl Settings {
             ),
             ("offsets.topic.replication.factor", "1"),
             ("group.coordinator.threads", "1"),
+            // By default, each start clears a buffer of 128 MiB.
+            ("log.cleaner.dedupe.buffer.size", "2097152"),
         ] {
             settings.set(key, value);
         }

@@ -30,7 +30,7 @@ pub(crate) enum Quorum {
 }
 
 /// Settings that make a node small, and a cold start short.
-const SMALL_NODE: [(&str, &str); 17] = [
+const SMALL_NODE: [(&str, &str); 16] = [
     ("auto.create.topics.enable", "false"),
     ("background.threads", "2"),
     // A heartbeat must be answered before the next is due, also on a busy machine.
@@ -39,7 +39,6 @@ const SMALL_NODE: [(&str, &str); 17] = [
     ("controller.quorum.fetch.timeout.ms", "4000"),
     ("group.initial.rebalance.delay.ms", "0"),
     ("initial.broker.registration.timeout.ms", "300000"),
-    ("log.cleaner.dedupe.buffer.size", "2097152"),
     ("log.index.size.max.bytes", "65536"),
     // No `NoOpRecord` is written, so that all nodes end at one offset.
     ("metadata.max.idle.interval.ms", "0"),

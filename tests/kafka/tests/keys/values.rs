@@ -100,8 +100,7 @@ impl Sources for EmptySources {
 
 fn kafka_results(release: Release) -> String {
     let mut java = release.java();
-    java.args(["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"])
-        .arg("-Dorg.slf4j.simpleLogger.defaultLogLevel=off")
+    java.arg("-Dorg.slf4j.simpleLogger.defaultLogLevel=off")
         .arg(repository().join("tests/kafka/java/Values.java"))
         .args(BASE);
     let mut java = java

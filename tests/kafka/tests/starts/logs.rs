@@ -96,7 +96,6 @@ impl Fixture {
                 "controller.quorum.voters",
                 &voters.collect::<Vec<_>>().join(","),
             )
-            .set("log.cleaner.dedupe.buffer.size", "2097152")
             .log_directories(&[&d1, &d2]);
         let format = format!(
             "kafka-storage format -t {cluster} -c {}",
