@@ -1,6 +1,6 @@
 //! Lets a `#[test]` report that it cannot run because an external program is missing.
 //!
-//! libtest cannot ignore a test at run time. Under `scripts/summarize-tests`, the test therefore prints a
+//! libtest cannot ignore a test at run time. Under `scripts/summarize-tests`, the test prints a
 //! marker and returns, and the script counts it as not run. In CI and under plain `cargo test`, the
 //! test fails, so it never counts as passed. A [`Suite`](crate::suite::Suite) has `case_requiring`
 //! instead.

@@ -119,7 +119,7 @@ pub(super) fn check(
     findings
 }
 
-/// Checks that the pod's runtime can run the image. `packaging/run-in-crun` tests each image in crun.
+/// Checks that the pod's runtime can run the image. `packaging/run-in-crun` tests each image.
 fn check_runtime(image: FormatterImage, context: PodContext<'_>) -> Option<Problem> {
     let workload = context.pod.workload;
     let class = workload.spec.text_at(&["runtimeClassName"]);
