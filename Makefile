@@ -12,7 +12,7 @@ TARGET := $(or $(CARGO_TARGET_DIR),target)
 # Another choice of packages would give the dependencies other features, and compile them again.
 SHARED := --locked --workspace
 # `make test TEST_PROFILE=release` tests the programs of `make build`.
-TEST_PROFILE ?= dev
+TEST_PROFILE ?= test
 TESTED := --profile $(TEST_PROFILE) $(SHARED)
 PROGRAMS := --bin krabka-format --bin kafka-storage
 WASM_TARGET := scripts/rust-target wasm32-wasip1
@@ -144,7 +144,7 @@ troubleshooting: reference
 
 reference:
 	@$(WASM_TARGET)
-	$(CARGO) build $(SHARED) --bin kafka-storage --example flags --example troubleshooting --example rules --example warnings
+	$(CARGO) build --profile test $(SHARED) --bin kafka-storage --example flags --example troubleshooting --example rules --example warnings
 	$(TARGET)/debug/examples/flags > docs/reference/flags.md
 	$(TARGET)/debug/examples/troubleshooting > docs/reference/codes.md
 	$(TARGET)/debug/examples/rules > docs/reference/rules.md
