@@ -7,10 +7,10 @@ use wiggle::{GuestMemory, GuestPtr, run_in_dummy_executor};
 
 use crate::runtime::engine::{State, memory_and_wasi};
 
-/// The size of a `dirent`. It ends with the name's length, the file type and the padding. The name
-/// follows.
-const HEADER_SIZE: usize = 24;
-const PADDING_OFFSET: usize = 21;
+/// The fields of a `dirent` end with the name's length and the file type. The padding and the name
+/// follow.
+const FIELDS_SIZE: usize = 21;
+const PADDING_SIZE: usize = 3;
 
 /// Calls wasi-common's `fd_readdir`, and clears the padding before the guest continues.
 pub(crate) fn fd_readdir(
@@ -42,18 +42,20 @@ pub(crate) fn fd_readdir(
         Err(error) => {
             // An unknown number of entries was copied before the error.
             buffer.fill(0);
-            Ok(error.downcast()? as i32)
+            Ok(u16::from(error.downcast()?).into())
         }
     }
 }
 
 /// Clears the padding of each entry. The last entry may be cut off anywhere.
 fn clear_padding(mut entries: &mut [u8]) {
-    while entries.len() > PADDING_OFFSET {
-        let (header, rest) = entries.split_at_mut(HEADER_SIZE.min(entries.len()));
-        header[PADDING_OFFSET..].fill(0);
-        let name_length = u32::from_le_bytes([header[16], header[17], header[18], header[19]]);
-        entries = rest.get_mut(name_length as usize..).unwrap_or_default();
+    while let Some((fields, rest)) = entries.split_first_chunk_mut::<FIELDS_SIZE>() {
+        let [.., byte0, byte1, byte2, byte3, _file_type] = *fields;
+        let name_length = u32::from_le_bytes([byte0, byte1, byte2, byte3]);
+        let (padding, rest) = rest.split_at_mut(PADDING_SIZE.min(rest.len()));
+        padding.fill(0);
+        let next_entry = usize::try_from(name_length).unwrap_or(usize::MAX);
+        entries = rest.get_mut(next_entry..).unwrap_or_default();
     }
 }
 
