@@ -78,7 +78,11 @@ pub(super) fn run(
         detected.err(),
         &configuration.parsed,
     );
-    let config_notes = Vec::from_iter(configuration.findings.iter().map(ConfigFinding::remark));
+    let config_notes: Vec<_> = configuration
+        .findings
+        .iter()
+        .map(ConfigFinding::remark)
+        .collect();
     let mut validated = validated.map_err(|error| {
         let notes = config_notes.iter().map(render::remark);
         context.console.print_all(&notes.collect::<Vec<_>>());
