@@ -70,8 +70,9 @@ impl Settings {
             ),
             ("offsets.topic.replication.factor", "1"),
             ("group.coordinator.threads", "1"),
-            // By default, each start clears a buffer of 128 MiB.
-            ("log.cleaner.dedupe.buffer.size", "2097152"),
+            // By default, each start clears a buffer of 128 MiB. Kafka needs more than 1 MiB for each
+            // cleaner thread, and a test may add a second one.
+            ("log.cleaner.dedupe.buffer.size", "4194304"),
         ] {
             settings.set(key, value);
         }
