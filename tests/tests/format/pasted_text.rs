@@ -124,7 +124,10 @@ fn unusual_passwords_cause_no_warning(context: &Context) {
     ] {
         let credential = format!("SCRAM-SHA-256=[name=admin,password={password}]");
         let run = format(context, "--add-scram", &credential, &["--strict"]);
-        assert!(codes(run.assert_code(0)).is_empty(), "{run}");
+        let mut warnings = codes(run.assert_code(0));
+        // Every credential gets this note in a WASI runtime, whatever its password is.
+        warnings.retain(|code| *code != "modes-not-set");
+        assert!(warnings.is_empty(), "{run}");
     }
 }
 
