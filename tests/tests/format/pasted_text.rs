@@ -124,10 +124,9 @@ fn unusual_passwords_cause_no_warning(context: &Context) {
     ] {
         let credential = format!("SCRAM-SHA-256=[name=admin,password={password}]");
         let run = format(context, "--add-scram", &credential, &["--strict"]);
-        let mut warnings = codes(run.assert_code(0));
-        // Every credential gets this note in a WASI runtime, whatever its password is.
-        warnings.retain(|code| *code != "modes-not-set");
-        assert!(warnings.is_empty(), "{run}");
+        // A third-party runtime cannot set modes, so any credential gets this note there (INV-7).
+        let note = context.form().is_third_party().then_some("modes-not-set");
+        assert_eq!(codes(run.assert_code(0)), note.as_slice(), "{run}");
     }
 }
 
