@@ -1,6 +1,15 @@
 //! Tests `finish.sh` and the data that a restore kit stores for it. `scripts/finish-jar check`
 //! tests the Java program's decisions, and the suite `recovery` runs it against real nodes.
 
+use krabka_format_core::Code;
+use krabka_format_core::filesystem::{Fault, Filesystem, Opened};
+use krabka_format_disks::repair::Machine;
+use krabka_format_disks::restore::{self, PlanOptions, Step};
+use krabka_format_tests::dumped::CapturedDump;
+use krabka_format_tests::memory::SimulatedFilesystem;
+use krabka_format_tests::platform::CountingEntropy;
+use krabka_format_tests::stopped_cluster::{STAGES, disk_with};
+
 use crate::Cluster;
 
 /// Replaces `kafka-run-class`, and prints its arguments and environment.
@@ -105,4 +114,30 @@ fn verify_names_a_damaged_file_of_the_script() {
         let error = &cluster.restore_json("verify kit")["error"];
         assert!(error["message"].to_string().contains(name), "{error}");
     }
+}
+
+/// A file system that does not supply `finish.jar`.
+struct WithoutJar(SimulatedFilesystem);
+
+impl Filesystem for WithoutJar {
+    fn open(&self, path: &str) -> Result<Opened, Fault> {
+        self.0.open(path)
+    }
+}
+
+#[test]
+fn a_platform_without_the_jar_stores_no_plan() {
+    let collected = &STAGES[2];
+    let filesystem = WithoutJar(disk_with(collected));
+    let mut machine = Machine {
+        filesystem: &filesystem,
+        open_linked: &|_| unreachable!("the kit has no link"),
+        entropy: &mut CountingEntropy(0),
+        now_ms: 0,
+        output: &mut CapturedDump::default(),
+    };
+    let answer = restore::run("/kit", &Step::Plan(PlanOptions::default()), &mut machine);
+    assert!(answer.to_json().contains("does not contain finish.jar"));
+    assert_eq!(answer.error.unwrap().code, Code::Usage);
+    assert_eq!(&filesystem.0.contents(), collected);
 }

@@ -167,6 +167,11 @@ pub(super) enum KitError {
     #[error("apply needs --node-id, or a configuration with -c.")]
     NoNodeId,
     // A plan
+    #[error(
+        "This program does not contain finish.jar, which a plan needs. Run restore plan with the \
+         native krabka-format."
+    )]
+    NoFinishProgram,
     #[error(transparent)]
     Plan(#[from] PlanRefusal),
     #[error(
@@ -233,7 +238,7 @@ impl KitError {
             | Self::NodeNotInPlan { .. }
             | Self::NotEmpty(_)
             | Self::OtherDirectories(_) => Code::NodeUnfit,
-            Self::NoNodeId | Self::AbsentNodeUnknown { .. } => Code::Usage,
+            Self::NoNodeId | Self::NoFinishProgram | Self::AbsentNodeUnknown { .. } => Code::Usage,
             Self::Plan(_)
             | Self::BrokersNotCollected(_)
             | Self::RetiredVoter(_)

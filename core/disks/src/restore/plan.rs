@@ -11,7 +11,7 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::mem;
 
-use krabka_format_formatter::filesystem::join;
+use krabka_format_formatter::filesystem::{FinishProgram, join};
 use krabka_format_formatter::layout::METADATA_PARTITION;
 
 use super::answer::{Answer, restore_command};
@@ -24,7 +24,7 @@ use super::members::{Members, MetadataLogs, Reports};
 use super::replica_selection::ReplicaSelection;
 use super::restored_state::RestoredState;
 use super::schema::{Availability, NodePlan, Plan};
-use super::script::{Facts, LAUNCHER, PROGRAM};
+use super::script::Facts;
 use super::store::{FACTS, FORECAST, JAR, Kit, PLAN, SCRIPT, SEGMENT};
 use super::{PlanOptions, absent_nodes, format_nodes, group_logs};
 use crate::cluster::Quorum;
@@ -68,6 +68,8 @@ pub(super) fn run(
     machine: &mut Machine<'_>,
     answer: &mut Answer,
 ) -> Result<(), KitError> {
+    let program = machine.filesystem.finish_program();
+    let program = program.ok_or(KitError::NoFinishProgram)?;
     let kit = Kit::open(path, machine)?;
     kit.require_current_reports()?;
     let mut listed_files = ListedFiles::new(machine.filesystem);
@@ -112,7 +114,7 @@ pub(super) fn run(
         reports,
     };
     let draft = planner.draft()?;
-    let plan = planner.into_plan(&draft, &kit)?;
+    let plan = planner.into_plan(&draft, program, &kit)?;
     let id = content_id(&plan);
     draft
         .forecast
@@ -128,8 +130,8 @@ pub(super) fn run(
     }
     answer.awaited_nodes = kit.nodes_without_receipt(&plan)?;
     kit.copy(SEGMENT, draft.segment.open().as_mut())?;
-    kit.copy(SCRIPT, &mut LAUNCHER.as_bytes())?;
-    kit.copy(JAR, &mut { PROGRAM })?;
+    kit.copy(SCRIPT, &mut { program.launcher })?;
+    kit.copy(JAR, &mut { program.jar })?;
     kit.copy(FACTS, &mut draft.facts.as_bytes())?;
     kit.write(PLAN, &plan)?;
     add_apply_step(path, &id, &plan, answer);
@@ -270,7 +272,12 @@ impl Planner<'_> {
         self.source.summary.last_time_ms.unwrap_or(0)
     }
 
-    fn into_plan(mut self, draft: &Draft, kit: &Kit) -> Result<Plan, KitError> {
+    fn into_plan(
+        mut self,
+        draft: &Draft,
+        program: FinishProgram,
+        kit: &Kit,
+    ) -> Result<Plan, KitError> {
         let survivors = kit.survivors()?;
         let source = self.source.node_id();
         let entry = survivors.get(&source).ok_or(KitError::PlanOutdated)?;
@@ -318,8 +325,8 @@ impl Planner<'_> {
             time_ms,
             copies,
             segment: segment.map_err(kit.folder.at(SEGMENT))?,
-            script: checksum(SCRIPT, LAUNCHER.as_bytes())?,
-            jar: Some(checksum(JAR, PROGRAM)?),
+            script: checksum(SCRIPT, program.launcher)?,
+            jar: Some(checksum(JAR, program.jar)?),
             facts: Some(checksum(FACTS, draft.facts.as_bytes())?),
             node_plans,
             clients_wait: draft.forecast.clients_wait,

@@ -1,5 +1,5 @@
-//! The three files that finish a restore in the running cluster: a launcher, a Java program, and
-//! the plan's facts. The sources of the first two are in this crate's folder `finish`.
+//! The plan's facts, which `finish.jar` reads to finish a restore in the running cluster. The
+//! sources of the jar and its launcher are in `host/native/finish`.
 //!
 //! `finish.facts` has one row per line, with one space between words. Control characters are
 //! escaped, because names come from the disks. Six header rows come first, in a fixed order and
@@ -29,10 +29,6 @@ use super::checksums::to_hex;
 use super::forecast::Forecast;
 use super::restored_state::RestoredState;
 use crate::metadata_log::image::{ConfigResourceType, Metadata};
-
-pub(super) const LAUNCHER: &str = include_str!("../../finish/finish.sh");
-/// Built by `scripts/finish-jar`. No .wasm links the code of a kit, so none contains the jar.
-pub(super) const PROGRAM: &[u8] = include_bytes!("../../finish/finish.jar");
 
 /// `kafka-reassign-partitions` leaves these until it is run with `--verify`.
 const THROTTLES: [&str; 4] = [

@@ -13,6 +13,7 @@
 
 mod access;
 mod fault;
+mod finish_program;
 mod free_space;
 mod lock_holder;
 mod nearest;
@@ -29,6 +30,8 @@ use serde::{Deserialize, Serialize};
 
 pub use access::{Access, NodeUser};
 pub use fault::{ErrorKind, Fault, FsError, Operation};
+#[doc(hidden)]
+pub use finish_program::FinishProgram;
 pub use free_space::Room;
 pub use lock_holder::Holder;
 pub use nearest::{Nearest, nearest};
@@ -64,6 +67,14 @@ pub trait Filesystem {
     /// run that writes credentials prints a note.
     fn sets_modes(&self) -> bool {
         true
+    }
+
+    /// Returns the program that a restore kit needs. Without it, `restore plan` refuses to run.
+    ///
+    /// The file system supplies it, so that any platform with the native file system can restore.
+    #[doc(hidden)]
+    fn finish_program(&self) -> Option<FinishProgram> {
+        None
     }
 }
 

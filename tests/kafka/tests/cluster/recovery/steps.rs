@@ -178,7 +178,7 @@ pub(super) fn finish_in(cluster: &Cluster, shell: &str, flags: &str) -> String {
 fn assert_closing_lines(cluster: &Cluster, output: &ScriptOutput) {
     let jar = fs::read(cluster.home.path().join("aside/kit/finish.jar")).unwrap();
     // The kit of an earlier release keeps its own script.
-    if jar != include_bytes!("../../../../../core/disks/finish/finish.jar") {
+    if jar != include_bytes!("../../../../../host/native/finish/finish.jar") {
         return;
     }
     let may_be_stale = cluster
