@@ -59,6 +59,7 @@ pub mod image_table;
 #[doc(hidden)]
 pub mod images;
 mod kubernetes;
+mod mask;
 #[doc(hidden)]
 pub mod properties;
 #[doc(hidden)]

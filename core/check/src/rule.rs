@@ -7,18 +7,19 @@
 use alloc::string::ToString as _;
 use core::fmt::Display;
 
+use krabka_format_disks::config_finding::{ConfigProblem, Rule};
+use krabka_format_disks::mask::{Masked, Quoted};
 use krabka_format_formatter::definitions::InvalidValue;
-use krabka_format_formatter::diagnostics::{Detail, Problem, Rule};
-use krabka_format_formatter::mask::{Masked, Quoted};
+use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::shown::Shown;
 
-/// Declares the rules of a file. Each rule becomes a function that returns its [`Problem`].
+/// Declares the rules of a file. Each rule becomes a function that returns its [`ConfigProblem`].
 ///
 /// | field | meaning |
 /// |---|---|
 /// | `name` | what users write after `--ignore`. A released name never changes |
 /// | `code` | the [`Code`](krabka_format_formatter::Code) of the rule's group |
-/// | `severity` | a [`Severity`](krabka_format_formatter::diagnostics::Severity) |
+/// | `severity` | a [`Severity`](krabka_format_disks::config_finding::Severity) |
 /// | `message` | what is wrong. If Kafka refuses the same input, begin with Kafka's message |
 /// | `help` | optional: what to do. It is printed after the message and a space |
 /// | `meaning` | optional: replaces a `message` that is unclear without values in `explain` |
@@ -41,17 +42,17 @@ macro_rules! declare_rules {
     )+) => {
         $(
             $(#[$attribute])*
-            $visibility fn $function($($parameter: $kind),*) -> krabka_format_formatter::diagnostics::Problem {
-                const RULE: krabka_format_formatter::diagnostics::Rule =
+            $visibility fn $function($($parameter: $kind),*) -> krabka_format_disks::config_finding::ConfigProblem {
+                const RULE: krabka_format_disks::config_finding::Rule =
                     $crate::rule::declare_rules!(@rule $name, $code, $severity);
-                krabka_format_formatter::diagnostics::Problem::from_rule(&RULE, format_args!(
+                krabka_format_disks::config_finding::ConfigProblem::from_rule(&RULE, format_args!(
                     concat!($message $(, " ", $help)?),
                     $($parameter = $crate::rule::MessageArgument::render($parameter),)*
                 ))
             }
         )+
 
-        pub(crate) const DECLARED_RULES: &[krabka_format_formatter::diagnostics::Rule] =
+        pub(crate) const DECLARED_RULES: &[krabka_format_disks::config_finding::Rule] =
             &[$($crate::rule::declare_rules!(@rule $name, $code, $severity)),+];
 
         pub(crate) const DECLARED_TEXTS: &[$crate::rule::RuleTexts] = &[$($crate::rule::RuleTexts {
@@ -65,10 +66,10 @@ macro_rules! declare_rules {
     (@first $first:literal $($fallback:literal)?) => { $first };
     (@first) => { compile_error!("a rule needs `help` or `advice`") };
     (@rule $name:literal, $code:ident, $severity:ident) => {
-        krabka_format_formatter::diagnostics::Rule::new(
+        krabka_format_disks::config_finding::Rule::new(
             $name,
             krabka_format_formatter::Code::$code,
-            krabka_format_formatter::diagnostics::Severity::$severity,
+            krabka_format_disks::config_finding::Severity::$severity,
         )
     };
 }
@@ -107,7 +108,7 @@ impl MessageArgument for StaticText {
     }
 }
 
-impl MessageArgument for &Problem {
+impl MessageArgument for &ConfigProblem {
     fn render(self) -> impl Display {
         self.quoting()
     }

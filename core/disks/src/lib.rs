@@ -42,6 +42,8 @@ pub mod dump;
 #[doc(hidden)]
 pub mod explain;
 pub mod info;
+#[doc(hidden)]
+pub mod mask;
 mod metadata_log;
 mod node;
 pub mod quorum;

@@ -2,8 +2,8 @@
 
 use clap::Parser;
 use krabka_format_check::registry::{RuleExplanation, code_named, rule_explanation};
+use krabka_format_disks::config_finding::Severity;
 use krabka_format_disks::explain::explanation;
-use krabka_format_formatter::diagnostics::Severity;
 use krabka_format_formatter::json::encoded;
 use krabka_format_formatter::{Code, ExitCode};
 

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use krabka_format_check::registry::RuleExplanation;
 use krabka_format_check::report::Finding;
+use krabka_format_disks::config_finding::Severity;
 use krabka_format_disks::explain::Explanation;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Severity;
 
 use super::Line;
 use super::screen::Screen;

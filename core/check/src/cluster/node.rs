@@ -2,8 +2,7 @@
 
 use alloc::sync::Arc;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
 
 use crate::properties::node::NodeConfig;
 use crate::properties::surroundings::Surroundings;
@@ -48,7 +47,7 @@ impl ClusterNode {
             .in_service(self.service.as_ref())
     }
 
-    pub(crate) fn finding(&self, key: &str, problem: Problem) -> ConfigFinding {
+    pub(crate) fn finding(&self, key: &str, problem: ConfigProblem) -> ConfigFinding {
         ConfigFinding::new(&self.place(key), problem)
     }
 

@@ -3,8 +3,7 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::Suspicion;
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigProblem, Suspicion};
 use krabka_format_formatter::shown::counted;
 
 use super::node::{ClusterNode, brokers};
@@ -22,7 +21,7 @@ declare_rules! {
         help: "Lower the value, unless the cluster has more brokers.",
     }
 
-    fn too_few_for_transactions(fault: &Problem) {
+    fn too_few_for_transactions(fault: &ConfigProblem) {
         name: "cluster/too-few-for-transactions",
         code: TooFewBrokers,
         severity: Note,
@@ -56,7 +55,7 @@ pub(super) fn compare(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<Susp
     findings
 }
 
-fn describe_shortage(replication: ReplicaRequirement, broker_count: usize) -> Problem {
+fn describe_shortage(replication: ReplicaRequirement, broker_count: usize) -> ConfigProblem {
     let ReplicaRequirement {
         key,
         replicas,

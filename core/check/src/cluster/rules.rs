@@ -5,8 +5,8 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::slice;
 
-use krabka_format_disks::config_finding::{ClusterFacts, ConfigFinding, Suspicion};
-use krabka_format_formatter::diagnostics::{Detail, Problem};
+use krabka_format_disks::config_finding::{ClusterFacts, ConfigFinding, ConfigProblem, Suspicion};
+use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::features::KafkaRelease;
 use krabka_format_formatter::format::{FormatError, Request, notes_on_request};
 use krabka_format_formatter::log_directories::refuse_nested_paths;
@@ -93,9 +93,9 @@ fn check_log_directories(node: &ClusterNode) -> Vec<ConfigFinding> {
     };
     let nested = refuse_nested_paths(request.log_directories(), request.nesting.outer).err();
     let nested = nested.map(FormatError::from);
-    let nested = nested.map(|error| Problem::from_error(error.code(), &error));
+    let nested = nested.map(|error| ConfigProblem::from_error(error.code(), &error));
     let notes = notes_on_request(&request).into_iter();
-    let notes = notes.map(|note| Problem::from_error(note.code(), &note));
+    let notes = notes.map(|note| ConfigProblem::from_error(note.code(), &note));
     let to_finding = |problem| node.finding(node.config.storage.log_dirs_key, problem);
     nested.into_iter().chain(notes).map(to_finding).collect()
 }

@@ -8,8 +8,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_formatter::voters::reachability::is_own_machine;
 
 use super::networks::Networks;
@@ -302,7 +301,7 @@ impl<'a> Clients<'a> {
 }
 
 /// Checks the advertised address, to which a client connects after bootstrapping at `server`.
-fn check_advertised(server: &BootstrapServer<'_>, member: &Member) -> Option<Problem> {
+fn check_advertised(server: &BootstrapServer<'_>, member: &Member) -> Option<ConfigProblem> {
     let listeners = &member.config().listeners;
     let port = i32::from(server.address.port);
     let bound = listeners.bound.iter().find(|bound| bound.port == port)?;
@@ -313,7 +312,7 @@ fn check_advertised(server: &BootstrapServer<'_>, member: &Member) -> Option<Pro
         .then(|| client_sent_to_itself(server.client, &bound.name, &advertised.host))
 }
 
-fn downgrade_if_uncertain(error: Problem, is_certain: bool) -> Problem {
+fn downgrade_if_uncertain(error: ConfigProblem, is_certain: bool) -> ConfigProblem {
     if is_certain {
         return error;
     }

@@ -4,8 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
 
 use super::networks::Networks;
 use super::service::{ScopedValue, Service};
@@ -16,7 +15,7 @@ use crate::deployment::probes::ProbeConnection;
 use crate::rule::declare_rules;
 
 declare_rules! {
-    fn never_healthy(cause: &Problem, waiting: &str) {
+    fn never_healthy(cause: &ConfigProblem, waiting: &str) {
         name: "deployment/never-healthy",
         code: ProbeFails,
         severity: Error,
@@ -33,7 +32,7 @@ declare_rules! {
         help: "Add or enable a healthcheck, or wait for service_started.",
     }
 
-    fn may_be_unhealthy(cause: &Problem) {
+    fn may_be_unhealthy(cause: &ConfigProblem) {
         name: "deployment/may-be-unhealthy",
         code: NotChecked,
         severity: Note,

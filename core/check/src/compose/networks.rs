@@ -9,8 +9,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::Place;
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigProblem, Place};
 use krabka_format_formatter::voters::reachability::{Destination, is_ip_literal};
 
 use super::service::{ScopedValue, Service};
@@ -380,7 +379,7 @@ impl Network for Networks {
         }
     }
 
-    fn undefined_host_problem(&self, _: &Placement, key: &str, host: &str) -> Problem {
+    fn undefined_host_problem(&self, _: &Placement, key: &str, host: &str) -> ConfigProblem {
         host_not_given(key, host)
     }
 }

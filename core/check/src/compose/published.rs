@@ -2,8 +2,7 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
 use krabka_format_formatter::voters::reachability::{is_loopback, is_own_machine};
 
 use super::networks::{Networks, PublishedPort};
@@ -126,7 +125,7 @@ fn check_only_published_listener(
     member: &Member,
     published: &[PublishedPort],
     networks: &Networks,
-) -> Option<Problem> {
+) -> Option<ConfigProblem> {
     let config = member.config();
     let is_published = |listener: &&Listener| {
         member.broker_listens_on(listener.port)
@@ -161,7 +160,7 @@ fn check_port_mapping(
     listener: &Listener,
     published: &[PublishedPort],
     networks: &Networks,
-) -> Option<Problem> {
+) -> Option<ConfigProblem> {
     let Listener { name, host, port } = listener;
     let is_docker_host = is_own_machine(host) || host == DOCKER_HOST_NAME;
     let target = member.resolve_host(host, None, networks);

@@ -7,9 +7,8 @@ use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
 use krabka_format_formatter::definitions::typos::is_within_edit_distance;
-use krabka_format_formatter::diagnostics::Problem;
 
 use super::project::Project;
 use super::schema::{DOCUMENT, Keys, SERVICE, Shape};
@@ -264,7 +263,7 @@ impl SchemaValidator {
     }
 }
 
-fn finding_at(value: &Yaml, problem: Problem) -> ConfigFinding {
+fn finding_at(value: &Yaml, problem: ConfigProblem) -> ConfigFinding {
     ConfigFinding::new(&value.place, problem)
 }
 
@@ -305,7 +304,7 @@ fn describe_type(value: &Yaml) -> StaticText {
     })
 }
 
-fn wrong_type(value: &Yaml, shape: Shape, subject: &str) -> Problem {
+fn wrong_type(value: &Yaml, shape: Shape, subject: &str) -> ConfigProblem {
     let advice = match usual_shape(shape) {
         _ if value.is_null() => "Fill it in, or remove it",
         Shape::List(_) if subject == "environment" => {

@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
-use krabka_format_formatter::mask::is_name_of_secret;
+use krabka_format_disks::mask::is_name_of_secret;
 
 use super::dockerfile::{self, BuiltImage};
 use super::service::{ScopedValue, Service};

@@ -6,8 +6,10 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 
 use krabka_format_disks::config_finding::Place;
-use krabka_format_formatter::mask::{Masked, Secret, has_secret, is_masked_setting};
+use krabka_format_disks::mask::{Masked, has_secret};
 use zeroize::Zeroizing;
+
+use crate::mask::{Secret, is_masked_setting};
 
 /// The placeholder for an unknown part. No environment variable can contain NUL.
 pub(crate) const UNKNOWN: char = '\0';

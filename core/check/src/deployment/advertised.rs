@@ -1,7 +1,6 @@
 //! Checks that each address in a broker's `advertised.listeners` leads back to that listener.
 
-use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
 use krabka_format_formatter::voters::reachability::{is_ip_literal, is_loopback};
 
 use super::member::Member;
@@ -21,7 +20,7 @@ declare_rules! {
         advice: "Use the service's name, or declare the host with --outside-name.",
     }
 
-    pub(crate) fn clients_may_fail(cause: &Problem) {
+    pub(crate) fn clients_may_fail(cause: &ConfigProblem) {
         name: "deployment/clients-may-fail",
         code: NotChecked,
         severity: Note,
@@ -82,7 +81,7 @@ impl AddressUsers {
     }
 
     /// Downgrades an error to a "not checked" note if nothing shows that the address is used.
-    pub(crate) fn downgrade_if_unused(self, error: Problem) -> Problem {
+    pub(crate) fn downgrade_if_unused(self, error: ConfigProblem) -> ConfigProblem {
         if self == Self::SomeClients {
             return clients_may_fail(&error);
         }
@@ -136,7 +135,7 @@ fn check_foreign_host(
     listener: &Listener,
     target: &HostTarget,
     users: AddressUsers,
-) -> Option<Problem> {
+) -> Option<ConfigProblem> {
     let host = listener.host.as_str();
     let other = target
         .machine()
@@ -181,7 +180,7 @@ fn check_port(
     member: &Member,
     listener: &Listener,
     users: AddressUsers,
-) -> Option<Problem> {
+) -> Option<ConfigProblem> {
     let bound = member.bound_port(&listener.name)?;
     // For port 0, the system chooses a free one.
     if bound == listener.port || bound == 0 || listener.port == 0 {
@@ -206,7 +205,7 @@ fn check_loopback_bind(
     member: &Member,
     listener: &Listener,
     users: AddressUsers,
-) -> Option<Problem> {
+) -> Option<ConfigProblem> {
     let bound = member.bound_listener(&listener.name)?;
     (is_loopback(&bound.host) && users != AddressUsers::Followers)
         .then(|| users.downgrade_if_unused(listener_on_loopback(&bound.name, &bound.host)))

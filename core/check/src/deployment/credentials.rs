@@ -2,7 +2,8 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Detail, Problem};
+use krabka_format_disks::config_finding::ConfigProblem;
+use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::seed::{ScramSpecification, parse_scram_file};
 
 use crate::container::mounts::{MountSource, Mounts, VolumeKind};
@@ -49,7 +50,7 @@ const NOT_GIVEN: StaticText = StaticText("is not among these files");
 const NOT_OPENED: StaticText = StaticText("check does not open, because it holds passwords");
 
 /// Checks the credentials file at `path`. No image contains one, so it must be mounted.
-pub(super) fn check(path: &PartialText, mounts: &Mounts) -> Option<Problem> {
+pub(super) fn check(path: &PartialText, mounts: &Mounts) -> Option<ConfigProblem> {
     let Some(path) = path.known().filter(|path| path.starts_with('/')) else {
         return Some(credentials_not_known(NOT_GIVEN));
     };

@@ -6,9 +6,9 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_disks::mask::masked;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::mask::masked;
 
 use super::container_spec::CheckedContainer;
 use super::groups::{MAX_PROFILES, NodeGroup, group_into_clusters};

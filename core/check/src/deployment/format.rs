@@ -8,9 +8,8 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place, PlannedBootstrap};
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place, PlannedBootstrap};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::features::ZeroCheckpointRecords;
 use krabka_format_formatter::format::{Quorum, Request};
 use krabka_format_formatter::ids::GivenClusterId;
@@ -263,7 +262,7 @@ impl FormatterImage {
     }
 
     /// Reports an entrypoint that is neither in this image nor on a mount.
-    pub(crate) fn check_entrypoint(self, process: &ContainerProcess) -> Option<Problem> {
+    pub(crate) fn check_entrypoint(self, process: &ContainerProcess) -> Option<ConfigProblem> {
         let program = process
             .words
             .first()
@@ -380,7 +379,7 @@ impl FormatContainer {
     /// Turns problems into findings at the line of the format command.
     pub(crate) fn findings(
         &self,
-        problems: impl IntoIterator<Item = Problem>,
+        problems: impl IntoIterator<Item = ConfigProblem>,
     ) -> Vec<ConfigFinding> {
         let finding = |problem| ConfigFinding::new(&self.process.place, problem);
         problems.into_iter().map(finding).collect()
@@ -436,7 +435,7 @@ impl FormatContainer {
     ///
     /// Directories are created with mode 0755, and files with credentials with mode 0600. A node
     /// that runs as another user stops with `AccessDeniedException`.
-    pub(super) fn check_user(&self, node_uid: Option<u32>) -> Option<Problem> {
+    pub(super) fn check_user(&self, node_uid: Option<u32>) -> Option<ConfigProblem> {
         let (Some(format_uid), Some(node_uid)) = (self.process.user, node_uid) else {
             return Some(user_not_known());
         };
@@ -540,7 +539,7 @@ impl FormatContainer {
 
     /// Reports krabka's layout on a Kafka node. Kafka starts on it, but uses its default bootstrap
     /// records. Only a dynamic quorum of Kafka 4.4 keeps the requested ones.
-    fn check_layout(&self, dialect: Dialect) -> Option<Problem> {
+    fn check_layout(&self, dialect: Dialect) -> Option<ConfigProblem> {
         let request = self.request();
         if request.layout() == Layout::Kafka {
             return None;
@@ -556,21 +555,25 @@ impl FormatContainer {
     }
 
     /// A node stops on a `metadata.version` that it does not know (`BootstrapMetadata`).
-    fn check_metadata_version(&self, dialect: Dialect, is_unstable: bool) -> Option<Problem> {
+    fn check_metadata_version(&self, dialect: Dialect, is_unstable: bool) -> Option<ConfigProblem> {
         let version = self.request().features().metadata_version();
         let release = dialect.release;
         (dialect.is_known && version > release.latest(is_unstable))
             .then(|| release_too_late(version.name(), release.name()))
     }
 
-    pub(super) fn check_node_id(&self, id: i32) -> Option<Problem> {
+    pub(super) fn check_node_id(&self, id: i32) -> Option<ConfigProblem> {
         let formatted = self.request().node_id().get();
         (formatted != id).then(|| other_node_id(formatted, id))
     }
 
     /// Checks that the node's log directories are the formatted ones, even if the two containers
     /// mount them at different paths. The first of `paths` is the metadata log directory.
-    pub(super) fn check_directories(&self, paths: &[String], mounts: &Mounts) -> Option<Problem> {
+    pub(super) fn check_directories(
+        &self,
+        paths: &[String],
+        mounts: &Mounts,
+    ) -> Option<ConfigProblem> {
         if self.process.mounts.may_be_incomplete || mounts.may_be_incomplete {
             return None;
         }
@@ -590,7 +593,7 @@ impl FormatContainer {
             .then(|| other_metadata_directory(metadata))
     }
 
-    fn check_quorum(&self, config: &NodeConfig) -> Option<Problem> {
+    fn check_quorum(&self, config: &NodeConfig) -> Option<ConfigProblem> {
         let is_dynamic = config.roles.is_controller && !config.quorum.is_static();
         if is_dynamic && *self.request().quorum() == Quorum::Static {
             return Some(no_first_voters());
@@ -602,7 +605,10 @@ impl FormatContainer {
 }
 
 fn as_finding(finding: &Finding, place: &Place) -> ConfigFinding {
-    ConfigFinding::new(place, Problem::from_error(finding.code, &finding.message))
+    ConfigFinding::new(
+        place,
+        ConfigProblem::from_error(finding.code, &finding.message),
+    )
 }
 
 /// Checks that the format commands of one cluster agree, using the rules for a file of flags.

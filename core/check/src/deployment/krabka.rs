@@ -6,8 +6,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
 use krabka_format_formatter::format::Quorum;
 use krabka_format_formatter::ids::GivenClusterId;
 use krabka_format_formatter::layout::Layout;
@@ -99,7 +98,7 @@ pub(crate) fn is_krabka(image: &str) -> bool {
 struct BrokerFlags {
     values: BTreeMap<&'static str, PartialText>,
     /// The notes for the flags and values that cannot be checked.
-    not_checked_notes: Vec<Problem>,
+    not_checked_notes: Vec<ConfigProblem>,
 }
 
 impl BrokerFlags {

@@ -7,7 +7,7 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::sync::Arc;
 
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::ConfigProblem;
 
 use crate::cluster::outside::OutsideNames;
 
@@ -98,5 +98,5 @@ pub(crate) trait Network {
     fn dns_scope(&self, placement: &Placement) -> &str;
 
     /// Describes a [`HostTarget::ProbablyUndefined`] host that should resolve to `intended`.
-    fn undefined_host_problem(&self, intended: &Placement, key: &str, host: &str) -> Problem;
+    fn undefined_host_problem(&self, intended: &Placement, key: &str, host: &str) -> ConfigProblem;
 }

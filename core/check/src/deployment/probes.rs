@@ -4,7 +4,7 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::ConfigProblem;
 use krabka_format_formatter::voters::reachability::{is_loopback, is_own_machine};
 
 use super::container_spec::ContainerSpec;
@@ -127,7 +127,7 @@ pub(crate) struct ProbeConnection {
 
 /// The reason why a probe gets no answer.
 pub(crate) struct ProbeFailure {
-    pub(crate) cause: Problem,
+    pub(crate) cause: ConfigProblem,
     /// False if the probe may still pass.
     pub(crate) is_certain: bool,
 }

@@ -6,9 +6,8 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::voters::reachability::{is_loopback, is_own_machine};
 
 use super::member::{ControllerAddress, InitialVoters, Member};
@@ -117,7 +116,7 @@ declare_rules! {
         help: "Use the same port in the format command and in listeners.",
     }
 
-    fn all_first_ports_differ(first: &Problem) {
+    fn all_first_ports_differ(first: &ConfigProblem) {
         name: "deployment/all-first-ports-differ",
         code: ListenerMismatch,
         severity: Error,
@@ -229,7 +228,7 @@ impl<'a> Reachability<'a> {
         host: &str,
         target: &HostTarget,
         intended: &Member,
-    ) -> Option<Problem> {
+    ) -> Option<ConfigProblem> {
         match target {
             HostTarget::Undefined => Some(host_unknown(key, host, intended.node.name())),
             HostTarget::ProbablyUndefined => Some(self.network.undefined_host_problem(
@@ -258,7 +257,7 @@ impl<'a> Reachability<'a> {
         key: &str,
         host: &str,
         target: &HostTarget,
-    ) -> Option<Problem> {
+    ) -> Option<ConfigProblem> {
         match target {
             HostTarget::Direct(machine) | HostTarget::Forwarded(machine) => {
                 let is_explained = self.member_on(machine).is_some()
@@ -329,8 +328,8 @@ impl<'a> Reachability<'a> {
             let initial = member.initial_voters.as_ref()?;
             Some((initial, self.check_initial_port(member, initial)?))
         });
-        let wrong: Vec<(&InitialVoters, Problem)> = wrong.collect();
-        let finding = |(initial, problem): &(&InitialVoters, Problem)| {
+        let wrong: Vec<(&InitialVoters, ConfigProblem)> = wrong.collect();
+        let finding = |(initial, problem): &(&InitialVoters, ConfigProblem)| {
             if wrong.len() > 1 && wrong.len() >= initial.voters.len() {
                 return ConfigFinding::new(&initial.place, all_first_ports_differ(problem));
             }
@@ -339,7 +338,11 @@ impl<'a> Reachability<'a> {
         wrong.iter().map(finding).collect()
     }
 
-    fn check_initial_port(&self, member: &Member, initial: &InitialVoters) -> Option<Problem> {
+    fn check_initial_port(
+        &self,
+        member: &Member,
+        initial: &InitialVoters,
+    ) -> Option<ConfigProblem> {
         let config = member.config();
         let listed = initial.voters.get(&config.node_id.get())?.port;
         let name = config.listeners.quorum_listener_name()?;

@@ -7,10 +7,9 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place, PlannedBootstrap};
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place, PlannedBootstrap};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::definitions::typos::is_within_edit_distance;
-use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::format::RunOptions;
 use krabka_format_formatter::seed::ScramSpecification;
 use zeroize::Zeroizing;
@@ -460,7 +459,7 @@ impl FormatCall {
     }
 
     /// Explains why the command exits on a restart.
-    fn restart_problem(&self, is_persistent: bool, dialect: Dialect) -> Problem {
+    fn restart_problem(&self, is_persistent: bool, dialect: Dialect) -> ConfigProblem {
         if self.generates_cluster_id && is_persistent && dialect.compares_ids() {
             cluster_id_at_each_start()
         } else if self.generates_cluster_id && self.ignores_formatted {
@@ -499,7 +498,7 @@ impl FormatCall {
         Some(known)
     }
 
-    fn check_quorum(&self, config: &NodeConfig) -> Option<Problem> {
+    fn check_quorum(&self, config: &NodeConfig) -> Option<ConfigProblem> {
         let is_controller = config.roles.is_controller;
         let is_static = config.quorum.is_static();
         let is_consistent = match &self.quorum {

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 
 use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::mask::masked;
+use krabka_format_disks::mask::masked;
 
 use super::shell::{ScriptState, known_value};
 use crate::properties::keys;

@@ -8,11 +8,11 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
-use krabka_format_formatter::diagnostics::{Detail, Problem};
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_disks::mask::masked;
+use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::filesystem::ErrorKind;
 use krabka_format_formatter::java::properties::{load_with_lines, loads_unchanged};
-use krabka_format_formatter::mask::masked;
 use zeroize::Zeroizing;
 
 use super::container::{Container, Variable};
@@ -188,7 +188,7 @@ impl<'a> ScriptState<'a> {
     }
 
     /// Records that the script fails because of the variable `name`.
-    pub(super) fn refuse(&mut self, name: &str, problem: Problem) {
+    pub(super) fn refuse(&mut self, name: &str, problem: ConfigProblem) {
         let refusal = ConfigFinding::new(self.place(name), problem);
         if refusal.place() == self.container.place {
             self.missing_variables.push(name.into());
@@ -199,7 +199,7 @@ impl<'a> ScriptState<'a> {
     }
 
     /// Adds a note about the variable `name`, unless it is a duplicate.
-    pub(super) fn note(&mut self, name: &str, problem: Problem) {
+    pub(super) fn note(&mut self, name: &str, problem: ConfigProblem) {
         let note = ConfigFinding::new(self.place(name), problem);
         if !self.result.script_notes.contains(&note) {
             self.result.script_notes.push(note);
@@ -237,7 +237,7 @@ impl<'a> ScriptState<'a> {
                     Ok(None)
                 }
                 _ => {
-                    let problem = Problem::from_error(fault.code(), &fault.at(masked(path)));
+                    let problem = ConfigProblem::from_error(fault.code(), &fault.at(masked(path)));
                     Err(ConfigFinding::new(self.container.place, problem))
                 }
             },

@@ -8,8 +8,7 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
-use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
 
 use super::cluster_dns::{ClusterDns, is_headless};
 use super::kustomize::kustomization_not_applied;
@@ -127,7 +126,7 @@ const MAX_PORT_NAME_LENGTH: usize = 15;
 /// The default of `--service-node-port-range`.
 const NODE_PORTS: RangeInclusive<i32> = 30_000..=32_767;
 
-fn at(yaml: &Yaml, problem: Problem) -> ConfigFinding {
+fn at(yaml: &Yaml, problem: ConfigProblem) -> ConfigFinding {
     ConfigFinding::new(&yaml.place, problem)
 }
 

@@ -8,7 +8,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::ConfigProblem;
 use krabka_format_formatter::voters::reachability::is_own_machine;
 
 use super::objects::{KubernetesObject, Lookup, MAX_OBJECTS_PER_NAME, ObjectKind, Objects};
@@ -445,7 +445,7 @@ impl<'a> ClusterDns<'a> {
         &self,
         pod: Pod<'a>,
         referrer: &KubernetesObject,
-    ) -> Result<Option<&'a KubernetesObject>, Problem> {
+    ) -> Result<Option<&'a KubernetesObject>, ConfigProblem> {
         let workload = pod.workload;
         let name = pod.workload.subdomain().unwrap_or_default();
         let namespace = workload.object.namespace.as_deref();
@@ -629,7 +629,7 @@ impl Network for ClusterDns<'_> {
             .map_or("", |pod| pod.workload.namespace)
     }
 
-    fn undefined_host_problem(&self, intended: &Placement, key: &str, host: &str) -> Problem {
+    fn undefined_host_problem(&self, intended: &Placement, key: &str, host: &str) -> ConfigProblem {
         match self
             .pod_of(intended)
             .and_then(|pod| self.suggest_pod_name(pod, host))

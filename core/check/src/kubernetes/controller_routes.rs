@@ -7,8 +7,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
 
 use super::cluster_dns::{
     ClusterDns, DnsTarget, SelectedPods, is_headless, no_cluster_dns, no_selector,
@@ -33,7 +32,7 @@ declare_rules! {
         help: "Use the same namespace in all host names, or set metadata.namespace.",
     }
 
-    fn server_may_be_missed(cause: &Problem) {
+    fn server_may_be_missed(cause: &ConfigProblem) {
         name: "kubernetes/server-may-be-missed",
         code: NotChecked,
         severity: Note,
@@ -116,7 +115,7 @@ pub(super) fn check<'a>(dns: &'a ClusterDns<'a>, members: &[Member]) -> Vec<Conf
 
 /// The reason why a pod cannot reach a controller.
 enum Obstacle<'a> {
-    Always(Problem),
+    Always(ConfigProblem),
     /// This Service routes to the controller only once the broker in its pod has found a leader.
     UntilReady(&'a KubernetesObject),
 }
@@ -213,7 +212,7 @@ impl<'a> ControllerRoutes<'a> {
         service: &KubernetesObject,
         pod: Pod<'_>,
         port: u16,
-    ) -> Option<Problem> {
+    ) -> Option<ConfigProblem> {
         if is_headless(service) {
             return None;
         }

@@ -5,8 +5,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
 
 use super::cluster_dns::{ClusterDns, DnsTarget};
 use super::container::{PodContainer, image_name};
@@ -120,7 +119,7 @@ pub(super) fn check(
 }
 
 /// Checks that the pod's runtime can run the image. `packaging/run-in-crun` tests each image.
-fn check_runtime(image: FormatterImage, context: PodContext<'_>) -> Option<Problem> {
+fn check_runtime(image: FormatterImage, context: PodContext<'_>) -> Option<ConfigProblem> {
     let workload = context.pod.workload;
     let class = workload.spec.text_at(&["runtimeClassName"]);
     let handler = class.map(|name| match context.find(ObjectKind::RuntimeClass, name) {
@@ -209,7 +208,10 @@ pub(super) fn check_clusters<'a>(
 }
 
 /// Reports the first initial voter whose host may not resolve while the pods are starting.
-fn check_voter_hosts<'a>(pod_format: &PodFormat<'a>, names: &ClusterDns<'a>) -> Option<Problem> {
+fn check_voter_hosts<'a>(
+    pod_format: &PodFormat<'a>,
+    names: &ClusterDns<'a>,
+) -> Option<ConfigProblem> {
     let PodFormat { pod, format, .. } = pod_format;
     let mut voters = format.initial_voters().voters.into_values();
     voters.find_map(

@@ -2,8 +2,7 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
 
 use super::cluster_dns::ClusterDns;
 use super::services::port_name_unknown;
@@ -14,7 +13,7 @@ use crate::deployment::probes::{ProbeConnection, ProbeFailure, ProbeProtocol};
 use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
-    fn probe_fails(cause: &Problem, effect: StaticText) {
+    fn probe_fails(cause: &ConfigProblem, effect: StaticText) {
         name: "kubernetes/probe-fails",
         code: ProbeFails,
         severity: Error,
@@ -22,7 +21,7 @@ declare_rules! {
         help: "Point the probe at a broker listener.",
     }
 
-    fn probe_may_fail(cause: &Problem) {
+    fn probe_may_fail(cause: &ConfigProblem) {
         name: "kubernetes/probe-may-fail",
         code: NotChecked,
         severity: Note,

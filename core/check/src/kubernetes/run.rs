@@ -9,9 +9,8 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Problem;
 
 use super::cluster_dns::ClusterDns;
 use super::container::{PodContainer, image_name, runs_krabka_format};
@@ -215,7 +214,7 @@ impl Manifests {
     fn add_unread(&mut self, finding: &ConfigFinding) {
         self.no_node_place = None;
         if finding.code() == Code::ComposeFile {
-            let problem = Problem::from_error(Code::ManifestFile, &finding.text());
+            let problem = ConfigProblem::from_error(Code::ManifestFile, &finding.text());
             return self
                 .deployment
                 .add_unread(&ConfigFinding::new(finding.place(), problem));

@@ -5,8 +5,7 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
 use krabka_format_formatter::voters::reachability::is_own_machine;
 
 use super::cluster_dns::{
@@ -74,7 +73,7 @@ declare_rules! {
         advice: "Use the port's number, or add the name to the container's ports.",
     }
 
-    pub(super) fn target_not_known(name: &str, cause: &Problem) {
+    pub(super) fn target_not_known(name: &str, cause: &ConfigProblem) {
         name: "kubernetes/target-not-known",
         code: NotChecked,
         severity: Note,
@@ -194,7 +193,7 @@ impl<'a> ServiceChecker<'a> {
         pod: Pod<'a>,
         listener: &Listener,
         users: AddressUsers,
-    ) -> Option<Problem> {
+    ) -> Option<ConfigProblem> {
         let referrer = pod.workload.object;
         let host = listener.host.to_lowercase();
         let bound = member.bound_port(&listener.name)?;
@@ -256,7 +255,7 @@ impl<'a> ServiceChecker<'a> {
         pod: Pod<'a>,
         listener: &Listener,
         bound: i32,
-    ) -> Option<Problem> {
+    ) -> Option<ConfigProblem> {
         if let Some((service, port)) = self.dns.with_node_port(listener.port, pod.workload) {
             let problem = if pod.is_selected_by(service) {
                 check_target_port(service, port, member, pod.workload, listener, bound)?
@@ -347,7 +346,7 @@ fn check_target_port(
     workload: &Workload<'_>,
     listener: &Listener,
     bound: i32,
-) -> Option<Problem> {
+) -> Option<ConfigProblem> {
     let Some(target) = target_port(port, workload) else {
         let cause = port_name_unknown(port.text_at(&["targetPort"])?);
         return Some(target_not_known(&service.name, &cause));

@@ -4,8 +4,8 @@
 use alloc::format;
 use alloc::string::String;
 
+use krabka_format_disks::config_finding::ConfigProblem;
 use krabka_format_formatter::definitions::{Definitions, Scope};
-use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::features::{
     Build, ConfigBehavior, KafkaRelease, KafkaVersion, MetadataVersion, Patches, ToolBehavior,
 };
@@ -13,7 +13,7 @@ use krabka_format_formatter::features::{
 use crate::rule::declare_rules;
 
 declare_rules! {
-    pub(crate) fn refused_by_kafka_4(fault: &Problem) {
+    pub(crate) fn refused_by_kafka_4(fault: &ConfigProblem) {
         name: "values/refused-by-kafka-4",
         code: ValueRefused,
         severity: StrictNote,
@@ -21,7 +21,7 @@ declare_rules! {
         help: "(For Kafka 3.x, pass --kafka-version.)",
     }
 
-    pub(crate) fn refused_by_some(releases: &str, fault: &Problem) {
+    pub(crate) fn refused_by_some(releases: &str, fault: &ConfigProblem) {
         name: "values/refused-by-some",
         code: ValueRefused,
         severity: Note,

@@ -4,9 +4,10 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ClusterFacts, ConfigFinding, Place, Suspicion};
+use krabka_format_disks::config_finding::{
+    ClusterFacts, ConfigFinding, ConfigProblem, Place, Suspicion,
+};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Problem;
 
 use super::refusal::Refusal;
 
@@ -46,7 +47,7 @@ impl RefusedLine {
 
     pub(crate) fn into_finding(self, place: &Place) -> ConfigFinding {
         let Refusal { code, text, .. } = self.refusal;
-        ConfigFinding::new(place, Problem::from_error(code, &text))
+        ConfigFinding::new(place, ConfigProblem::from_error(code, &text))
     }
 }
 

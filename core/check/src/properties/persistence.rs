@@ -8,8 +8,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
 use krabka_format_formatter::filesystem::{components, is_below, join};
 
 use super::findings::NodeFindings;
@@ -199,7 +198,7 @@ pub(crate) fn review(
         storage,
     };
     // Each rule runs on all paths before the next rule, so that a note cannot mask an error.
-    let first_finding = |rule: &dyn Fn(NamedPath<'_>) -> Option<Problem>| {
+    let first_finding = |rule: &dyn Fn(NamedPath<'_>) -> Option<ConfigProblem>| {
         paths().find_map(|named| Some(file.finding(named.key, rule(named)?)))
     };
     if let Some(error) = first_finding(&|named| container.check_image_volumes(named)) {
@@ -280,7 +279,7 @@ impl MountedContainer<'_> {
 
     /// Reports a `VOLUME` of the image that hides the user's volume, or lies inside a log
     /// directory.
-    fn check_image_volumes(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<Problem> {
+    fn check_image_volumes(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<ConfigProblem> {
         let image_volumes = self.image_volumes();
         let has_pods = self.details.runner.has_pods();
         let Some(volume) = self.persistent_volume_of(path) else {
@@ -312,7 +311,7 @@ impl MountedContainer<'_> {
         Some(persistent_volume_hidden(volume, path, inner, &below))
     }
 
-    fn check_volume_owner(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<Problem> {
+    fn check_volume_owner(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<ConfigProblem> {
         let volume = self.persistent_volume_of(path)?;
         self.is_unwritable(volume)
             .then(|| volume_of_root(volume, self.data_path(), &self.recommended_setting(key)))
@@ -334,7 +333,7 @@ impl MountedContainer<'_> {
             && self.details.docker_volumes.contains(volume)
     }
 
-    fn check_has_volume(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<Problem> {
+    fn check_has_volume(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<ConfigProblem> {
         if self.persistent_volume_of(path).is_some() {
             return None;
         }

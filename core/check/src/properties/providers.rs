@@ -3,10 +3,11 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Detail, Problem};
+use krabka_format_disks::config_finding::ConfigProblem;
+use krabka_format_disks::mask::masked;
+use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, join};
 use krabka_format_formatter::java::properties::load;
-use krabka_format_formatter::mask::masked;
 use zeroize::Zeroizing;
 
 use crate::rule::declare_rules;
@@ -84,7 +85,7 @@ impl Provider {
         self,
         reference: &str,
         sources: &dyn Sources,
-    ) -> Result<Option<String>, Problem> {
+    ) -> Result<Option<String>, ConfigProblem> {
         let (path, name) = reference.split_once(':').unwrap_or(("", reference));
         match self {
             Self::Environment if path.is_empty() => Ok(sources.variable(name)),
@@ -97,7 +98,11 @@ impl Provider {
 }
 
 /// Returns the value of a key in another properties file (`FileConfigProvider`).
-fn from_file(path: &str, key: &str, sources: &dyn Sources) -> Result<Option<String>, Problem> {
+fn from_file(
+    path: &str,
+    key: &str,
+    sources: &dyn Sources,
+) -> Result<Option<String>, ConfigProblem> {
     let bytes = sources.file(path).ok().map(Zeroizing::new);
     let pairs = bytes.and_then(|bytes| load(&bytes).ok());
     let mut pairs = pairs.ok_or_else(|| provided_properties_unreadable(path))?;
@@ -117,7 +122,7 @@ fn from_directory(
     path: &str,
     name: &str,
     sources: &dyn Sources,
-) -> Result<Option<String>, Problem> {
+) -> Result<Option<String>, ConfigProblem> {
     let path = join(path, name);
     match sources.file(&path).map(Zeroizing::new) {
         Ok(_) if name.contains('/') => Ok(None),

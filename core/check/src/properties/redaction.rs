@@ -7,9 +7,10 @@
 use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString as _};
 
-use krabka_format_formatter::diagnostics::Problem;
-use krabka_format_formatter::mask::known::{ValueSyntax, is_known};
-use krabka_format_formatter::mask::{HIDDEN, value};
+use krabka_format_disks::config_finding::ConfigProblem;
+use krabka_format_disks::mask::known::{ValueSyntax, is_known};
+use krabka_format_disks::mask::value;
+use krabka_format_formatter::mask::HIDDEN;
 use krabka_format_formatter::shown::Shown;
 use zeroize::Zeroize as _;
 
@@ -42,7 +43,7 @@ impl Redaction {
     }
 
     /// Masks the values that a message quotes.
-    pub(super) fn apply(&self, problem: Problem) -> Problem {
+    pub(super) fn apply(&self, problem: ConfigProblem) -> ConfigProblem {
         if self.secret_words.is_empty() && self.repeated_words.is_empty() {
             return problem;
         }

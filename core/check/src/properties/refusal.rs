@@ -4,9 +4,8 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use core::fmt::Display;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::format::Remark;
 
 use super::dialect::Dialect;
@@ -82,8 +81,8 @@ impl Refusal {
     }
 }
 
-impl From<Problem> for Refusal {
-    fn from(problem: Problem) -> Self {
+impl From<ConfigProblem> for Refusal {
+    fn from(problem: ConfigProblem) -> Self {
         Self {
             rule: problem.rule().map(|rule| rule.name),
             ..Self::new(problem.code(), problem.text())

@@ -8,12 +8,13 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cell::RefCell;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
-use krabka_format_formatter::diagnostics::{Detail, Problem};
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_disks::mask::has_secret;
+use krabka_format_disks::mask::known::ValueSyntax;
+use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::java::properties::{load_with_lines, store_ascii};
 use krabka_format_formatter::java::text::trim;
-use krabka_format_formatter::mask::known::ValueSyntax;
-use krabka_format_formatter::mask::{HIDDEN, Secret, has_secret};
+use krabka_format_formatter::mask::HIDDEN;
 use zeroize::Zeroizing;
 
 use super::dialect::Dialect;
@@ -21,6 +22,7 @@ use super::entry::Entry;
 use super::providers::{Provider, Sources};
 use super::redaction::Redaction;
 use super::{edit_mistakes, hidden_keys};
+use crate::mask::Secret;
 use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
@@ -344,7 +346,7 @@ impl<'a> ServerProperties<'a> {
     }
 
     /// Creates a finding at the place of `key`, with any quoted secret redacted.
-    pub(crate) fn finding(&self, key: &str, problem: Problem) -> ConfigFinding {
+    pub(crate) fn finding(&self, key: &str, problem: ConfigProblem) -> ConfigFinding {
         ConfigFinding::new(
             &self.places.for_key(key),
             self.redaction.borrow().apply(problem),
@@ -376,7 +378,7 @@ impl<'a> ServerProperties<'a> {
         &self,
         key: &str,
         holds: bool,
-        problem: impl FnOnce() -> Problem,
+        problem: impl FnOnce() -> ConfigProblem,
     ) -> Result<(), ConfigFinding> {
         if holds {
             return Ok(());
@@ -456,7 +458,7 @@ impl<'a> ServerProperties<'a> {
         }
     }
 
-    fn note(&self, key: &str, problem: fn(&str) -> Problem) {
+    fn note(&self, key: &str, problem: fn(&str) -> ConfigProblem) {
         let note = self.finding(key, problem(key));
         let mut notes = self.notes.borrow_mut();
         if !notes.contains(&note) {

@@ -4,13 +4,13 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_disks::mask::known::ValueSyntax;
+use krabka_format_disks::mask::value::hidden_suffix;
 use krabka_format_formatter::features::KafkaRelease;
 use krabka_format_formatter::format::Settings;
 use krabka_format_formatter::ids::NodeId;
 use krabka_format_formatter::java::order::sorted;
 use krabka_format_formatter::layout::Layout;
-use krabka_format_formatter::mask::known::ValueSyntax;
-use krabka_format_formatter::mask::value::hidden_suffix;
 
 use super::identity::{self, BROKER};
 use super::keys::{

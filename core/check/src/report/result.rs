@@ -9,9 +9,9 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_disks::mask::MarkedMessage;
 use krabka_format_formatter::format::{FormatError, SCHEMA};
 use krabka_format_formatter::json::encoded;
-use krabka_format_formatter::mask::MarkedMessage;
 use krabka_format_formatter::{Code, ExitCode};
 use serde::{Deserialize, Serialize};
 

@@ -7,14 +7,14 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::mask::known::{
-    ValueSyntax, is_harmless, is_harmless_field, is_known, is_setting_name_char,
-};
-use krabka_format_formatter::mask::{HIDDEN, value};
+use krabka_format_disks::mask::known::{ValueSyntax, is_harmless, is_known, is_setting_name_char};
+use krabka_format_disks::mask::value;
+use krabka_format_formatter::mask::HIDDEN;
 use krabka_format_formatter::text_file::TextFile;
 use zeroize::Zeroizing;
 
 use super::arguments::CommandMasker;
+use crate::mask::is_harmless_field;
 
 const QUOTES: [char; 2] = ['"', '\''];
 

@@ -5,13 +5,14 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Consequence, Problem};
+use krabka_format_formatter::diagnostics::Consequence;
 use krabka_format_formatter::records::ScramMechanism;
 use zeroize::Zeroizing;
 
 use super::finding::ConfigFinding;
 use super::history::{ClusterFacts, ScramUsers};
 use super::place::Place;
+use super::problem::ConfigProblem;
 
 /// A condition that a configuration places on the format, and the problem to report if it is not
 /// met.
@@ -19,7 +20,7 @@ use super::place::Place;
 pub struct Expectation {
     pub place: Place,
     pub expected: Expected,
-    pub problem: Problem,
+    pub problem: ConfigProblem,
 }
 
 /// A condition on the voters or the users of a format.

@@ -6,11 +6,13 @@ use alloc::sync::Arc;
 use core::fmt::Display;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::{Consequence, Problem, Rule, Severity};
+use krabka_format_formatter::diagnostics::Consequence;
 use krabka_format_formatter::format::Remark;
-use krabka_format_formatter::mask::MarkedMessage;
 
 use super::place::Place;
+use super::problem::ConfigProblem;
+use super::rule::{Rule, Severity};
+use crate::mask::MarkedMessage;
 
 /// An error or a note about a configuration. Its problem and its consequence cannot be changed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -19,7 +21,7 @@ pub struct ConfigFinding(Box<Inner>);
 /// The fields are boxed to keep `Result`s small: every file parser returns a finding as its error.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Inner {
-    problem: Problem,
+    problem: ConfigProblem,
     consequence: Consequence,
     place: Place,
     /// The place in another node's configuration that contradicts this one.
@@ -32,13 +34,17 @@ struct Inner {
 
 impl ConfigFinding {
     /// Creates a finding for the first start of a cluster.
-    pub fn new(place: &Place, problem: Problem) -> Self {
+    pub fn new(place: &Place, problem: ConfigProblem) -> Self {
         Self::with_history(place, problem, Consequence::Fails)
     }
 
     /// Creates a finding. `from_history` is its consequence if the problem is fatal only at a
     /// cluster's first start. Otherwise, the problem's severity decides.
-    pub(super) fn with_history(place: &Place, problem: Problem, from_history: Consequence) -> Self {
+    pub(super) fn with_history(
+        place: &Place,
+        problem: ConfigProblem,
+        from_history: Consequence,
+    ) -> Self {
         let consequence = match problem.severity() {
             Severity::Error => Consequence::Fails,
             Severity::ErrorAtFirstStart => from_history,
@@ -51,7 +57,7 @@ impl ConfigFinding {
 
     pub(super) fn with_consequence(
         place: &Place,
-        problem: Problem,
+        problem: ConfigProblem,
         consequence: Consequence,
     ) -> Self {
         Self(Box::new(Inner {
@@ -65,13 +71,13 @@ impl ConfigFinding {
     }
 
     /// Creates a finding for a mistake that does not keep the node from starting.
-    pub fn non_fatal(place: &Place, problem: Problem) -> Self {
+    pub fn non_fatal(place: &Place, problem: ConfigProblem) -> Self {
         Self::with_consequence(place, problem, Consequence::Note)
     }
 
     /// Creates the finding that a file cannot be read.
     pub fn unreadable(path: &str, code: Code, error: &dyn Display) -> Self {
-        Self::new(&Place::file(path), Problem::from_error(code, error))
+        Self::new(&Place::file(path), ConfigProblem::from_error(code, error))
     }
 
     /// Adds the location that contradicts this one.
@@ -148,7 +154,7 @@ impl ConfigFinding {
     }
 
     /// Returns the problem as it was before another rule restated it.
-    pub fn original_problem(&self) -> &Problem {
+    pub fn original_problem(&self) -> &ConfigProblem {
         self.0.problem.original()
     }
 

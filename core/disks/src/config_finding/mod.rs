@@ -5,10 +5,14 @@ mod bootstrap;
 mod finding;
 mod history;
 mod place;
+mod problem;
+mod rule;
 mod suspicion;
 
 pub use bootstrap::{Expectation, Expected};
 pub use finding::ConfigFinding;
 pub use history::{ClusterFacts, PlannedBootstrap};
 pub use place::{FileLine, Place};
+pub use problem::ConfigProblem;
+pub use rule::{Rule, Severity};
 pub use suspicion::{ScramLogin, Suspicion};

@@ -3,8 +3,9 @@
 use alloc::sync::Arc;
 use core::fmt;
 
-use krabka_format_formatter::mask::Masked;
 use krabka_format_formatter::shown::Shown;
+
+use crate::mask::Masked;
 
 /// The location of a finding about a configuration. Locations sort in the order in which their
 /// settings are applied.

@@ -6,7 +6,7 @@
 use alloc::boxed::Box;
 use alloc::string::String;
 
-use krabka_format_formatter::diagnostics::{Consequence, Problem};
+use krabka_format_formatter::diagnostics::Consequence;
 use krabka_format_formatter::records::ScramMechanism;
 use zeroize::Zeroizing;
 
@@ -14,6 +14,7 @@ use super::bootstrap::Expectation;
 use super::finding::ConfigFinding;
 use super::history::ClusterFacts;
 use super::place::Place;
+use super::problem::ConfigProblem;
 
 /// A possible finding, which facts about the cluster must confirm or rule out.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -21,18 +22,21 @@ pub enum Suspicion {
     /// A controller is not a super user, so it could not start a new cluster.
     LockedOut {
         place: Place,
-        problem: Problem,
+        problem: ConfigProblem,
         /// Reported instead of `problem` if an ACL may grant the node access.
-        note: Problem,
+        note: ConfigProblem,
     },
     /// A voter listens on a different port than the voter list at `other` gives for it.
     VoterPort {
         place: Place,
-        problem: Problem,
+        problem: ConfigProblem,
         other: Place,
     },
     /// An internal topic needs more brokers than were seen.
-    TooFewBrokers { place: Place, problem: Problem },
+    TooFewBrokers {
+        place: Place,
+        problem: ConfigProblem,
+    },
     /// A controller authenticates to the voters with SCRAM.
     Scram(Box<ScramLogin>),
     /// The configuration works only with certain voters or users from the format.
@@ -49,11 +53,11 @@ pub struct ScramLogin {
     pub user: Option<Zeroizing<String>>,
     pub lists_several_voters: bool,
     /// The problem if the quorum has several voters.
-    pub between_voters: Problem,
+    pub between_voters: ConfigProblem,
     /// The problem if the node is the sole voter, but its configuration lists more.
-    pub once_voters_are_added: Problem,
+    pub once_voters_are_added: ConfigProblem,
     /// The problem if the node is the sole voter, and the cluster lacks the user.
-    pub user_missing: Problem,
+    pub user_missing: ConfigProblem,
 }
 
 impl ScramLogin {
@@ -115,8 +119,8 @@ impl Suspicion {
 
 fn locked_out(
     place: &Place,
-    problem: Problem,
-    note: Problem,
+    problem: ConfigProblem,
+    note: ConfigProblem,
     history: &ClusterFacts<'_>,
 ) -> ConfigFinding {
     if !history.has_other_voters && history.has_access_control_entries {
@@ -132,7 +136,7 @@ fn locked_out(
     ConfigFinding::with_history(place, problem, consequence)
 }
 
-fn voter_port(place: &Place, problem: Problem, history: &ClusterFacts<'_>) -> ConfigFinding {
+fn voter_port(place: &Place, problem: ConfigProblem, history: &ClusterFacts<'_>) -> ConfigFinding {
     // The other voters may reach this one through a forwarded port.
     let consequence = if history.has_other_voters {
         Consequence::Unknown

@@ -19,7 +19,6 @@ pub mod placement;
 mod problem;
 pub mod rejoin;
 mod remedy;
-mod rule;
 mod target;
 
 pub use bootstrap_files::{Depth, MetadataLogState, UnreadReason};
@@ -29,5 +28,4 @@ pub use finding::Finding;
 pub use parser_exception::ParserException;
 pub use problem::{Detail, Logged, Problem, problems};
 pub use remedy::{Action, Condition, Remedy, ReturnedRecords, Transfer};
-pub use rule::{Rule, Severity};
 pub use target::Target;

@@ -1,14 +1,10 @@
 //! A [`Problem`] is a code, a text, and the line that Kafka logs. Each rule about a disk declares
 //! its problems beside its logic, with [`problems!`].
 
-use alloc::boxed::Box;
-use alloc::string::{String, ToString as _};
+use alloc::string::String;
 use core::fmt::{Arguments, Display};
 
 use crate::Code;
-use crate::diagnostics::rule::{Rule, Severity};
-use crate::mask::{MarkedMessage, Quoted};
-use crate::shown::Shown;
 
 /// Declares the problems that a module can report. Most texts are printed after a path.
 ///
@@ -42,13 +38,6 @@ pub struct Problem {
     code: Code,
     pub(crate) text: String,
     pub(crate) log_line: Option<String>,
-    /// For a rule of `check`: the text with markers around quoted input, so that secrets can be
-    /// masked.
-    quoting: Option<MarkedMessage>,
-    /// Only the rules of `check` have a name and a severity.
-    rule: Option<&'static Rule>,
-    /// The problem that this one restates with another severity.
-    cause: Option<Box<Self>>,
 }
 
 /// A fragment of a line that Kafka logs, and the code of its cause.
@@ -65,9 +54,6 @@ impl Problem {
             code,
             text: alloc::fmt::format(text),
             log_line: log_line.map(String::from),
-            quoting: None,
-            rule: None,
-            cause: None,
         }
     }
 
@@ -76,70 +62,8 @@ impl Problem {
         Self::new(code, format_args!("{error}"), None)
     }
 
-    /// Creates the problem of a rule of `check`, from a text whose quoted parts are marked.
-    pub fn from_rule(rule: &'static Rule, marked: Arguments<'_>) -> Self {
-        let quoting = MarkedMessage::new(alloc::fmt::format(marked));
-        Self {
-            code: rule.code,
-            text: quoting.text(),
-            log_line: None,
-            quoting: Some(quoting),
-            rule: Some(rule),
-            cause: None,
-        }
-    }
-
-    /// Restates the problem under another rule, and keeps the original as the cause.
-    #[must_use]
-    pub fn restated(&self, rule: fn(&Self) -> Self) -> Self {
-        Self {
-            cause: Some(Box::new(self.clone())),
-            ..rule(self)
-        }
-    }
-
-    /// Returns the problem as it was before it was [restated](Self::restated).
-    pub fn original(&self) -> &Self {
-        self.cause.as_deref().unwrap_or(self)
-    }
-
-    /// Replaces each quoted value, also in the cause.
-    #[must_use]
-    pub fn map_values(&self, replace: &dyn Fn(&str) -> String) -> Self {
-        let message = self.quoting().map_values(replace);
-        let mut mapped = match self.rule {
-            Some(rule) => Self::from_rule(rule, format_args!("{message}")),
-            None => Self::from_error(self.code, &message.text()),
-        };
-        mapped.cause = self
-            .cause
-            .as_ref()
-            .map(|cause| Box::new(cause.map_values(replace)));
-        mapped
-    }
-
-    /// Returns the text with markers around quoted input. Without a rule, the whole text counts as
-    /// quoted, since an error message may contain any input.
-    pub fn quoting(&self) -> MarkedMessage {
-        let whole = || MarkedMessage::new(Quoted(Shown(&self.text)).to_string());
-        self.quoting.clone().unwrap_or_else(whole)
-    }
-
     pub const fn code(&self) -> Code {
         self.code
-    }
-
-    pub const fn rule(&self) -> Option<&'static Rule> {
-        self.rule
-    }
-
-    /// Returns the severity that the rule declares. Without a rule, the code decides.
-    pub const fn severity(&self) -> Severity {
-        match self.rule {
-            Some(rule) => rule.severity,
-            None if self.code.is_note() => Severity::Note,
-            None => Severity::Error,
-        }
     }
 
     pub fn text(&self) -> &str {

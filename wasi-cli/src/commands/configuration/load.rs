@@ -5,9 +5,9 @@ use krabka_format_check::properties::{
     Sources as _, Surroundings,
 };
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_disks::mask::Masked;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault};
-use krabka_format_formatter::mask::Masked;
 use krabka_format_formatter::shown::Shown;
 use zeroize::Zeroizing;
 

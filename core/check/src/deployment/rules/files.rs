@@ -4,8 +4,7 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_formatter::filesystem::{ErrorKind, components};
 use zeroize::Zeroizing;
 
@@ -142,7 +141,11 @@ pub(super) fn check(
 const JAAS_FILE: &str = "the JAAS file";
 
 /// Checks one file. Messages omit the path, since a user may have written a secret in its place.
-fn check_file(what: StaticText, path: &str, container: &NodeContainer<'_>) -> Option<Problem> {
+fn check_file(
+    what: StaticText,
+    path: &str,
+    container: &NodeContainer<'_>,
+) -> Option<ConfigProblem> {
     match presence(path, container) {
         Presence::Present {
             may_have_server_section: false,

@@ -5,8 +5,7 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
 
 use super::java_option::JavaOption;
 use super::node_container::{ConfigSource, NodeContainer};
@@ -149,7 +148,7 @@ impl<'a> JvmOptions<'a> {
         options: &'a str,
         place: &Place,
         container: &NodeContainer<'_>,
-    ) -> Option<Problem> {
+    ) -> Option<ConfigProblem> {
         let is_native = container.reference.is_some_and(|image| image.is_native);
         if is_native && name != "KAFKA_OPTS" && name != "KAFKA_JMX_OPTS" {
             // That image has no JVM, and its script passes only those two on.
@@ -200,7 +199,7 @@ impl<'a> JvmOptions<'a> {
         not_checked
     }
 
-    fn apply_option(&mut self, option: JavaOption<'a>, place: &Place) -> Result<(), Problem> {
+    fn apply_option(&mut self, option: JavaOption<'a>, place: &Place) -> Result<(), ConfigProblem> {
         fn located<T>(value: T, place: &Place) -> Located<T> {
             let place = place.clone();
             Located { value, place }

@@ -4,8 +4,7 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
 use krabka_format_formatter::filesystem::components;
 
 use super::node_container::{ConfigSource, NodeContainer};
@@ -69,7 +68,7 @@ fn check_hidden_files(
     mount: &Mount,
     traits: &ImageTraits,
     container: &NodeContainer<'_>,
-) -> Option<Problem> {
+) -> Option<ConfigProblem> {
     // Docker fills a new volume with the image's files.
     if mount.kind == VolumeKind::DockerVolume {
         return None;

@@ -3,8 +3,8 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
-use krabka_format_formatter::diagnostics::{Detail, Problem};
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::filesystem::{ErrorKind, components, is_below, join};
 
 use super::node_container::{ConfigSource, NodeContainer};
@@ -255,7 +255,7 @@ fn check_write_on_mount(
 ) -> Option<ConfigFinding> {
     let mount = mounted.mount;
     let runtime = container.runtime;
-    let at_mount = |problem: Problem| Some(ConfigFinding::new(&mount.place, problem));
+    let at_mount = |problem: ConfigProblem| Some(ConfigFinding::new(&mount.place, problem));
     if mount.is_read_only {
         return at_mount(mount_read_only(write.purpose, write.path));
     }

@@ -3,8 +3,9 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigProblem;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::{Detail, Problem};
+use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::features::{Feature, FeatureError, FinalizedFeatures};
 use krabka_format_formatter::format::FormatError;
 use krabka_format_formatter::shown::Refused;
@@ -106,7 +107,7 @@ impl FormatCommand<'_> {
 
 /// Returns this version's message for an error whose wording differs between Kafka versions
 /// (`Formatter.effectiveKRaftFeatureLevel`, `Formatter.calculateEffectiveFeatureLevels`).
-fn version_specific_problem(dialect: Dialect, error: &FeatureError) -> Option<Problem> {
+fn version_specific_problem(dialect: Dialect, error: &FeatureError) -> Option<ConfigProblem> {
     let flag_selects_quorum = !dialect.has_quorum_in_config();
     Some(match error {
         FeatureError::DynamicQuorumAtKRaftVersion0 if flag_selects_quorum => level_0_with_flag(),

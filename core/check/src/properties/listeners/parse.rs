@@ -6,8 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::net::IpAddr;
 
-use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
 use krabka_format_formatter::java::text::{is_blank, trim};
 
 use crate::properties::address::Address;
@@ -230,7 +229,7 @@ pub(super) fn listeners(
 
 /// Checks that listeners share a port only as one IPv4 and one IPv6 address (KIP-797).
 /// `printed_list` is the list as Kafka prints it.
-fn check_ports(listeners: &[Listener], printed_list: &str) -> Result<(), Problem> {
+fn check_ports(listeners: &[Listener], printed_list: &str) -> Result<(), ConfigProblem> {
     let mut hosts_by_port: BTreeMap<i32, Vec<&str>> = BTreeMap::new();
     // For port 0, the system chooses a free one.
     for listener in listeners.iter().filter(|listener| listener.port != 0) {

@@ -1,8 +1,7 @@
 //! Restrictions on controller listeners that only Kafka versions before 3.9.1 have. Advertising
 //! these listeners became possible in 3.9.0 (KIP-853).
 
-use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
 use krabka_format_formatter::features::Build;
 
 use super::{Listener, Listeners, WILDCARD_HOST, not_routable};
@@ -13,7 +12,7 @@ use crate::properties::server_properties::ServerProperties;
 use crate::rule::declare_rules;
 
 declare_rules! {
-    fn controller_not_routable(refusal: &Problem, name: &str) {
+    fn controller_not_routable(refusal: &ConfigProblem, name: &str) {
         name: "listeners/controller-not-routable",
         code: ServerProperties,
         severity: Error,

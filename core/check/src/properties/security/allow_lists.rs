@@ -4,8 +4,7 @@
 use alloc::format;
 use alloc::string::String;
 
-use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
 use krabka_format_formatter::java::text::trim;
 
 use super::java_options::SystemProperty;
@@ -51,7 +50,7 @@ declare_rules! {
         help: "Use another module, or set that property in KAFKA_OPTS.",
     }
 
-    fn unless_in_java_options(refusal: &Problem) {
+    fn unless_in_java_options(refusal: &ConfigProblem) {
         name: "security/unless-in-java-options",
         code: SystemPropertyNotSeen,
         severity: Note,
@@ -185,7 +184,7 @@ fn effective_oauth_key(listener: &ListenerSettings<'_>, base_key: &str) -> Strin
 fn error_or_note(
     file: &ServerProperties<'_>,
     key: &str,
-    refusal: Problem,
+    refusal: ConfigProblem,
     is_certain: bool,
 ) -> ConfigFinding {
     if is_certain && file.dialect.is_apache_build() {

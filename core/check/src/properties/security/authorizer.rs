@@ -4,8 +4,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::Suspicion;
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigProblem, Suspicion};
 use krabka_format_formatter::java::text::trim;
 use zeroize::Zeroizing;
 
@@ -36,7 +35,7 @@ declare_rules! {
     }
 
     /// Once the cluster has run, the other voters may have a leader already.
-    fn locked_out(no_super_user: &Problem) {
+    fn locked_out(no_super_user: &ConfigProblem) {
         name: "security/locked-out",
         code: NodeLockedOut,
         severity: ErrorAtFirstStart,

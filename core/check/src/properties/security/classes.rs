@@ -3,7 +3,7 @@
 
 use alloc::format;
 
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::ConfigProblem;
 use krabka_format_formatter::java::text::trim;
 
 use super::settings::{LISTENER_PREFIX, ListenerSettings, report_if_unknown, text};
@@ -41,7 +41,7 @@ declare_rules! {
         advice: "Use the replacement class that the finding names.",
     }
 
-    fn class_may_not_be_loaded(unusable: &Problem) {
+    fn class_may_not_be_loaded(unusable: &ConfigProblem) {
         name: "security/class-may-not-be-loaded",
         code: ClassNotKnown,
         severity: Note,

@@ -4,8 +4,8 @@
 use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString as _};
 
+use krabka_format_disks::mask::masked;
 use krabka_format_formatter::filesystem::ErrorKind;
-use krabka_format_formatter::mask::masked;
 use zeroize::Zeroizing;
 
 use super::jaas::section_names;

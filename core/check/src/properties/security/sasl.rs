@@ -11,10 +11,9 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ScramLogin, Suspicion};
-use krabka_format_formatter::diagnostics::{Detail, Problem};
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, ScramLogin, Suspicion};
+use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::java::text::trim;
-use krabka_format_formatter::mask::Secret;
 use krabka_format_formatter::records::ScramMechanism;
 use zeroize::Zeroizing;
 
@@ -23,6 +22,7 @@ use super::jaas_file::{JaasFile, SERVICE_NAME};
 use super::plain::PlainLogin;
 use super::settings::{ListenerSettings, UnknownValue, report_if_unknown, secret, text};
 use super::{allow_lists, classes, principals};
+use crate::mask::Secret;
 use crate::properties::findings::NodeFindings;
 use crate::properties::partial::NodeView;
 use crate::properties::quorum::QuorumConfig;
@@ -50,7 +50,7 @@ declare_rules! {
     }
 
     /// Turns a refusal of the node's own login into an error, if the node cannot start without it.
-    fn stops_the_broker(refusal: &Problem) {
+    fn stops_the_broker(refusal: &ConfigProblem) {
         name: "security/stops-the-broker",
         code: LoginRefused,
         severity: Error,
@@ -108,7 +108,7 @@ declare_rules! {
         help: "Use PLAIN in sasl.mechanism.controller.protocol, or certificates.",
     }
 
-    fn once_voters_are_added(fault: &Problem) {
+    fn once_voters_are_added(fault: &ConfigProblem) {
         name: "security/once-voters-are-added",
         code: ListenerUnusable,
         severity: Note,
@@ -136,7 +136,7 @@ declare_rules! {
                sasl.mechanism.controller.protocol: both default to GSSAPI.",
     }
 
-    fn unless_in_jaas_file(missing: &Problem) {
+    fn unless_in_jaas_file(missing: &ConfigProblem) {
         name: "security/unless-in-jaas-file",
         code: LoginNotSeen,
         severity: Note,
@@ -485,7 +485,7 @@ pub(super) fn has_custom_classes(listener: &ListenerSettings<'_>) -> bool {
 fn outbound_login_failure(
     listener: &ListenerSettings<'_>,
     key: &str,
-    refusal: Problem,
+    refusal: ConfigProblem,
 ) -> ConfigFinding {
     if listener.connects_to_quorum && listener.roles.is_broker {
         return listener.finding(key, stops_the_broker(&refusal));

@@ -6,11 +6,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
-use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_formatter::filesystem::Fault;
-use krabka_format_formatter::mask::Secret;
 
+use crate::mask::Secret;
 use crate::properties::findings::NodeFindings;
 use crate::properties::identity::Roles;
 use crate::properties::keys::{LISTENERS, PROTOCOL_MAP};
@@ -133,7 +132,7 @@ impl<'a> ListenerSettings<'a> {
     }
 
     /// Returns a finding at [`Self::place`].
-    pub(super) fn finding(&self, base_key: &str, problem: Problem) -> ConfigFinding {
+    pub(super) fn finding(&self, base_key: &str, problem: ConfigProblem) -> ConfigFinding {
         self.file.finding(&self.key_to_report(base_key), problem)
     }
 

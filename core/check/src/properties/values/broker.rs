@@ -3,7 +3,8 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Detail, Problem};
+use krabka_format_disks::config_finding::ConfigProblem;
+use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::java::number::parse_i32;
 use krabka_format_formatter::java::text::trim;
 
@@ -240,7 +241,7 @@ fn check_connections_per_address(validator: &mut Validator<'_>) {
 }
 
 /// Checks entries of the form `ADDRESS:COUNT` (`Csv.parseCsvMap`, `Utils.validHostPattern`).
-fn check_overrides(mut entries: Vec<&str>) -> Result<(), Problem> {
+fn check_overrides(mut entries: Vec<&str>) -> Result<(), ConfigProblem> {
     // Java's `split` drops empty items at the end.
     while entries.pop_if(|entry| entry.is_empty()).is_some() {}
     let is_host_char =

@@ -3,8 +3,8 @@
 
 use alloc::string::String;
 
+use krabka_format_disks::config_finding::ConfigProblem;
 use krabka_format_formatter::definitions::{Absence, Definitions, Key, Scope};
-use krabka_format_formatter::diagnostics::Problem;
 
 use super::explicit::LISTENER_PREFIX;
 use crate::properties::dialect::Dialect;
@@ -111,7 +111,7 @@ fn check_key_exists_in_version(
     key: &Key,
     definitions: Definitions,
     dialect: Dialect,
-) -> Option<Problem> {
+) -> Option<ConfigProblem> {
     let version = dialect.version()?;
     match key.absence(definitions)? {
         Absence::RemovedIn(removal) => Some(removed(name, &removal)),
@@ -127,7 +127,7 @@ fn check_key_exists_in_version(
     }
 }
 
-fn check_unknown_key(name: &str, definitions: Definitions) -> Option<Problem> {
+fn check_unknown_key(name: &str, definitions: Definitions) -> Option<ConfigProblem> {
     if LEGACY_ADVERTISED_KEYS.contains(&name) {
         return Some(removed_for_advertised(name));
     }

@@ -14,9 +14,8 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_formatter::definitions::Definitions;
-use krabka_format_formatter::diagnostics::Problem;
 
 use super::dialect::{Dialect, refused_by_kafka_4, refused_by_some};
 use super::findings::NodeFindings;
@@ -29,7 +28,7 @@ use explicit::ExplicitSettings;
 use validator::{KeyError, Validator};
 
 declare_rules! {
-    fn refused_at_start(fault: &Problem) {
+    fn refused_at_start(fault: &ConfigProblem) {
         name: "values/refused-at-start",
         code: ValueRefused,
         severity: Warning,
@@ -37,7 +36,7 @@ declare_rules! {
         advice: "Correct the value before you start the node.",
     }
 
-    fn refused_later(release: StaticText, fault: &Problem) {
+    fn refused_later(release: StaticText, fault: &ConfigProblem) {
         name: "values/refused-later",
         code: NotChecked,
         severity: Note,
@@ -109,14 +108,14 @@ pub(crate) fn notes(file: &ServerProperties<'_>, config: &NodeConfig) -> Vec<Con
 struct KeyRefusal {
     key: String,
     /// The error of the latest version in `releases`.
-    problem: Problem,
+    problem: ConfigProblem,
     releases: Vec<&'static str>,
     /// True if every version that the node may run refuses the key.
     is_certain: bool,
 }
 
 impl KeyRefusal {
-    fn error_or_note(&self, dialect: Dialect) -> Problem {
+    fn error_or_note(&self, dialect: Dialect) -> ConfigProblem {
         if self.is_certain {
             return self.problem.clone();
         }
@@ -130,7 +129,7 @@ impl KeyRefusal {
         self.note()
     }
 
-    fn note(&self) -> Problem {
+    fn note(&self) -> ConfigProblem {
         if self.is_certain {
             return self.problem.restated(refused_at_start);
         }

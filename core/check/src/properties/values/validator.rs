@@ -9,8 +9,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
+use krabka_format_disks::config_finding::ConfigProblem;
 use krabka_format_formatter::definitions::{Definitions, InvalidValue, Scope};
-use krabka_format_formatter::diagnostics::{Detail, Problem};
+use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::features::ConfigBehavior;
 use krabka_format_formatter::java::text::trim;
 
@@ -28,7 +29,7 @@ declare_rules! {
     }
 
     /// Adds the two compared numbers, which Kafka's messages lack.
-    fn with_numbers(fault: &Problem, first: Detail<'_>, second: Detail<'_>) {
+    fn with_numbers(fault: &ConfigProblem, first: Detail<'_>, second: Detail<'_>) {
         name: "values/with-numbers",
         code: ServerProperties,
         severity: Error,
@@ -42,7 +43,7 @@ declare_rules! {
 #[derive(Debug)]
 pub(super) struct KeyError {
     pub(super) key: String,
-    pub(super) problem: Problem,
+    pub(super) problem: ConfigProblem,
 }
 
 /// The numeric value of a key. It is displayed as a clause, such as `a.b is 5 by default`.
@@ -67,7 +68,7 @@ pub(super) struct Validator<'a> {
     pub(super) definitions: Definitions,
     /// The explicit values that passed [`Self::check_each_value`].
     accepted: BTreeMap<&'a str, &'a str>,
-    errors: BTreeMap<String, Problem>,
+    errors: BTreeMap<String, ConfigProblem>,
 }
 
 impl<'a> Validator<'a> {
@@ -176,13 +177,17 @@ impl<'a> Validator<'a> {
     }
 
     /// Reports an error, unless the key already has one.
-    pub(super) fn refuse(&mut self, key: &str, problem: Problem) {
+    pub(super) fn refuse(&mut self, key: &str, problem: ConfigProblem) {
         self.errors.entry(key.into()).or_insert(problem);
     }
 
     /// Reports a conflict on the first of the two keys that is set. Adds both values, which Kafka's
     /// message lacks.
-    pub(super) fn refuse_pair(&mut self, [first, second]: [Number<'_>; 2], problem: &Problem) {
+    pub(super) fn refuse_pair(
+        &mut self,
+        [first, second]: [Number<'_>; 2],
+        problem: &ConfigProblem,
+    ) {
         let key = if first.is_explicit {
             first.key
         } else {

@@ -5,9 +5,9 @@
 
 use core::ops::Range;
 
-use krabka_format_formatter::mask::known::is_setting_name_char;
-
 use Token::{Address, Host, Name, Number, Path, Text};
+
+use crate::mask::known::is_setting_name_char;
 
 /// A part of a message.
 #[derive(Debug, Clone, Copy)]

@@ -7,7 +7,6 @@ use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::mask::known::is_setting_name_char;
 use memchr::memmem;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -16,6 +15,7 @@ use serde_json::{Deserializer, Value};
 use super::input::InputError;
 use super::json;
 use super::timestamp::Timestamp;
+use crate::mask::known::is_setting_name_char;
 
 /// The labels that identify a node. From each group, the first label that is present is used. Other
 /// labels, such as `level` or `stream`, differ between the lines of one node.

@@ -9,10 +9,10 @@ use alloc::vec::Vec;
 use core::ops::Range;
 
 use krabka_format_formatter::mask::HIDDEN;
-use krabka_format_formatter::mask::known::{is_harmless, is_known, is_setting_name_char};
 use krabka_format_formatter::shown::Shown;
 
 use super::known_messages::{directory_of_secret, known_messages};
+use crate::mask::known::{is_harmless, is_known, is_setting_name_char};
 
 /// The maximum number of characters to quote, so that the result fits on a screen.
 const MAX_SHOWN_CHARS: usize = 280;

@@ -3,7 +3,7 @@
 //!
 //! | text | masked by | what is printed |
 //! |---|---|---|
-//! | a key's value | [`Secret`], `Redaction` | an allowlisted value, cut as [`value`] describes |
+//! | a key's value | `Secret`, `Redaction` | an allowlisted value, cut as [`value`] describes |
 //! | other text in a message | [`Masked`] | the part before the value of an unlisted key |
 //! | a file of flags | `masked_arguments` | flag names, and the values of allowlisted flags |
 //! | source lines | `masked_lines` | names, and allowlisted values |
@@ -18,40 +18,13 @@ mod quoting;
 pub mod value;
 
 use alloc::borrow::Cow;
-use alloc::string::String;
 use core::fmt;
 
-use zeroize::Zeroizing;
-
-use crate::shown::Shown;
+use krabka_format_formatter::shown::Shown;
 
 use known::ValueSyntax;
-pub(crate) use known::is_harmless_key;
-pub use known::{is_masked_setting, is_name_of_secret};
+pub use known::is_name_of_secret;
 pub use quoting::{MarkedMessage, Quoted};
-
-/// The replacement for hidden text. It does not reveal the text's length.
-pub const HIDDEN: &str = "***";
-
-/// A raw configuration value, which cannot be displayed.
-///
-/// Any value may contain a secret: after a stray backslash or a missing YAML list dash, it includes
-/// the next line.
-#[derive(Clone, derive_more::Debug)]
-#[debug("{HIDDEN}")]
-pub struct Secret(Zeroizing<String>);
-
-impl Secret {
-    /// Wraps a value.
-    pub const fn new(text: Zeroizing<String>) -> Self {
-        Self(text)
-    }
-
-    /// Returns the text, to parse it or write it to a file. Never put it in a message.
-    pub fn reveal(&self) -> &str {
-        &self.0
-    }
-}
 
 /// Returns whether a text contains a possible secret: see [`value::secret_suffix`].
 pub fn has_secret(text: &str) -> bool {

@@ -1,6 +1,6 @@
 //! The name, code and severity of a rule of `krabka-format check`. Several rules can share a code.
 
-use crate::Code;
+use krabka_format_formatter::Code;
 
 /// The effect of a rule's finding on the result of a command.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

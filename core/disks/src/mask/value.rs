@@ -7,7 +7,8 @@
 use alloc::borrow::Cow;
 use core::iter;
 
-use super::HIDDEN;
+use krabka_format_formatter::mask::HIDDEN;
+
 use super::known::{ValueSyntax, is_harmless, is_name_of_secret, is_setting_name_char};
 
 /// The length of a full line of PEM.

@@ -3,7 +3,8 @@
 use alloc::string::String;
 use core::fmt;
 
-use super::HIDDEN;
+use krabka_format_formatter::mask::HIDDEN;
+
 use super::known::is_known;
 
 /// The delimiter around a quoted part. Escaping removes control characters, so input cannot contain

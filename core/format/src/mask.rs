@@ -1,0 +1,65 @@
+//! The allowlist of configuration keys whose values are safe to print. The module `mask` of
+//! `krabka-format-disks` applies it to the text of input files.
+
+use crate::definitions::{Key, Scope};
+
+/// The replacement for hidden text. It does not reveal the text's length.
+pub const HIDDEN: &str = "***";
+
+/// Harmless keys that Kafka reads, but does not declare in its `ConfigDef`.
+const UNDECLARED_KEYS: [&str; 8] = [
+    "advertised.host.name",
+    "advertised.port",
+    "allow.everyone.if.no.acl.found",
+    "cluster.id",
+    "follower.replication.throttled.rate",
+    "leader.replication.throttled.rate",
+    "replica.alter.log.dirs.io.max.bytes.per.second",
+    "super.users",
+];
+
+/// Suffixes of harmless plugin keys, which name a class or restrict a config provider.
+const PLUGIN_KEY_SUFFIXES: [&str; 4] = [
+    ".class",
+    ".class.name",
+    ".param.allowed.paths",
+    ".param.allowlist.pattern",
+];
+
+/// Looks up a broker or topic key. Also accepts `listener.name.LISTENER.[MECHANISM.]KEY`.
+fn find_kafka_key(name: &str) -> Option<Key> {
+    let Some(listener_and_key) = name.strip_prefix("listener.name.") else {
+        return Key::find(Scope::Broker, name).or_else(|| Key::find(Scope::Topic, name));
+    };
+    // The listener name may contain dots, because images turn its underscores into dots.
+    let dots = listener_and_key.match_indices('.').take(8);
+    let mut suffixes =
+        dots.filter_map(|(position, _)| listener_and_key.get(position..)?.strip_prefix('.'));
+    suffixes.find_map(|suffix| Key::find(Scope::Broker, suffix))
+}
+
+/// Returns whether Kafka reads a key, even if its value is a secret.
+pub fn is_known_key(key: &str) -> bool {
+    UNDECLARED_KEYS.contains(&key) || find_kafka_key(key).is_some()
+}
+
+/// Returns whether a key is a password in any Kafka release.
+pub fn is_password_key(key: &str) -> bool {
+    find_kafka_key(key).is_some_and(|key| key.is_secret())
+}
+
+/// Returns whether a key is on the allowlist. No password is.
+pub fn is_allowlisted_key(name: &str) -> bool {
+    let has_suffix = |suffix: &&str| name.ends_with(suffix);
+    match find_kafka_key(name) {
+        Some(key) => !key.is_secret(),
+        None => UNDECLARED_KEYS.contains(&name) || PLUGIN_KEY_SUFFIXES.iter().any(has_suffix),
+    }
+}
+
+/// Returns whether the value of a key is safe to print.
+pub fn is_harmless_key(key: &str) -> bool {
+    // URL keys are allowlisted because rules compare their values, but a query string may hold a
+    // token.
+    is_allowlisted_key(key) && !key.contains(".url")
+}
