@@ -43,7 +43,7 @@ pub mod config {
 
 #[doc(hidden)]
 pub mod definitions {
-    pub use krabka_format_formatter::definitions::{Definition, Definitions, InvalidValue, Scope};
+    pub use krabka_format_disks::definitions::{Definition, Definitions, InvalidValue, Scope};
 }
 
 /// `krabka-format doctor`: predicts whether a node will start and what it will lose, and proposes

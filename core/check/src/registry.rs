@@ -7,8 +7,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::{Rule, Severity};
+use krabka_format_disks::definitions::typos::is_within_edit_distance;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::definitions::typos::is_within_edit_distance;
 use krabka_format_formatter::format::{DeclaredWarning, declared_warnings};
 
 use crate::discovery::selector::Selector;

@@ -8,8 +8,8 @@ use alloc::string::ToString as _;
 use core::fmt::Display;
 
 use krabka_format_disks::config_finding::{ConfigProblem, Rule};
+use krabka_format_disks::definitions::InvalidValue;
 use krabka_format_disks::mask::{Masked, Quoted};
-use krabka_format_formatter::definitions::InvalidValue;
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::shown::Shown;
 

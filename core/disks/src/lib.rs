@@ -37,6 +37,8 @@ mod cluster;
 #[doc(hidden)]
 pub mod config_finding;
 mod date_time;
+#[doc(hidden)]
+pub mod definitions;
 pub mod doctor;
 pub mod dump;
 #[doc(hidden)]

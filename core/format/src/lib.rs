@@ -70,8 +70,6 @@ mod code;
 #[cfg(feature = "conformance")]
 pub mod conformance;
 #[doc(hidden)]
-pub mod definitions;
-#[doc(hidden)]
 pub mod diagnostics;
 mod error;
 mod exit_code;
@@ -82,6 +80,8 @@ pub mod ids;
 pub mod java;
 #[doc(hidden)]
 pub mod json;
+#[doc(hidden)]
+pub mod key_table;
 pub mod layout;
 pub mod log_directories;
 #[doc(hidden)]

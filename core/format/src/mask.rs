@@ -1,7 +1,7 @@
 //! The allowlist of configuration keys whose values are safe to print. The module `mask` of
 //! `krabka-format-disks` applies it to the text of input files.
 
-use crate::definitions::{Key, Scope};
+use crate::key_table::KeyRows;
 
 /// The replacement for hidden text. It does not reveal the text's length.
 pub const HIDDEN: &str = "***";
@@ -27,15 +27,15 @@ const PLUGIN_KEY_SUFFIXES: [&str; 4] = [
 ];
 
 /// Looks up a broker or topic key. Also accepts `listener.name.LISTENER.[MECHANISM.]KEY`.
-fn find_kafka_key(name: &str) -> Option<Key> {
+fn find_kafka_key(name: &str) -> Option<KeyRows> {
     let Some(listener_and_key) = name.strip_prefix("listener.name.") else {
-        return Key::find(Scope::Broker, name).or_else(|| Key::find(Scope::Topic, name));
+        return KeyRows::find("broker", name).or_else(|| KeyRows::find("topic", name));
     };
     // The listener name may contain dots, because images turn its underscores into dots.
     let dots = listener_and_key.match_indices('.').take(8);
     let mut suffixes =
         dots.filter_map(|(position, _)| listener_and_key.get(position..)?.strip_prefix('.'));
-    suffixes.find_map(|suffix| Key::find(Scope::Broker, suffix))
+    suffixes.find_map(|suffix| KeyRows::find("broker", suffix))
 }
 
 /// Returns whether Kafka reads a key, even if its value is a secret.
@@ -45,14 +45,14 @@ pub fn is_known_key(key: &str) -> bool {
 
 /// Returns whether a key is a password in any Kafka release.
 pub fn is_password_key(key: &str) -> bool {
-    find_kafka_key(key).is_some_and(|key| key.is_secret())
+    find_kafka_key(key).is_some_and(KeyRows::is_password)
 }
 
 /// Returns whether a key is on the allowlist. No password is.
 pub fn is_allowlisted_key(name: &str) -> bool {
     let has_suffix = |suffix: &&str| name.ends_with(suffix);
     match find_kafka_key(name) {
-        Some(key) => !key.is_secret(),
+        Some(key) => !key.is_password(),
         None => UNDECLARED_KEYS.contains(&name) || PLUGIN_KEY_SUFFIXES.iter().any(has_suffix),
     }
 }

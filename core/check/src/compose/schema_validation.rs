@@ -8,7 +8,7 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
-use krabka_format_formatter::definitions::typos::is_within_edit_distance;
+use krabka_format_disks::definitions::typos::is_within_edit_distance;
 
 use super::project::Project;
 use super::schema::{DOCUMENT, Keys, SERVICE, Shape};

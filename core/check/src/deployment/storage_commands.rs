@@ -8,8 +8,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place, PlannedBootstrap};
+use krabka_format_disks::definitions::typos::is_within_edit_distance;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::definitions::typos::is_within_edit_distance;
 use krabka_format_formatter::format::RunOptions;
 use krabka_format_formatter::seed::ScramSpecification;
 use zeroize::Zeroizing;

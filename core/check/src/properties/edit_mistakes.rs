@@ -5,7 +5,7 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::definitions::{Key, Scope};
+use krabka_format_disks::definitions::{Key, Scope};
 use krabka_format_formatter::java::text::trim;
 
 use super::entry::Entry;

@@ -4,7 +4,7 @@
 use alloc::string::String;
 
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
-use krabka_format_formatter::definitions::{Key, Scope};
+use krabka_format_disks::definitions::{Key, Scope};
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::pasted;
 

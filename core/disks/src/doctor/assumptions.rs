@@ -3,12 +3,12 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::definitions::Definitions;
 use krabka_format_formatter::features::KafkaVersion;
 use krabka_format_formatter::layout::Layout;
 
 use super::Question;
 use super::examination::Assumed;
+use crate::definitions::Definitions;
 use crate::startup::{CheckScope, GivenConfig, Roles, Startup, release};
 
 /// Converts the user's options into the input of the startup checks.

@@ -7,7 +7,6 @@
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::definitions::{Definitions, InvalidValue, Scope};
 use krabka_format_formatter::diagnostics::Consequence::{Fails, Note};
 use krabka_format_formatter::diagnostics::{Detail, Finding, Remedy, problems};
 use krabka_format_formatter::features::KafkaVersion;
@@ -15,6 +14,7 @@ use krabka_format_formatter::records::kafka::schema::REDACTED;
 use krabka_format_formatter::shown::Shown;
 
 use super::Startup;
+use crate::definitions::{Definitions, InvalidValue, Scope};
 use crate::metadata_log::image::{ConfigResourceType, Topic};
 use crate::remedy::release as remedy;
 

@@ -6,7 +6,7 @@ use alloc::string::String;
 /// Appends a number as `Double.toString` of Java 19 and later prints it: with the fewest
 /// digits that identify it, but at least two. Earlier versions print more digits for some
 /// numbers (JDK-4511638).
-pub(crate) fn write(out: &mut String, value: f64) {
+pub fn write(out: &mut String, value: f64) {
     if value.is_nan() {
         return out.push_str("NaN");
     }

@@ -1,7 +1,8 @@
 //! Ports of the Java parsing and formatting rules that Kafka's files and messages depend on.
 
 pub mod base64;
-pub(crate) mod double;
+#[doc(hidden)]
+pub mod double;
 #[doc(hidden)]
 pub mod number;
 #[doc(hidden)]

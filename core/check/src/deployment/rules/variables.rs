@@ -9,8 +9,8 @@ use alloc::vec::Vec;
 use core::cell::LazyCell;
 
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_disks::definitions::{Definitions, Key, Scope};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::definitions::{Definitions, Key, Scope};
 use krabka_format_formatter::mask::HIDDEN;
 
 use super::node_container::{ConfigSource, NodeContainer};

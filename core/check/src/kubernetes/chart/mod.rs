@@ -11,7 +11,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::definitions::{Key, Scope};
+use krabka_format_disks::definitions::{Key, Scope};
 
 use super::variables::{Environment, PodContext};
 use crate::container::mounted;

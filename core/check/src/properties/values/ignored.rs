@@ -4,7 +4,7 @@
 use alloc::string::String;
 
 use krabka_format_disks::config_finding::ConfigProblem;
-use krabka_format_formatter::definitions::{Absence, Definitions, Key, Scope};
+use krabka_format_disks::definitions::{Absence, Definitions, Key, Scope};
 
 use super::explicit::LISTENER_PREFIX;
 use crate::properties::dialect::Dialect;

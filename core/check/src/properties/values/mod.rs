@@ -15,7 +15,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
-use krabka_format_formatter::definitions::Definitions;
+use krabka_format_disks::definitions::Definitions;
 
 use super::dialect::{Dialect, refused_by_kafka_4, refused_by_some};
 use super::findings::NodeFindings;

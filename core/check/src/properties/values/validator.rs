@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use krabka_format_disks::config_finding::ConfigProblem;
-use krabka_format_formatter::definitions::{Definitions, InvalidValue, Scope};
+use krabka_format_disks::definitions::{Definitions, InvalidValue, Scope};
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::features::ConfigBehavior;
 use krabka_format_formatter::java::text::trim;

@@ -5,11 +5,13 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use super::table::KeyRow;
+use krabka_format_formatter::java::number::{parse_i16, parse_i32};
+use krabka_format_formatter::java::text::trim;
+use krabka_format_formatter::key_table::KeyRow;
+use krabka_format_formatter::shown::{Refused, Shown};
+
+use super::double::parse_f64;
 use super::validator::{Validator, Value, Violation};
-use crate::java::number::{parse_f64, parse_i16, parse_i32};
-use crate::java::text::trim;
-use crate::shown::{Refused, Shown};
 
 /// A value that a release refuses. The message is Kafka's, with control characters escaped.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -21,7 +23,6 @@ pub struct InvalidValue {
 
 impl InvalidValue {
     /// Returns Kafka's message, with the value escaped by `quote`.
-    #[doc(hidden)]
     pub fn message(&self, quote: &dyn Fn(&str) -> String) -> String {
         // After a trailing backslash, the value includes the next line, which may hold a password.
         let quoted = |value: &str| quote(&Refused(value).to_string());
@@ -104,10 +105,6 @@ pub struct Definition {
     value_type: Type,
     default: &'static str,
     validator: Validator,
-}
-
-pub(super) fn is_password_type(value_type: &str) -> bool {
-    Type::from_name(value_type) == Some(Type::Password)
 }
 
 impl Definition {

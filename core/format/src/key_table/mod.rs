@@ -1,4 +1,8 @@
-//! Reads `table.tsv` through a hash index that is built at compile time.
+//! Reads Kafka's configuration keys from `table.tsv`, through a hash index that is built at compile
+//! time. `tests/kafka/definitions` generates the table from Kafka's own `ConfigDef`.
+//!
+//! The formatter asks only whether a key exists or is a password. The module `definitions` of
+//! `krabka-format-disks` validates values.
 //!
 //! Line 1 lists the recorded Kafka versions, and line 2 names the columns. Every other line is a
 //! [`KeyRow`]. A key whose definition has changed has several adjacent rows.
@@ -7,14 +11,14 @@ use core::fmt;
 
 use memchr::{memchr, memchr_iter};
 
-pub(super) const TEXT: &str = include_str!("table.tsv");
+const TEXT: &str = include_str!("table.tsv");
 
 /// A Kafka version. As in the table, `Display` omits a patch number of 0.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Version {
-    pub(super) major: u16,
-    pub(super) minor: u16,
-    pub(super) patch: u16,
+pub struct Version {
+    pub major: u16,
+    pub minor: u16,
+    pub patch: u16,
 }
 
 impl fmt::Display for Version {
@@ -28,7 +32,7 @@ impl fmt::Display for Version {
 }
 
 impl Version {
-    pub(super) fn parse(version: &str) -> Option<Self> {
+    pub fn parse(version: &str) -> Option<Self> {
         // Fast path: each row has two version columns, and most versions look like `4.1`.
         if let [major @ b'0'..=b'9', b'.', minor @ b'0'..=b'9'] = *version.as_bytes() {
             let [major, minor] = [major, minor].map(|digit| u16::from(digit & 0xf));
@@ -53,23 +57,24 @@ impl Version {
         since <= self && until.is_none_or(|until| self < until)
     }
 
-    pub(super) const fn without_patch(self) -> Self {
+    #[must_use]
+    pub const fn without_patch(self) -> Self {
         Self { patch: 0, ..self }
     }
 }
 
 /// The definition of a key in a range of versions.
 #[derive(Debug)]
-pub(super) struct KeyRow {
-    pub(super) scope: &'static str,
-    pub(super) key: &'static str,
-    pub(super) since: Version,
+pub struct KeyRow {
+    pub scope: &'static str,
+    pub key: &'static str,
+    pub since: Version,
     /// The first version to which the row no longer applies.
-    pub(super) until: Option<Version>,
-    pub(super) value_type: &'static str,
-    pub(super) default: &'static str,
-    pub(super) validator: &'static str,
-    pub(super) arguments: &'static str,
+    pub until: Option<Version>,
+    pub value_type: &'static str,
+    pub default: &'static str,
+    pub validator: &'static str,
+    pub arguments: &'static str,
 }
 
 impl KeyRow {
@@ -95,13 +100,13 @@ impl KeyRow {
         })
     }
 
-    pub(super) fn applies_to(&self, release: Version) -> bool {
+    pub fn applies_to(&self, release: Version) -> bool {
         release.is_in_range(self.since, self.until)
     }
 }
 
 /// Returns the distinct minor releases that the table's first line lists.
-pub(super) fn releases() -> impl Iterator<Item = Version> {
+pub fn releases() -> impl Iterator<Item = Version> {
     let versions = TEXT.lines().next().unwrap_or_default();
     let versions = versions.split(' ').filter_map(Version::parse);
     let mut last = None;
@@ -109,25 +114,25 @@ pub(super) fn releases() -> impl Iterator<Item = Version> {
     releases.filter(move |release| last.replace(*release) != Some(*release))
 }
 
-pub(super) fn rows() -> impl Iterator<Item = KeyRow> {
+pub fn rows() -> impl Iterator<Item = KeyRow> {
     TEXT.lines().filter_map(KeyRow::parse)
 }
 
 /// Returns the names of the keys in all releases. A name with several rows is repeated.
-pub(super) fn names(scope: &str) -> impl Iterator<Item = &'static str> {
+pub fn names(scope: &str) -> impl Iterator<Item = &'static str> {
     let after_scopes = TEXT
         .lines()
         .filter_map(move |line| line.strip_prefix(scope));
     after_scopes.filter_map(|rest| rest.split('\t').nth(1))
 }
 
-/// The rows of one key, as byte offsets into [`TEXT`]. Rows are parsed on demand, because most
+/// The rows of one key, as byte offsets into the table. Rows are parsed on demand, because most
 /// lookups only ask whether a key exists or is a password.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct KeyRows(&'static [u16]);
+pub struct KeyRows(&'static [u16]);
 
 impl KeyRows {
-    pub(super) fn find(scope: &str, key: &str) -> Option<Self> {
+    pub fn find(scope: &str, key: &str) -> Option<Self> {
         let end_of_key = scope.len().saturating_add(key.len()).saturating_add(1);
         let is_row_for_key = |start: &&u16| {
             // Comparing the key's length first rules out most rows cheaply.
@@ -146,25 +151,30 @@ impl KeyRows {
         })
     }
 
-    pub(super) fn parsed(self) -> impl Iterator<Item = KeyRow> {
+    pub fn parsed(self) -> impl Iterator<Item = KeyRow> {
         (self.0.iter()).filter_map(|start| KeyRow::parse(text_from(*start)))
     }
 
     /// Returns whether any row applies to a release. Parses only `since` and `until`.
-    pub(super) fn has_release(self, release: Version) -> bool {
+    pub fn has_release(self, release: Version) -> bool {
         self.0
             .iter()
             .any(|start| row_applies_to(text_from(*start), release))
     }
 
     /// Returns the row that applies to a release, without fully parsing the other rows.
-    pub(super) fn for_release(self, release: Version) -> Option<KeyRow> {
+    pub fn for_release(self, release: Version) -> Option<KeyRow> {
         let mut texts = self.0.iter().map(|start| text_from(*start));
         KeyRow::parse(texts.find(|text| row_applies_to(text, release))?)
     }
 
+    /// Returns whether the key is a password in any release.
+    pub fn is_password(self) -> bool {
+        self.value_types().any(|name| name == "PASSWORD")
+    }
+
     /// Returns the column `value_type` of each row.
-    pub(super) fn value_types(self) -> impl Iterator<Item = &'static str> {
+    fn value_types(self) -> impl Iterator<Item = &'static str> {
         self.0.iter().filter_map(|start| {
             let text = text_from(*start);
             let mut tabs = memchr_iter(b'\t', text.as_bytes());
@@ -274,4 +284,14 @@ const fn slot_lines<const LENGTH: usize>() -> [u16; LENGTH] {
         line += 1;
     }
     slots
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn parses_each_row() {
+        assert_eq!(rows().count(), TEXT.lines().count() - 2);
+    }
 }

@@ -1,9 +1,9 @@
 //! The broker and topic configuration keys of each Kafka release, and the values that they accept.
 //!
-//! `tests/kafka/definitions` generates `table.tsv` from Kafka's own `ConfigDef`.
+//! The rows come from [`key_table`].
 
 mod definition;
-mod table;
+mod double;
 pub mod typos;
 mod validator;
 
@@ -11,7 +11,8 @@ pub use definition::{Definition, InvalidValue};
 
 use alloc::string::{String, ToString as _};
 
-use crate::features::KafkaRelease;
+use krabka_format_formatter::features::KafkaRelease;
+use krabka_format_formatter::key_table;
 
 /// The resource type that a key configures.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -43,12 +44,12 @@ pub enum Absence {
 
 /// A configuration key that at least one release defines.
 #[derive(Debug)]
-pub struct Key(table::KeyRows);
+pub struct Key(key_table::KeyRows);
 
 impl Key {
     /// Looks up a key. Returns `None` if no release defines it.
     pub fn find(scope: Scope, name: &str) -> Option<Self> {
-        table::KeyRows::find(scope.name(), name).map(Self)
+        key_table::KeyRows::find(scope.name(), name).map(Self)
     }
 
     /// Returns the definition in one release.
@@ -77,7 +78,7 @@ impl Key {
 
     /// Returns whether the value is a secret in some release.
     pub fn is_secret(&self) -> bool {
-        self.0.value_types().any(definition::is_password_type)
+        self.0.is_password()
     }
 
     /// Returns whether the key's definition accepts every value, in all releases.
@@ -91,20 +92,20 @@ impl Key {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Definitions {
     release: KafkaRelease,
-    version: table::Version,
+    version: key_table::Version,
 }
 
 impl Definitions {
     /// Returns the keys of a release at patch 0, or `None` if the table lacks the release.
     pub fn of(release: KafkaRelease) -> Option<Self> {
-        let version = table::Version::parse(release.name())?;
-        let is_in_table = table::releases().any(|listed| listed == version);
+        let version = key_table::Version::parse(release.name())?;
+        let is_in_table = key_table::releases().any(|listed| listed == version);
         is_in_table.then_some(Self { release, version })
     }
 
     /// Returns the keys of each release in the table, oldest release first.
     pub fn of_all_releases() -> impl Iterator<Item = Self> {
-        table::releases().filter_map(|version| {
+        key_table::releases().filter_map(|version| {
             let release = KafkaRelease::new(version.major, version.minor)?;
             Some(Self { release, version })
         })
@@ -128,15 +129,14 @@ impl Definitions {
     }
 
     /// Suggests the correct key for a misspelled name.
-    #[doc(hidden)]
     pub fn nearest(self, scope: Scope, name: &str) -> Option<&'static str> {
-        let nearest = typos::nearest(name, table::names(scope.name()));
+        let nearest = typos::nearest(name, key_table::names(scope.name()));
         nearest.filter(|key| self.get(scope, key).is_some())
     }
 
     /// Returns the names of the keys, in alphabetical order.
     pub fn keys(self, scope: Scope) -> impl Iterator<Item = &'static str> {
-        let rows = table::rows().filter(move |row| row.scope == scope.name());
+        let rows = key_table::rows().filter(move |row| row.scope == scope.name());
         rows.filter(move |row| row.applies_to(self.version))
             .map(|row| row.key)
     }
@@ -158,16 +158,15 @@ mod tests {
 
     use super::*;
 
-    fn release(name: &str) -> Definitions {
-        Definitions::of(KafkaRelease::named(name).unwrap()).unwrap()
+    fn release(major: u16, minor: u16) -> Definitions {
+        Definitions::of(KafkaRelease::new(major, minor).unwrap()).unwrap()
     }
 
     #[test]
     fn finds_each_row_in_each_of_its_releases() {
-        assert_eq!(table::rows().count(), table::TEXT.lines().count() - 2);
         assert_eq!(
             Definitions::of_all_releases().count(),
-            table::releases().count()
+            key_table::releases().count()
         );
         for definitions in Definitions::of_all_releases() {
             for scope in [Scope::Broker, Scope::Topic] {
@@ -185,16 +184,17 @@ mod tests {
     #[test]
     fn has_the_latest_release_and_no_release_before_3_5() {
         assert!(Definitions::of(KafkaRelease::LATEST).is_some());
-        assert!(Definitions::of(KafkaRelease::named("3.4").unwrap()).is_none());
+        assert!(Definitions::of(KafkaRelease::new(3, 4).unwrap()).is_none());
     }
 
     /// Kafka 3.9.1 accepts this topic config, but a 4.3.1 node does not start with it.
     #[test]
     fn applies_the_range_of_the_release() {
-        let check = |name| release(name).check(Scope::Topic, "segment.bytes", "4000");
-        assert_eq!(check("3.9"), Ok(()));
+        let check =
+            |major, minor| release(major, minor).check(Scope::Topic, "segment.bytes", "4000");
+        assert_eq!(check(3, 9), Ok(()));
         assert_eq!(
-            check("4.3").unwrap_err().to_string(),
+            check(4, 3).unwrap_err().to_string(),
             "Invalid value 4000 for configuration segment.bytes: Value must be at least 1048576"
         );
     }
