@@ -39,6 +39,7 @@ pub mod config_finding;
 mod date_time;
 #[doc(hidden)]
 pub mod definitions;
+mod diagnostics;
 pub mod doctor;
 pub mod dump;
 #[doc(hidden)]

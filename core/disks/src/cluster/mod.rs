@@ -42,7 +42,7 @@ use core::cmp::Reverse;
 use core::fmt;
 
 use krabka_format_formatter::diagnostics::Consequence::{Fails, MayNotStart, Unknown};
-use krabka_format_formatter::diagnostics::{Finding, identity};
+use krabka_format_formatter::diagnostics::{self, Finding};
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::shown::Shown;
 
@@ -130,7 +130,7 @@ pub(crate) fn voter_ids_of(replica: &Replica) -> BTreeSet<i32> {
 
 fn is_same_cluster(replica: &Replica, other: &Replica) -> bool {
     let ids = replica.cluster_id().zip(other.cluster_id());
-    ids.is_some_and(|(id, other)| identity::is_same_cluster(replica.summary.layout, id, other))
+    ids.is_some_and(|(id, other)| diagnostics::is_same_cluster(replica.summary.layout, id, other))
 }
 
 /// Formats node ids as `1, 2, 3`.

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note};
 use krabka_format_formatter::diagnostics::bootstrap::run_doctor_remedy;
-use krabka_format_formatter::diagnostics::{Detail, Finding, identity, problems};
+use krabka_format_formatter::diagnostics::{Detail, Finding, problems};
 use krabka_format_formatter::filesystem::join;
 use krabka_format_formatter::layout::QUORUM_STATE;
 use krabka_format_formatter::log_directories::{State, Unreadable};
@@ -14,6 +14,7 @@ use krabka_format_formatter::shown::Shown;
 
 use super::NodeLabel;
 use super::report::{NodeDiagnosis, Partitions};
+use crate::diagnostics::identity;
 use crate::metadata_log::verdict;
 use crate::node::Replica;
 use crate::startup::{GivenConfig, Startup};

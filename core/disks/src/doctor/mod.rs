@@ -24,7 +24,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::{Depth, Finding, NodeFacts, Problem, identity};
+use krabka_format_formatter::diagnostics::{Depth, Finding, NodeFacts, Problem};
 use krabka_format_formatter::features::KafkaVersion;
 use krabka_format_formatter::filesystem::{Filesystem, NodeUser};
 use krabka_format_formatter::layout::{
@@ -34,6 +34,7 @@ use krabka_format_formatter::log_directories::{
     AllowedParents, Nesting, PathSource, Survey, SurveyError, observe_nested,
 };
 
+use crate::diagnostics::identity;
 use crate::metadata_log::{Output, order};
 use crate::node::search::Search;
 use crate::node::{NodeFiles, OpenNode, ReplayScope, SegmentReader};

@@ -7,9 +7,10 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::{
-    Consequence, DirectoryFacts, Finding, NodeFacts, bootstrap, identity, placement,
+    Consequence, DirectoryFacts, Finding, NodeFacts, bootstrap, placement,
 };
 
+use crate::diagnostics::identity;
 use crate::metadata_log::damage::Damage;
 use crate::metadata_log::output::{Diagnosis, Output};
 use crate::metadata_log::tally::Tally;

@@ -9,8 +9,7 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::{
-    Consequence, Depth, DirectoryFacts, Finding, NodeFacts, bootstrap, identity, partitions,
-    placement,
+    Consequence, Depth, DirectoryFacts, Finding, NodeFacts, bootstrap, partitions, placement,
 };
 use krabka_format_formatter::filesystem::Filesystem;
 use krabka_format_formatter::format::{Remark, SCHEMA};
@@ -24,6 +23,7 @@ use krabka_format_formatter::meta_properties::MetaProperties;
 use krabka_format_formatter::{Code, ExitCode};
 use serde::{Deserialize, Serialize};
 
+use crate::diagnostics::identity;
 use crate::startup::bootstrap_agreement;
 
 pub use metadata::MetadataInfo;
@@ -130,7 +130,7 @@ impl Info {
                     && let Some(node) = observe_nested_kafka_node(filesystem, paths)
                 {
                     info.add_node(&node);
-                    info.add_finding(&placement::nested_directory_note(error.path()));
+                    info.add_finding(&identity::nested_directory_note(error.path()));
                     info.exit_code = info.result.exit_code();
                     return info;
                 }

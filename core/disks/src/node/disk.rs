@@ -5,7 +5,7 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Depth, DirectoryFacts, ParserException};
+use krabka_format_formatter::diagnostics::{Depth, DirectoryFacts};
 use krabka_format_formatter::filesystem::{Access, EntryKind, Fault, Holder, Room, fill, join};
 use krabka_format_formatter::layout::{
     BOOTSTRAP_CHECKPOINT, BROKER_LOCK, CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS,
@@ -19,6 +19,7 @@ use krabka_format_formatter::partition_name::PartitionName;
 use super::folder::{AccessProblems, Folder, NodeFiles, read_all};
 use super::listing::Listing;
 use super::small_files::{self, partition_key};
+use crate::diagnostics::ParserException;
 
 /// One partition's entries in the offset checkpoint files of a log directory.
 #[derive(Debug, Clone, Copy, Default)]

@@ -11,7 +11,6 @@ use alloc::vec::Vec;
 use core::cell::RefCell;
 use core::ops::Deref;
 
-use krabka_format_formatter::diagnostics::ParserException;
 use krabka_format_formatter::filesystem::ErrorKind::{
     self, DanglingLink, NotADirectory, NotFound, TooManyLinks,
 };
@@ -23,6 +22,7 @@ use krabka_format_formatter::layout::{HIGH_WATERMARKS, METADATA_PARTITION};
 use krabka_format_formatter::meta_properties::FILE_NAME;
 
 use super::listing::Listing;
+use crate::diagnostics::ParserException;
 use crate::metadata_log::order::{list_at_most, not_a_directory};
 
 /// The maximum number of entries in a log directory or a partition.

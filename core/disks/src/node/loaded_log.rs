@@ -7,7 +7,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use krabka_format_formatter::diagnostics::ParserException;
 use krabka_format_formatter::layout::QUORUM_STATE;
 use serde::{Deserialize, Serialize};
 
@@ -18,6 +17,7 @@ use super::partition::{PartitionFiles, segment_file};
 use super::records::{LogReplay, ReplayScope, ReplayedFile, ReplayedPrefix};
 use super::small_files::QuorumState;
 use super::transactions::{TransactionIndex, TxnIndexCheck};
+use crate::diagnostics::ParserException;
 use crate::metadata_log::Output;
 use crate::metadata_log::continuity::lacks_beginning;
 use crate::metadata_log::file_name::snapshot_id;

@@ -6,7 +6,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::ParserException;
 use krabka_format_formatter::filesystem::EntryKind;
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::layout::{LEADER_EPOCHS, PARTITION_METADATA};
@@ -14,6 +13,7 @@ use krabka_format_formatter::layout::{LEADER_EPOCHS, PARTITION_METADATA};
 use super::folder::Folder;
 use super::names::is_kafka_file_name;
 use super::small_files::{self, EpochStart};
+use crate::diagnostics::ParserException;
 
 /// The suffixes of the files whose names Kafka parses for an offset.
 const OFFSET_SUFFIXES: [&str; 7] = [

@@ -6,12 +6,13 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::ParserException;
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::java::number::parse_i32;
 use krabka_format_formatter::partition_name::is_java_space;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
+
+use crate::diagnostics::ParserException;
 
 /// Splits a file as `BufferedReader.readLine` does.
 fn lines(bytes: &[u8]) -> Result<impl Iterator<Item = &str>, ParserException> {

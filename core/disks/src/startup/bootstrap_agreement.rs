@@ -6,9 +6,8 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note};
-use krabka_format_formatter::diagnostics::identity::is_same_cluster;
 use krabka_format_formatter::diagnostics::{
-    DirectoryFacts, Finding, Problem, UnreadReason, problems,
+    DirectoryFacts, Finding, Problem, UnreadReason, is_same_cluster, problems,
 };
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::layout::{

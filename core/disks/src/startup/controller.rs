@@ -16,6 +16,7 @@ use krabka_format_formatter::filesystem::{ErrorKind, join};
 use krabka_format_formatter::layout::{BOOTSTRAP_CHECKPOINT, METADATA_PARTITION, ZERO_CHECKPOINT};
 
 use super::{LogDir, Startup, newer_format, raft, seed};
+use crate::diagnostics::Effects as _;
 use crate::metadata_log::verdict::State;
 use crate::node::{LoadedLog, ReplayedFile};
 use crate::remedy::directories::drop_bootstrap_file;

@@ -11,6 +11,7 @@ use krabka_format_formatter::layout::{
 use krabka_format_formatter::meta_properties::FILE_NAME;
 
 use super::{LogDir, Startup, newer_format};
+use crate::diagnostics::Effects as _;
 use crate::node::{AccessProblems, InvalidCheckpoint, ShutdownMark};
 use crate::remedy::directories as remedy;
 use crate::remedy::metadata_log::mount_the_target;

@@ -9,11 +9,8 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Consequence::{Fails, NeedsFormat, Note, Unknown};
-use krabka_format_formatter::diagnostics::identity::{
-    self, absent, empty, interrupted, no_directory,
-};
 use krabka_format_formatter::diagnostics::{
-    Detail, DirectoryFacts, Finding, Problem, Remedy, bootstrap, problems,
+    Detail, DirectoryFacts, Finding, Problem, Remedy, bootstrap, id_conflicts, problems,
 };
 use krabka_format_formatter::filesystem::{ErrorKind, FsError, join};
 use krabka_format_formatter::ids::{NodeId, Uuid};
@@ -23,6 +20,8 @@ use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties, MetaPr
 use super::replica_inventory::AssignmentCounts;
 use super::unused::holds_no_data;
 use super::{Startup, directories, newer_format};
+use crate::diagnostics::Effects as _;
+use crate::diagnostics::identity::{self, absent, empty, interrupted, no_directory};
 use crate::remedy::directories::{self as remedy, NewMetaProperties};
 use crate::remedy::metadata_log::mount_the_target;
 use crate::remedy::{peers, release};
@@ -61,7 +60,7 @@ pub(super) fn check(startup: &Startup<'_>, assigned: &AssignmentCounts) -> Vec<F
         .collect();
     if let Some(Ok(node_id)) = startup.node_id.map(NodeId::new) {
         let formatted = startup.node.formatted().collect();
-        let errors = identity::id_conflicts(
+        let errors = id_conflicts(
             startup.node.broker,
             formatted,
             startup.cluster_id(),

@@ -5,14 +5,13 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::Consequence::Fails;
-use krabka_format_formatter::diagnostics::{
-    Finding, ParserException, Problem, Remedy, Target, problems,
-};
+use krabka_format_formatter::diagnostics::{Finding, Problem, Remedy, Target, problems};
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::layout::{LEADER_EPOCHS, METADATA_PARTITION, PARTITION_METADATA};
 use krabka_format_formatter::partition_name::PartitionState;
 
 use super::{AssignedReplica, PartitionDirectory, Startup, replace_log_remedy};
+use crate::diagnostics::{Effects as _, ParserException};
 use crate::node::{LEADER_EPOCHS_TMP, PartitionFiles, segment_file};
 use crate::remedy::directories::move_foreign;
 use crate::remedy::partitions as remedy;

@@ -9,8 +9,8 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::Consequence::{Degraded, Fails, Note, Unknown};
 use krabka_format_formatter::diagnostics::{
-    Detail, DirectoryFacts, Finding, MetadataLogState, bootstrap, identity, partitions, placement,
-    problems,
+    Detail, DirectoryFacts, Finding, MetadataLogState, bootstrap, id_conflicts, partitions,
+    placement, problems,
 };
 use krabka_format_formatter::filesystem::{EntryKind, join};
 use krabka_format_formatter::ids::NodeId;
@@ -20,6 +20,7 @@ use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
 
 use super::directories::access_denied;
 use super::{LogDir, Startup};
+use crate::diagnostics::identity;
 use crate::metadata_log::verdict;
 use crate::node::{LoadedLog, PartitionFacts};
 use crate::remedy::directories::check_the_ids;
@@ -90,7 +91,7 @@ fn check_identity(startup: &Startup<'_>) -> Vec<Finding> {
         return findings;
     };
     let formatted = node.formatted().collect();
-    let errors = identity::id_conflicts(node.broker, formatted, startup.given_cluster_id, node_id);
+    let errors = id_conflicts(node.broker, formatted, startup.given_cluster_id, node_id);
     findings.extend(errors.iter().map(|error| {
         let problem = identity::id_conflict_problem(error).not_logged();
         Fails.about(error.path(), problem).with(check_the_ids())

@@ -45,13 +45,13 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::Consequence::{self, Degraded, Fails, Note, Unknown};
-use krabka_format_formatter::diagnostics::effects::OfflineRole;
 use krabka_format_formatter::diagnostics::{Finding, NodeFacts, Problem, Remedy, Target};
 use krabka_format_formatter::features::KafkaVersion;
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::layout::{Layout, METADATA_PARTITION};
 use krabka_format_formatter::partition_name::PartitionName;
 
+use crate::diagnostics::{Effects as _, OfflineRole};
 use crate::metadata_log::image::{
     ClusterImage, ConfigResourceType, Partition, PartitionList, Topic, Topics,
 };

@@ -5,6 +5,7 @@ use krabka_format_formatter::diagnostics::Consequence::Unknown;
 use krabka_format_formatter::diagnostics::{Detail, Finding, Problem, problems};
 
 use super::Startup;
+use crate::diagnostics::Effects as _;
 use crate::remedy::release::{accept_the_newer_format, keep_the_newer_file};
 
 problems! {

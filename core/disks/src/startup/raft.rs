@@ -16,6 +16,7 @@ use krabka_format_formatter::partition_name::PartitionState;
 
 use super::files::{self, LogFolder};
 use super::{Startup, directories, emptied_metadata, newer_format, replace_log_remedy, voters};
+use crate::diagnostics::Effects as _;
 use crate::metadata_log::verdict::State;
 use crate::node::{BadBatchHeader, LoadedLog, LogTruncation, segment_file};
 use crate::remedy::{metadata_log as remedy, peers};

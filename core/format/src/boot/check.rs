@@ -9,7 +9,7 @@ use core::slice;
 use super::error::{BootError, UnusableDirectory};
 use super::findings::{BootSettings, Findings};
 use crate::Code;
-use crate::diagnostics::identity::verify;
+use crate::diagnostics::verify;
 use crate::filesystem::join;
 use crate::ids::{ClusterId, DirectoryId, Entropy, NodeId};
 use crate::layout::METADATA_PARTITION;

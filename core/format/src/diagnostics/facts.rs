@@ -11,7 +11,7 @@ use crate::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, Layout, METADATA_PARTITION,
 };
 use crate::log_directories::{
-    BrokerData, MAX_SURVEYED_ENTRIES, PathSource, State, Survey, read_state,
+    BrokerData, ForeignDirectory, MAX_SURVEYED_ENTRIES, PathSource, State, Survey, read_state,
 };
 use crate::meta_properties::{FILE_NAME, MetaProperties};
 
@@ -32,7 +32,7 @@ pub struct DirectoryFacts {
     pub path: String,
     pub state: State,
     /// The broker that has locked a foreign directory.
-    pub(crate) in_use: Option<Holder>,
+    in_use: Option<Holder>,
     /// The layout, if there is a file that only one layout has.
     pub layout: Option<Layout>,
     /// A broker's files other than the metadata log, if the directory is formatted or about to be.
@@ -186,6 +186,15 @@ impl DirectoryFacts {
             State::Formatted(properties) => Some(properties),
             _ => None,
         }
+    }
+
+    /// Returns the refusal of a foreign directory.
+    pub fn foreign(&self) -> Option<ForeignDirectory> {
+        let State::Foreign { entries, more } = &self.state else {
+            return None;
+        };
+        let in_use = self.in_use.clone();
+        Some(ForeignDirectory::new(&self.path, entries, *more, in_use))
     }
 
     pub fn directory_id(&self) -> Option<Uuid> {

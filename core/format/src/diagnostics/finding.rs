@@ -109,8 +109,8 @@ impl Finding {
     #[must_use]
     pub fn once_online(mut self) -> Self {
         self.consequence = self.consequence.min(Consequence::Degraded);
-        self.problem = self.problem.once_online();
-        self
+        self.problem.text += ". This applies once the directory is online again";
+        self.not_logged()
     }
 
     /// Clears the log line, for a node that may never reach this problem.

@@ -4,16 +4,14 @@
 //! [`Consequence`] for the node, and a [`Remedy`]. A command chooses how much it reads and which
 //! exit code a consequence gets. It never edits a finding.
 //!
-//! The rules are `identity`, `placement`, `bootstrap` and `partitions`. They need only file names
-//! and bootstrap records. The rules that replay a log are in `krabka-format-disks`.
+//! The rules are `id_conflicts`, `placement`, `bootstrap` and `partitions`. They need only file
+//! names and bootstrap records. The rules that no format runs are in `krabka-format-disks`.
 
 pub mod bootstrap;
 mod bootstrap_files;
-pub mod effects;
 mod facts;
 mod finding;
-pub mod identity;
-mod parser_exception;
+mod id_conflicts;
 pub mod partitions;
 pub mod placement;
 mod problem;
@@ -25,7 +23,8 @@ pub use bootstrap_files::{Depth, MetadataLogState, UnreadReason};
 pub use facts::{DirectoryFacts, NodeFacts};
 pub use finding::Consequence;
 pub use finding::Finding;
-pub use parser_exception::ParserException;
+pub(crate) use id_conflicts::verify;
+pub use id_conflicts::{id_conflicts, is_same_cluster};
 pub use problem::{Detail, Logged, Problem, problems};
 pub use remedy::{Action, Condition, Remedy, ReturnedRecords, Transfer};
 pub use target::Target;

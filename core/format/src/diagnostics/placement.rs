@@ -1,6 +1,6 @@
 //! Checks that the metadata log and the bootstrap records are in the metadata log directory.
 //!
-//! Also reports unusual directories that a run accepts: nested, symlinked or non-empty ones.
+//! Also reports unusual directories that a run accepts: symlinked or non-empty ones.
 
 use super::Consequence::{Degraded, Fails, Note};
 use super::Finding;
@@ -24,9 +24,6 @@ problems! {
     entries_kept() => ForeignKept, "has other entries, which are kept.";
     log_kept() => ForeignKept,
         "has a metadata log, which is kept. No features, voters or users are added.";
-    inside_log_directory() => InsideLogDirectory,
-        "is inside another log directory. A Kafka broker does not start if the outer one is in \
-         log.dirs.";
 }
 
 /// Returns the first data directory that holds a metadata log, with the remedy.
@@ -102,10 +99,4 @@ pub(crate) fn check_symlinks(survey: &Survey) -> impl Iterator<Item = Finding> {
     let directories = survey.directories.iter();
     let linked = directories.filter(|directory| directory.has_symlinked_meta_properties());
     linked.map(|directory| Note.at(&directory.path, marker_not_read()))
-}
-
-/// Reports a formatted directory inside another. This is a note, since only the configuration shows
-/// whether Kafka starts.
-pub fn nested_directory_note(path: &str) -> Finding {
-    Note.at(path, inside_log_directory())
 }

@@ -36,8 +36,8 @@ pub type Detail<'a> = &'a dyn Display;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Problem {
     code: Code,
-    pub(crate) text: String,
-    pub(crate) log_line: Option<String>,
+    pub text: String,
+    pub log_line: Option<String>,
 }
 
 /// A fragment of a line that Kafka logs, and the code of its cause.
@@ -60,6 +60,13 @@ impl Problem {
     /// Creates a problem from the message of an error.
     pub fn from_error(code: Code, error: Detail<'_>) -> Self {
         Self::new(code, format_args!("{error}"), None)
+    }
+
+    /// Clears the log line, for a node that is not Kafka or that never reaches this problem.
+    #[must_use]
+    pub fn not_logged(mut self) -> Self {
+        self.log_line = None;
+        self
     }
 
     pub const fn code(&self) -> Code {

@@ -67,7 +67,7 @@ pub enum EnsembleError {
 }
 
 /// Returns the message of [`EnsembleError::NodeId`] without Kafka's advice.
-pub(crate) fn node_id_mismatch(path: &str, expected: NodeId, stored: i32) -> String {
+pub fn node_id_mismatch(path: &str, expected: NodeId, stored: i32) -> String {
     let path = Shown(path);
     format!("Stored node id {stored} doesn't match previous node id {expected} in {path}")
 }

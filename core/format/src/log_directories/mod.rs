@@ -22,7 +22,8 @@ pub mod unfinished;
 pub(crate) use apply::{Executor, classify_concurrent_change, sync_formatted_directory};
 pub use apply::{Foresight, StepError, Walk, apply, confirm, rehearse};
 pub use ensemble::EnsembleError;
-pub(crate) use ensemble::node_id_mismatch;
+#[doc(hidden)]
+pub use ensemble::node_id_mismatch;
 pub use progress::{Journal, Progress};
 pub(crate) use steps::Route;
 #[doc(hidden)]

@@ -10,7 +10,7 @@ use krabka_format_formatter::diagnostics::Logged;
 const TABLES: &[&[Logged]] = &[
     crate::startup::bootstrap_agreement::LOGGED,
     krabka_format_formatter::diagnostics::bootstrap::LOGGED,
-    krabka_format_formatter::diagnostics::identity::LOGGED,
+    crate::diagnostics::identity::LOGGED,
     krabka_format_formatter::diagnostics::partitions::LOGGED,
     krabka_format_formatter::diagnostics::placement::LOGGED,
     crate::cluster::brokers::LOGGED,

@@ -27,7 +27,7 @@ use super::error::FormatError;
 use super::request::{Request, Seed};
 use super::restore_report::RestoreError;
 use crate::Code;
-use crate::diagnostics::identity;
+use crate::diagnostics;
 use crate::ids::{ClusterId, Entropy, EntropyError, Uuid};
 use crate::layout::Layout;
 use crate::log_directories::{State, Survey, SurveyedDirectory};
@@ -92,7 +92,7 @@ fn check_directories(request: &Request, survey: &Survey) -> Result<Option<Cluste
         return Err(FormatError::MetadataLogDirectory { path });
     }
     let requested = ids::requested_cluster_id(request, survey);
-    let stored_cluster_id = identity::verify(survey, requested.as_deref(), request.node_id)?;
+    let stored_cluster_id = diagnostics::verify(survey, requested.as_deref(), request.node_id)?;
     ids::check_metadata_directory_id(request, survey)?;
     refuse_formatted(request, survey)?;
     // Strimzi moves a metadata log with `kafka-storage`: it formats the new directory first, and

@@ -114,7 +114,8 @@ impl Survey {
     }
 
     /// Returns the path of a log directory that has only an unfinished restore.
-    pub(crate) fn unfinished_restore(&self) -> Option<&str> {
+    #[doc(hidden)]
+    pub fn unfinished_restore(&self) -> Option<&str> {
         let mut directories = self.directories.iter();
         let found = directories.find(|directory| self.interrupted_restore_in(directory).is_some());
         found.map(|directory| directory.path.as_str())

@@ -1,23 +1,22 @@
 //! Checks that each directory is formatted, and that all belong to one node of one cluster.
 
-use alloc::borrow::ToOwned as _;
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use super::Consequence::{self, Fails, MayNotStart, NeedsFormat, Unknown};
-use super::Finding;
-use crate::Code;
-use crate::diagnostics::facts::{DirectoryFacts, NodeFacts};
-use crate::diagnostics::problem::{Detail, Problem, problems};
-use crate::diagnostics::remedy::Remedy;
-use crate::filesystem::{ErrorKind, join};
-use crate::ids::{ClusterId, DirectoryId, NodeId};
-use crate::layout::Layout;
-use crate::log_directories::{
-    EnsembleError, ForeignDirectory, State, Survey, SurveyError, Unreadable, node_id_mismatch,
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Consequence::{
+    self, Fails, MayNotStart, NeedsFormat, Note, Unknown,
 };
-use crate::meta_properties::{FILE_NAME, MetaProperties};
-use crate::shown::Shown;
+use krabka_format_formatter::diagnostics::{
+    Detail, DirectoryFacts, Finding, NodeFacts, Problem, Remedy, id_conflicts, problems,
+};
+use krabka_format_formatter::filesystem::ErrorKind;
+use krabka_format_formatter::ids::NodeId;
+use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::log_directories::{
+    EnsembleError, State, Survey, SurveyError, Unreadable, node_id_mismatch,
+};
+use krabka_format_formatter::shown::Shown;
 
 problems! {
     // `kafka-storage info` prints some of the first four texts too.
@@ -36,11 +35,14 @@ problems! {
     reserved_id(cause: Detail<'_>) => ReservedDirectoryId, "{cause}",
         logs "Invalid reserved directory ID";
     repeated_id(cause: Detail<'_>) => DuplicateDirectoryId, "{cause}", logs "Duplicate directory ID";
+    inside_log_directory() => InsideLogDirectory,
+        "is inside another log directory. A Kafka broker does not start if the outer one is in \
+         log.dirs.";
 }
 
 /// Reports a directory that is not formatted, with the message of `kafka-storage info` if there is
 /// one. Whether the node starts depends on the broker and on the other directories.
-pub fn check_formatted(directory: &DirectoryFacts) -> Option<Finding> {
+pub(crate) fn check_formatted(directory: &DirectoryFacts) -> Option<Finding> {
     let path = &directory.path;
     Some(match &directory.state {
         State::Formatted(_) => return None,
@@ -58,11 +60,10 @@ pub fn check_formatted(directory: &DirectoryFacts) -> Option<Finding> {
 }
 
 /// Describes a non-empty directory whose `meta.properties` is missing or invalid.
-pub fn meta_properties_problem(directory: &DirectoryFacts) -> Option<Problem> {
+pub(crate) fn meta_properties_problem(directory: &DirectoryFacts) -> Option<Problem> {
     match &directory.state {
-        State::Foreign { entries, more } => {
-            let in_use = directory.in_use.clone();
-            let foreign = ForeignDirectory::new(&directory.path, entries, *more, in_use);
+        State::Foreign { .. } => {
+            let foreign = directory.foreign()?;
             Some(Problem::from_error(foreign.code(), &foreign))
         }
         State::Unreadable(Unreadable::MetaProperties { path, cause }) => {
@@ -74,14 +75,14 @@ pub fn meta_properties_problem(directory: &DirectoryFacts) -> Option<Problem> {
 
 /// Reports an interrupted restore. This finding must replace all others: their remedies would put
 /// an incomplete metadata log into service, or replace it with an empty one.
-pub fn unfinished_restore(survey: &Survey) -> Option<Finding> {
+pub(crate) fn unfinished_restore(survey: &Survey) -> Option<Finding> {
     let finding = Fails.at(survey.unfinished_restore()?, restore_unfinished());
     Some(finding.with(restore_again()))
 }
 
 /// Reports directories that could not be inspected. Nested directories always stop Kafka. They
 /// stop krabka only if it boots through this library, which the disks do not show.
-pub fn survey_failure(error: &SurveyError, broker: Option<Layout>) -> Finding {
+pub(crate) fn survey_failure(error: &SurveyError, broker: Option<Layout>) -> Finding {
     let is_nested = matches!(error, SurveyError::Nested { .. });
     let consequence: Consequence = if is_nested && broker != Some(Layout::Krabka) {
         Fails
@@ -91,33 +92,15 @@ pub fn survey_failure(error: &SurveyError, broker: Option<Layout>) -> Finding {
     consequence.about(error.path(), Problem::from_error(error.code(), error))
 }
 
-/// Checks that the formatted directories agree with each other and with the request. Returns the
-/// requested cluster id, or else that of the formatted directories.
-///
-/// # Errors
-/// The first [`EnsembleError`].
-pub(crate) fn verify(
-    survey: &Survey,
-    cluster_id: Option<&str>,
-    node_id: NodeId,
-) -> Result<Option<ClusterId>, EnsembleError> {
-    let formatted = survey
-        .formatted()
-        .map(|(directory, properties)| (&*directory.path, properties));
-    let mut errors =
-        id_conflicts(survey.layout, formatted.collect(), cluster_id, node_id).into_iter();
-    let found = survey
-        .formatted()
-        .next()
-        .map(|(_, properties)| properties.cluster_id());
-    errors
-        .next()
-        .map_or(Ok(cluster_id.map(ClusterId::from_any_text).or(found)), Err)
+/// Reports a formatted directory inside another. This is a note, since only the configuration shows
+/// whether Kafka starts.
+pub(crate) fn nested_directory_note(path: &str) -> Finding {
+    Note.at(path, inside_log_directory())
 }
 
 /// Reports each kind of id conflict between the formatted directories once, with the message of
 /// `kafka-storage info` if there is one.
-pub fn check_ids(node: &NodeFacts) -> Vec<Finding> {
+pub(crate) fn check_ids(node: &NodeFacts) -> Vec<Finding> {
     let first = node.formatted().next();
     let errors = match first.map(|(_, first)| NodeId::new(first.node_id())) {
         Some(Ok(node_id)) => id_conflicts(node.broker, node.formatted().collect(), None, node_id),
@@ -141,7 +124,7 @@ pub fn check_ids(node: &NodeFacts) -> Vec<Finding> {
 }
 
 /// Describes an id conflict that stops a node, without Kafka's advice to remove all data.
-pub fn id_conflict_problem(error: &EnsembleError) -> Problem {
+pub(crate) fn id_conflict_problem(error: &EnsembleError) -> Problem {
     match error {
         EnsembleError::ClusterId { .. } => other_cluster(error),
         EnsembleError::NodeId {
@@ -151,63 +134,11 @@ pub fn id_conflict_problem(error: &EnsembleError) -> Problem {
         } => other_node(&node_id_mismatch(path, *expected, *stored)),
         EnsembleError::ReservedDirectoryId { .. } => reserved_id(error),
         EnsembleError::DuplicateDirectoryId { .. } => repeated_id(error),
+        _ => Problem::from_error(error.code(), error),
     }
 }
 
-/// Lists the id conflicts in the order of Kafka's `MetaPropertiesEnsemble.verify`: by path, and
-/// then cluster id, node id, directory id.
-pub fn id_conflicts<'a>(
-    broker: Layout,
-    mut formatted: Vec<(&str, &'a MetaProperties)>,
-    mut cluster_id: Option<&'a str>,
-    node_id: NodeId,
-) -> Vec<EnsembleError> {
-    // Java compares strings by UTF-16 units.
-    formatted.sort_by(|(a, _), (b, _)| a.encode_utf16().cmp(b.encode_utf16()));
-    let mut errors = Vec::new();
-    let mut seen: BTreeMap<DirectoryId, &str> = BTreeMap::new();
-    for (path, properties) in formatted {
-        let read = properties.cluster_id_text();
-        let expected = *cluster_id.get_or_insert(read);
-        if !is_same_cluster(broker, expected, read) {
-            errors.push(EnsembleError::ClusterId {
-                path: join(path, FILE_NAME),
-                expected: expected.to_owned(),
-                read: read.to_owned(),
-            });
-        }
-        if properties.node_id() != node_id.get() {
-            errors.push(EnsembleError::NodeId {
-                path: join(path, FILE_NAME),
-                expected: node_id,
-                stored: properties.node_id(),
-            });
-        }
-        let Some(id) = properties.directory_id() else {
-            continue;
-        };
-        if id.is_reserved() {
-            let path = path.to_owned();
-            errors.push(EnsembleError::ReservedDirectoryId { path, id });
-        } else if let Some(first) = seen.insert(id, path) {
-            errors.push(EnsembleError::DuplicateDirectoryId {
-                id,
-                first: first.to_owned(),
-                second: path.to_owned(),
-            });
-        }
-    }
-    errors
-}
-
-/// Returns whether two texts name the same cluster. Kafka compares the texts, and krabka the bytes.
-pub fn is_same_cluster(broker: Layout, first: &str, other: &str) -> bool {
-    first == other
-        || broker == Layout::Krabka
-            && ClusterId::from_any_text(first) == ClusterId::from_any_text(other)
-}
-
-pub fn finish_the_run() -> Remedy {
+pub(crate) fn finish_the_run() -> Remedy {
     Remedy::new("To finish that run, repeat its command with --ignore-formatted.")
 }
 

@@ -1,0 +1,9 @@
+//! The findings that several commands share and that no format reports. They build on
+//! [`krabka_format_formatter::diagnostics`].
+
+mod effects;
+pub(crate) mod identity;
+mod parser_exception;
+
+pub(crate) use effects::{Effects, OfflineRole};
+pub(crate) use parser_exception::ParserException;
