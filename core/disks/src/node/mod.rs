@@ -7,6 +7,7 @@
 //! | `folder`, `listing` | directory access that follows symbolic links |
 //! | `disk`, `small_files`, `names` | a log directory, its text files, and Kafka's file names |
 //! | `partition`, `segment`, `indexes`, `transactions` | the files of a partition |
+//! | `walk` | steps through a segment as Kafka does |
 //! | `loaded_log`, `records` | the metadata log, loaded as Kafka would load it |
 //! | `history`, `topic_history`, `required_versions` | facts collected during that load |
 //! | `replicas` | the comparison of several nodes' metadata logs |
@@ -34,6 +35,7 @@ mod summary;
 mod survivor;
 mod topic_history;
 mod transactions;
+mod walk;
 
 pub(crate) use assignments::{Assignments, ReplicaLists};
 pub(crate) use disk::{CheckpointedOffsets, Disk, InvalidCheckpoint, ShutdownMark};
@@ -55,3 +57,4 @@ pub(crate) use small_files::{EpochStart, QuorumState, partition_key};
 pub(crate) use summary::{Coverage, MAX_VOTERS, QuorumChange, RecordedVoter, ReplicaKey, Summary};
 pub use survivor::{InvalidSurvivor, Survivor};
 pub(crate) use transactions::TxnIndexCheck;
+pub(crate) use walk::WalkSummary;

@@ -12,9 +12,9 @@ use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::log_directories::{State, Unreadable};
 use krabka_format_formatter::records::kafka::batch::BatchHeader;
-use krabka_format_formatter::records::kafka::log::HeaderCursor;
 
 use super::folder::Folder;
+use super::walk::HeaderCursor;
 use super::{
     Coverage, LoadedLog, LogEnd, NodeFiles, NodeOnDisk, OpenNode, ReplayScope, ReplicaKey, Summary,
     Survivor,

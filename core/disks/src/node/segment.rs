@@ -9,12 +9,12 @@ use alloc::vec::Vec;
 use core::ops::{ControlFlow, RangeInclusive};
 
 use krabka_format_formatter::filesystem::{Identity, join};
-use krabka_format_formatter::records::kafka::log::{VisitedBatch, WalkSummary, walk};
 
 use super::folder::{Folder, read_all};
 use super::indexes::{IndexEntry, is_time_index_valid, last_entry, last_used_entry, time_entries};
 use super::partition::{PartitionFiles, segment_file};
 use super::transactions::{Audit, OpenTransactions, TransactionIndex, TxnIndexCheck};
+use super::walk::{VisitedBatch, WalkSummary, walk};
 use crate::metadata_log::Output;
 
 /// Segments up to this size are read whole, which costs no more I/O than reading their tails.

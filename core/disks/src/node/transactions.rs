@@ -7,10 +7,10 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
-use krabka_format_formatter::records::kafka::log::VisitedBatch;
 use krabka_format_formatter::records::kafka::message::Reader;
 
 use super::folder::{Folder, read_all};
+use super::walk::VisitedBatch;
 
 /// The size of an entry (`AbortedTxn`).
 const ENTRY_BYTES: usize = 34;

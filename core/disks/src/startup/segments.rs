@@ -9,11 +9,11 @@ use core::cmp::Reverse;
 
 use krabka_format_formatter::diagnostics::Consequence::{Degraded, Fails, Note};
 use krabka_format_formatter::diagnostics::{Detail, Finding, Remedy, Target, problems};
-use krabka_format_formatter::records::kafka::log::{LogDamage, WalkSummary};
+use krabka_format_formatter::records::kafka::log::LogDamage;
 
 use super::files::LogFolder;
 use super::{Startup, loss_finding};
-use crate::node::{CheckpointedOffsets, Segment, TxnIndexCheck, segment_file};
+use crate::node::{CheckpointedOffsets, Segment, TxnIndexCheck, WalkSummary, segment_file};
 use crate::remedy::partitions::{self as remedy, IndexRebuild};
 use crate::remedy::peers;
 

@@ -1,7 +1,7 @@
 //! CRC-32C (Castagnoli), the checksum of a record batch.
 
 /// The checksum of gzip, and of messages before Kafka 0.11.
-pub(super) static CRC_32: crc::Crc<u32> = crc::Crc::<u32>::new(&crc::CRC_32_ISO_HDLC);
+pub static CRC_32: crc::Crc<u32> = crc::Crc::<u32>::new(&crc::CRC_32_ISO_HDLC);
 
 /// Returns the checksum of `bytes`.
 pub fn crc32c(bytes: &[u8]) -> u32 {

@@ -28,6 +28,8 @@ pub use access_control::{
 };
 pub use client_quota::{ClientQuota, QuotaEntity};
 pub use control_record::{ControlRecord, LeaderChange, VoterEndpoint, VoterRecord};
+#[doc(hidden)]
+pub use crc::CRC_32;
 pub use crc::{crc32c, crc32c_append};
 pub use metadata_record::{
     FeatureLevel, LeaderRecoveryState, MetadataRecord, Partition, ScramCredential, ScramMechanism,

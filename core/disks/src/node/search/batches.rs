@@ -12,9 +12,10 @@ use krabka_format_formatter::records::kafka::batch::{
     BatchHeader, HEADER_LENGTH, MAGIC, UNCHECKED_LENGTH,
 };
 use krabka_format_formatter::records::kafka::control;
-use krabka_format_formatter::records::kafka::log::{Records, is_legacy_message, to_u64};
+use krabka_format_formatter::records::kafka::log::{Records, to_u64};
 
 use super::{Budget, NotRead};
+use crate::node::walk::is_legacy_message;
 
 /// Many files are only opened for their first batch, so reads begin small, and then double.
 const FIRST_READ_BYTES: usize = 4 << 10;

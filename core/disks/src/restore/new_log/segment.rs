@@ -13,8 +13,10 @@ use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::log_directories::InMemoryFile as _;
 use krabka_format_formatter::records::ControlRecord;
 use krabka_format_formatter::records::kafka::EncodeError;
-use krabka_format_formatter::records::kafka::metadata::changes::{self, PartitionState, Resource};
 
+use super::changes;
+use super::changes::PartitionState;
+use super::changes::Resource;
 use super::counters::Counters;
 use super::error::RestoreRefusal;
 use super::marker;

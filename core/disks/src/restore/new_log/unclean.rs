@@ -8,8 +8,9 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::format::UncleanElection;
 use krabka_format_formatter::records::kafka::EncodeError;
-use krabka_format_formatter::records::kafka::metadata::changes::{self, Resource};
 
+use super::changes;
+use super::changes::Resource;
 use super::writer::Writer;
 use crate::cluster::forecast::RestoreForecast;
 use crate::metadata_log::image::{ConfigResourceType, Metadata};

@@ -15,6 +15,8 @@ mod record;
 mod tests;
 
 #[doc(hidden)]
+pub use super::varint::write_unsigned;
+#[doc(hidden)]
 pub use header::MAGIC;
 pub(crate) use header::PREFIX_LENGTH;
 pub use header::{BatchHeader, HEADER_LENGTH, UNCHECKED_LENGTH};

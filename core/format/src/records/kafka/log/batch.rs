@@ -17,9 +17,9 @@ pub(crate) const MIN_LENGTH: i32 = 14;
 #[derive(Debug, Clone, Copy)]
 #[doc(hidden)]
 pub struct BatchPrefix {
-    pub(crate) base_offset: i64,
-    pub(crate) length: i32,
-    pub(crate) magic: i8,
+    pub base_offset: i64,
+    pub length: i32,
+    pub magic: i8,
 }
 
 impl BatchPrefix {

@@ -3,8 +3,6 @@
 //! `read` is the only reader of the records in batches. It makes one pass with bounded memory,
 //! whatever sizes the file has or claims. After damage, it searches for the next valid batch.
 //! Batches, records and damage go to a `Visitor`, which can stop the reader.
-//!
-//! `walk` instead steps over the batches as a Kafka node does, to find where the node would stop.
 
 mod batch;
 mod damage;
@@ -17,7 +15,6 @@ mod search;
 mod tests;
 mod unread;
 mod visitor;
-mod walk;
 mod window;
 
 pub use damage::{LogDamage, Unread};
@@ -35,8 +32,6 @@ pub use record::Record;
 pub use records::Records;
 #[doc(hidden)]
 pub use visitor::Visitor;
-#[doc(hidden)]
-pub use walk::{HeaderCursor, VisitedBatch, WalkSummary, is_legacy_message, walk};
 #[doc(hidden)]
 pub use window::{ReadEnd, Window, to_u64};
 

@@ -22,8 +22,6 @@ use crate::records::{
     AclOperation, AclPermission, ClientQuota, PatternType, QuotaEntity, ResourceType,
 };
 
-#[doc(hidden)]
-pub mod changes;
 mod config;
 pub(super) mod epoch;
 #[cfg(test)]
@@ -48,7 +46,8 @@ pub const fn version_for(record: &MetadataRecord, metadata_version: i16) -> i16 
 }
 
 /// Returns the version of `PartitionRecord` and `PartitionChangeRecord`.
-const fn partition_version(metadata_version: i16) -> i16 {
+#[doc(hidden)]
+pub const fn partition_version(metadata_version: i16) -> i16 {
     match metadata_version {
         ELR_SINCE.. => 2,
         DIRECTORIES_SINCE.. => 1,

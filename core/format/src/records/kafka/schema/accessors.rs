@@ -13,7 +13,8 @@ use crate::records::kafka::message::FieldError;
 
 impl Struct {
     /// Sets the value of a field.
-    pub(crate) fn set(&mut self, name: &str, value: impl Into<Value>) {
+    #[doc(hidden)]
+    pub fn set(&mut self, name: &str, value: impl Into<Value>) {
         self.replace(name, value.into());
     }
 

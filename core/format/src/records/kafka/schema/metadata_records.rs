@@ -50,12 +50,12 @@ static UNREGISTER_BROKER: Schema = record(1, "UNREGISTER_BROKER_RECORD", 0, &[
     field("brokerEpoch", Int64),
 ]);
 
-pub(crate) static TOPIC: Schema = record(2, "TOPIC_RECORD", 0, &[
+pub static TOPIC: Schema = record(2, "TOPIC_RECORD", 0, &[
     field("name", String),
     field("topicId", Uuid),
 ]);
 
-pub(crate) static PARTITION: Schema = record(3, "PARTITION_RECORD", 2, PARTITION_FIELDS);
+pub static PARTITION: Schema = record(3, "PARTITION_RECORD", 2, PARTITION_FIELDS);
 
 /// A `const`, so that the compiler can specialise the JSON printer in `encoded.rs` for these
 /// fields.
@@ -75,7 +75,7 @@ pub(super) const PARTITION_FIELDS: &[Field] = &[
     field("lastKnownElr", Array(&Int32)).since(2).nullable(2).tagged(2, 2).default(Null),
 ];
 
-pub(crate) static CONFIG: Schema = record(4, "CONFIG_RECORD", 0, &[
+pub static CONFIG: Schema = record(4, "CONFIG_RECORD", 0, &[
     field("resourceType", Int8),
     field("resourceName", String),
     field("name", String),
@@ -106,7 +106,7 @@ static UNFENCE_BROKER: Schema = record(8, "UNFENCE_BROKER_RECORD", 0, &[
     field("epoch", Int64),
 ]);
 
-pub(crate) static REMOVE_TOPIC: Schema = record(9, "REMOVE_TOPIC_RECORD", 0, &[
+pub static REMOVE_TOPIC: Schema = record(9, "REMOVE_TOPIC_RECORD", 0, &[
     field("topicId", Uuid),
 ]);
 
@@ -146,13 +146,13 @@ pub(crate) static CLIENT_QUOTA: Schema = record(14, "CLIENT_QUOTA_RECORD", 0, &[
     field("remove", Bool),
 ]);
 
-pub(crate) static PRODUCER_IDS: Schema = record(15, "PRODUCER_IDS_RECORD", 0, &[
+pub static PRODUCER_IDS: Schema = record(15, "PRODUCER_IDS_RECORD", 0, &[
     field("brokerId", Int32),
     field("brokerEpoch", Int64).default(Int(-1)),
     field("nextProducerId", Int64),
 ]);
 
-pub(crate) static BROKER_REGISTRATION_CHANGE: Schema = record(17, "BROKER_REGISTRATION_CHANGE_RECORD", 3, &[
+pub static BROKER_REGISTRATION_CHANGE: Schema = record(17, "BROKER_REGISTRATION_CHANGE_RECORD", 3, &[
     field("brokerId", Int32),
     field("brokerEpoch", Int64),
     field("fenced", Int8).tagged(0, 0),

@@ -74,7 +74,8 @@ impl Message {
     /// # Errors
     ///
     /// [`EncodeError::UnsupportedVersion`].
-    pub(crate) fn new(schema: &'static Schema, version: i16) -> Result<Self, EncodeError> {
+    #[doc(hidden)]
+    pub fn new(schema: &'static Schema, version: i16) -> Result<Self, EncodeError> {
         if !schema.has_version(version) {
             let api_key = schema.api_key;
             return Err(EncodeError::UnsupportedVersion { api_key, version });

@@ -158,7 +158,7 @@ pub struct Frame {
 
 impl Frame {
     /// Writes the frame.
-    pub(crate) fn write(self, out: &mut Vec<u8>) {
+    pub fn write(self, out: &mut Vec<u8>) {
         for entity in [FRAME_VERSION, self.api_key, self.version] {
             write_unsigned(out, i32::from(entity).cast_unsigned());
         }

@@ -11,7 +11,7 @@
 pub struct Schema {
     /// Kafka's `apiKey`: the type of a metadata record, or −1 for the value of
     /// a control record.
-    pub(crate) api_key: i16,
+    pub api_key: i16,
     /// The highest version; the lowest version is 0.
     pub(super) max_version: i16,
     /// The name of the type, e.g. `FEATURE_LEVEL_RECORD`, and the fields.

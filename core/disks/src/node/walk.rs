@@ -1,7 +1,7 @@
 //! Steps through a segment as a Kafka node does (`FileLogInputStream`), to show where it would
 //! stop.
 //!
-//! Unlike `read`, a walk trusts each length field, and decodes no records except transaction
+//! Unlike the formatter's `log::read`, a walk trusts each length field, and decodes no records except transaction
 //! markers. A batch is *complete* if all its bytes are in the file. It is *valid* if its checksum,
 //! magic and offsets are also correct.
 
@@ -9,14 +9,15 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 use core::ops::ControlFlow;
 
-use super::batch::{BatchPrefix, LENGTH_TO_MAGIC};
-use super::damage::LogDamage;
-use super::records::Records;
-use super::window::to_u64;
-use crate::filesystem::{Fault, ReadFile};
-use crate::records::crc::{CRC_32, crc32c_append};
-use crate::records::kafka::batch::{BatchHeader, HEADER_LENGTH, MAGIC, UNCHECKED_LENGTH};
-use crate::records::kafka::control;
+use krabka_format_formatter::filesystem::{Fault, ReadFile};
+use krabka_format_formatter::records::kafka::batch::{
+    BatchHeader, HEADER_LENGTH, MAGIC, UNCHECKED_LENGTH,
+};
+use krabka_format_formatter::records::kafka::control;
+use krabka_format_formatter::records::kafka::log::{
+    BatchPrefix, LENGTH_TO_MAGIC, LogDamage, Records, to_u64,
+};
+use krabka_format_formatter::records::{CRC_32, crc32c_append};
 
 /// The size of one read, chosen to fit into the CPU cache.
 const CHUNK_BYTES: usize = 256 << 10;
@@ -30,52 +31,41 @@ const LEGACY_UNCHECKED_LENGTH: usize = 16;
 
 /// A summary of the batches that [`walk`] has visited.
 #[derive(Debug, Clone, Default)]
-#[doc(hidden)]
-pub struct WalkSummary {
+pub(crate) struct WalkSummary {
     /// The offset after the last complete batch.
-    #[doc(hidden)]
-    pub end_offset: Option<i64>,
+    pub(crate) end_offset: Option<i64>,
     /// The leader epoch of the last valid batch.
-    #[doc(hidden)]
-    pub epoch: Option<i32>,
+    pub(crate) epoch: Option<i32>,
     /// The leader epoch of the last batch before the first damaged one.
-    #[doc(hidden)]
-    pub epoch_before_damage: Option<i32>,
+    pub(crate) epoch_before_damage: Option<i32>,
     /// The reason why bytes remain after the last complete batch.
-    #[doc(hidden)]
-    pub tail_damage: Option<LogDamage>,
+    pub(crate) tail_damage: Option<LogDamage>,
     /// The expected offset and the damage of the first batch that is complete but invalid.
-    #[doc(hidden)]
-    pub damage: Option<(i64, LogDamage)>,
+    pub(crate) damage: Option<(i64, LogDamage)>,
     /// True if valid batches skip offsets or show other signs of compaction.
-    #[doc(hidden)]
-    pub has_offset_gaps: bool,
+    pub(crate) has_offset_gaps: bool,
     /// The expected offset of the last batch, if that batch begins at a higher one. Batches after
     /// the first damaged one do not count.
-    #[doc(hidden)]
-    pub last_gap_start: Option<i64>,
+    pub(crate) last_gap_start: Option<i64>,
     /// The leader epoch of the first valid batch.
-    #[doc(hidden)]
-    pub first_epoch: Option<i32>,
+    pub(crate) first_epoch: Option<i32>,
     /// True if a batch has a lower epoch than the one before it.
-    #[doc(hidden)]
-    pub has_falling_epoch: bool,
+    pub(crate) has_falling_epoch: bool,
 }
 
 /// A complete batch that a walk has stepped over.
-#[doc(hidden)]
 #[derive(derive_more::Debug)]
 #[debug("Visited {{ .. }}")]
-pub struct VisitedBatch<'a> {
-    pub position: u64,
+pub(crate) struct VisitedBatch<'a> {
+    pub(crate) position: u64,
     /// The offset of the first record. For a legacy message, this is the expected offset.
-    pub first_offset: i64,
+    pub(crate) first_offset: i64,
     /// The header, unless the batch is damaged or has an old format.
-    pub header: Option<&'a BatchHeader>,
+    pub(crate) header: Option<&'a BatchHeader>,
     /// True if the batch is the marker of an aborted transaction.
-    pub is_abort_marker: bool,
+    pub(crate) is_abort_marker: bool,
     /// True if this batch or an earlier one shows signs of compaction.
-    pub has_offset_gaps: bool,
+    pub(crate) has_offset_gaps: bool,
 }
 
 impl WalkSummary {
@@ -94,8 +84,7 @@ impl WalkSummary {
 
     /// Returns whether Kafka throws an exception where the walk ended. It does so for an invalid
     /// length, but treats a truncated batch as the end of the file.
-    #[doc(hidden)]
-    pub const fn makes_kafka_throw(&self) -> bool {
+    pub(crate) const fn makes_kafka_throw(&self) -> bool {
         matches!(self.tail_damage, Some(LogDamage::Length(_)))
     }
 }
@@ -104,8 +93,7 @@ impl WalkSummary {
 ///
 /// `base_offset` is the offset in the segment's name. `visit` receives each complete batch, and can
 /// stop the walk.
-#[doc(hidden)]
-pub fn walk(
+pub(crate) fn walk(
     file: &mut dyn ReadFile,
     (base_offset, from): (i64, u64),
     buffer: &mut Vec<u8>,
@@ -219,8 +207,7 @@ fn find_damage(
 }
 
 /// Returns whether the bytes begin with a complete legacy message whose checksum matches.
-#[doc(hidden)]
-pub fn is_legacy_message(bytes: &[u8]) -> bool {
+pub(crate) fn is_legacy_message(bytes: &[u8]) -> bool {
     let size = BatchPrefix::read(bytes)
         .ok()
         .and_then(|prefix| prefix.size());
@@ -230,10 +217,9 @@ pub fn is_legacy_message(bytes: &[u8]) -> bool {
 }
 
 /// A cursor over the batch headers of a file, with which several files can be read in step.
-#[doc(hidden)]
 #[derive(derive_more::Debug)]
 #[debug("Steps {{ .. }}")]
-pub struct HeaderCursor {
+pub(crate) struct HeaderCursor {
     file: Box<dyn ReadFile>,
     buffer: Vec<u8>,
     buffered: core::ops::Range<usize>,
@@ -242,7 +228,7 @@ pub struct HeaderCursor {
 
 impl HeaderCursor {
     /// Creates a cursor at the start of a file.
-    pub fn new(file: Box<dyn ReadFile>) -> Self {
+    pub(crate) fn new(file: Box<dyn ReadFile>) -> Self {
         let unread = file.size();
         let file_size = usize::try_from(unread).unwrap_or(CHUNK_BYTES);
         let capacity = file_size.clamp(HEADER_LENGTH, CHUNK_BYTES);
@@ -255,8 +241,7 @@ impl HeaderCursor {
     }
 
     /// Steps over the next batch, if it is complete, and returns its header. Ignores checksums.
-    #[doc(hidden)]
-    pub fn next_header(&mut self) -> Result<Option<BatchHeader>, Fault> {
+    pub(crate) fn next_header(&mut self) -> Result<Option<BatchHeader>, Fault> {
         let mut bytes = BufferedFile {
             file: self.file.as_mut(),
             buffer: &mut self.buffer,

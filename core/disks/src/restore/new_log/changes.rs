@@ -3,15 +3,14 @@
 
 use alloc::vec::Vec;
 
-use super::partition_version;
-use crate::ids::Uuid;
-use crate::records::kafka::batch::int;
-use crate::records::kafka::error::EncodeError;
-use crate::records::kafka::schema::metadata_records::{
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::records::kafka::EncodeError;
+use krabka_format_formatter::records::kafka::batch::{int, write_unsigned};
+use krabka_format_formatter::records::kafka::metadata::partition_version;
+use krabka_format_formatter::records::kafka::schema::metadata_records::{
     BROKER_REGISTRATION_CHANGE, CONFIG, PARTITION, PRODUCER_IDS, REMOVE_TOPIC, TOPIC,
 };
-use crate::records::kafka::schema::{Frame, Message, Value};
-use crate::records::kafka::varint::write_unsigned;
+use krabka_format_formatter::records::kafka::schema::{Frame, Message, Value};
 
 /// The tags of `PartitionRecord`.
 const ELIGIBLE_TAG: u8 = 1;
@@ -19,45 +18,33 @@ const LAST_KNOWN_TAG: u8 = 2;
 
 /// The borrowed fields of a `PartitionRecord`. Its leader recovery state is always `RECOVERED`.
 #[derive(Debug)]
-pub struct PartitionState<'a> {
-    #[doc(hidden)]
-    pub topic_id: Uuid,
-    #[doc(hidden)]
-    pub index: i32,
-    #[doc(hidden)]
-    pub replicas: &'a [i32],
-    #[doc(hidden)]
-    pub isr: &'a [i32],
-    #[doc(hidden)]
-    pub removing: &'a [i32],
-    #[doc(hidden)]
-    pub adding: &'a [i32],
-    #[doc(hidden)]
-    pub leader: i32,
-    #[doc(hidden)]
-    pub leader_epoch: i32,
-    #[doc(hidden)]
-    pub partition_epoch: i32,
+pub(super) struct PartitionState<'a> {
+    pub(super) topic_id: Uuid,
+    pub(super) index: i32,
+    pub(super) replicas: &'a [i32],
+    pub(super) isr: &'a [i32],
+    pub(super) removing: &'a [i32],
+    pub(super) adding: &'a [i32],
+    pub(super) leader: i32,
+    pub(super) leader_epoch: i32,
+    pub(super) partition_epoch: i32,
     /// Not written if the `metadata.version` predates directory ids.
-    #[doc(hidden)]
-    pub directories: &'a [Uuid],
+    pub(super) directories: &'a [Uuid],
     /// The eligible leader replicas (ELR, KIP-966).
-    #[doc(hidden)]
-    pub eligible: &'a [i32],
+    pub(super) eligible: &'a [i32],
     /// The last known ELR.
-    #[doc(hidden)]
-    pub last_known: &'a [i32],
+    pub(super) last_known: &'a [i32],
 }
 
 /// The resource type of a config (`ConfigResource.Type`).
 #[derive(Clone, Copy, Debug)]
-pub enum Resource {
+pub(super) enum Resource {
     Topic,
     Broker,
 }
 
 /// Encodes a `ProducerIdsRecord`.
-pub fn producer_ids(broker: i32, epoch: i64, next: i64) -> Result<Vec<u8>, EncodeError> {
+pub(super) fn producer_ids(broker: i32, epoch: i64, next: i64) -> Result<Vec<u8>, EncodeError> {
     let mut message = Message::new(&PRODUCER_IDS, 0)?;
     let fields = message.body_mut();
     fields.set("brokerId", broker);
@@ -67,7 +54,7 @@ pub fn producer_ids(broker: i32, epoch: i64, next: i64) -> Result<Vec<u8>, Encod
 }
 
 /// Encodes a `TopicRecord`.
-pub fn topic(name: &str, id: Uuid) -> Result<Vec<u8>, EncodeError> {
+pub(super) fn topic(name: &str, id: Uuid) -> Result<Vec<u8>, EncodeError> {
     let mut message = Message::new(&TOPIC, 0)?;
     message.body_mut().set("name", name);
     message.body_mut().set("topicId", id);
@@ -75,14 +62,14 @@ pub fn topic(name: &str, id: Uuid) -> Result<Vec<u8>, EncodeError> {
 }
 
 /// Encodes a `RemoveTopicRecord`.
-pub fn remove_topic(id: Uuid) -> Result<Vec<u8>, EncodeError> {
+pub(super) fn remove_topic(id: Uuid) -> Result<Vec<u8>, EncodeError> {
     let mut message = Message::new(&REMOVE_TOPIC, 0)?;
     message.body_mut().set("topicId", id);
     message.encode()
 }
 
 /// Encodes the `BrokerRegistrationChangeRecord` that fences a broker.
-pub fn fence_broker(id: i32, epoch: i64) -> Result<Vec<u8>, EncodeError> {
+pub(super) fn fence_broker(id: i32, epoch: i64) -> Result<Vec<u8>, EncodeError> {
     let mut message = Message::new(&BROKER_REGISTRATION_CHANGE, 0)?;
     let fields = message.body_mut();
     fields.set("brokerId", id);
@@ -92,7 +79,7 @@ pub fn fence_broker(id: i32, epoch: i64) -> Result<Vec<u8>, EncodeError> {
 }
 
 /// Encodes the `ConfigRecord` that sets a value.
-pub fn setting(
+pub(super) fn setting(
     resource: Resource,
     resource_name: &str,
     key: &str,
@@ -102,8 +89,7 @@ pub fn setting(
 }
 
 /// Encodes the `ConfigRecord` that removes a setting.
-#[doc(hidden)]
-pub fn remove_setting(
+pub(super) fn remove_setting(
     resource: Resource,
     resource_name: &str,
     key: &str,
@@ -133,8 +119,11 @@ fn config(
 impl PartitionState<'_> {
     /// Encodes the record directly, because a [`Message`] is too slow for a million partitions.
     /// `out` is cleared and reused as the buffer.
-    #[doc(hidden)]
-    pub fn encode(&self, metadata_version: i16, mut out: Vec<u8>) -> Result<Vec<u8>, EncodeError> {
+    pub(super) fn encode(
+        &self,
+        metadata_version: i16,
+        mut out: Vec<u8>,
+    ) -> Result<Vec<u8>, EncodeError> {
         let api_key = PARTITION.api_key;
         let version = partition_version(metadata_version);
         out.clear();
@@ -190,9 +179,10 @@ fn write_list(out: &mut Vec<u8>, ids: &[i32]) -> Result<(), EncodeError> {
 
 #[cfg(test)]
 mod tests {
+    use krabka_format_formatter::records::kafka::metadata::encode;
+    use krabka_format_formatter::records::{LeaderRecoveryState, MetadataRecord, Partition};
+
     use super::*;
-    use crate::records::kafka::metadata::encode;
-    use crate::records::{LeaderRecoveryState, MetadataRecord, Partition};
 
     /// The schema-based encoder is the reference, because other tests compare it with Kafka.
     #[test]
