@@ -132,7 +132,7 @@ pub mod java {
 
     #[doc(hidden)]
     pub mod order {
-        pub use krabka_format_formatter::java::order::sorted;
+        pub use krabka_format_check::java::order::sorted;
     }
 
     /// Java's properties files (`java.util.Properties`): the reader, the writer, and the date

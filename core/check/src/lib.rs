@@ -58,6 +58,8 @@ pub mod discovery;
 pub mod image_table;
 #[doc(hidden)]
 pub mod images;
+#[doc(hidden)]
+pub mod java;
 mod kubernetes;
 mod mask;
 #[doc(hidden)]

@@ -57,3 +57,4 @@ pub mod repair;
 pub mod restore;
 #[doc(hidden)]
 pub mod startup;
+mod wording;

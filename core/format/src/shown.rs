@@ -95,13 +95,6 @@ pub fn counted(
     format!("{count} {}", noun(count, singular, plural))
 }
 
-/// Puts a noun with a regular plural before a list of numbers: `node 1`, or `nodes 1, 2`.
-#[doc(hidden)]
-pub fn with_noun(noun: &str, list: &str) -> String {
-    let ending = if list.contains(',') { "s" } else { "" };
-    format!("{noun}{ending} {list}")
-}
-
 /// Escapes texts, and separates them by commas.
 #[doc(hidden)]
 pub fn joined(texts: impl IntoIterator<Item: AsRef<str>>) -> String {

@@ -12,11 +12,12 @@ use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_disks::mask::masked;
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::filesystem::ErrorKind;
-use krabka_format_formatter::java::properties::{load_with_lines, loads_unchanged};
+use krabka_format_formatter::java::properties::load_with_lines;
 use zeroize::Zeroizing;
 
 use super::container::{Container, Variable};
 use super::translation::Translation;
+use crate::java::properties::loads_unchanged;
 use crate::properties::dialect::Dialect;
 use crate::properties::entry::Entry;
 use crate::properties::surroundings::JAVA_OPTIONS;

@@ -9,7 +9,6 @@ use krabka_format_disks::mask::value::hidden_suffix;
 use krabka_format_formatter::features::KafkaRelease;
 use krabka_format_formatter::format::Settings;
 use krabka_format_formatter::ids::NodeId;
-use krabka_format_formatter::java::order::sorted;
 use krabka_format_formatter::layout::Layout;
 
 use super::identity::{self, BROKER};
@@ -17,6 +16,7 @@ use super::keys::{
     BROKER_ID, CORDONED_LOG_DIRS, LOG_DIR, LOG_DIRS, METADATA_LOG_DIR, NODE_ID, ROLES,
 };
 use super::server_properties::ServerProperties;
+use crate::java::order::sorted;
 use crate::rule::declare_rules;
 
 declare_rules! {

@@ -5,11 +5,11 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::Consequence::Note;
 use krabka_format_formatter::diagnostics::{Finding, problems};
-use krabka_format_formatter::shown::with_noun;
 
 use super::{Quorum, join_ids};
 use crate::node::Replica;
 use crate::remedy::peers;
+use crate::wording::with_noun;
 
 problems! {
     brokers_without_disk(brokers: &str) => BrokerWithoutDisk,

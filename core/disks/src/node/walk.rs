@@ -1,9 +1,9 @@
 //! Steps through a segment as a Kafka node does (`FileLogInputStream`), to show where it would
 //! stop.
 //!
-//! Unlike the formatter's `log::read`, a walk trusts each length field, and decodes no records except transaction
-//! markers. A batch is *complete* if all its bytes are in the file. It is *valid* if its checksum,
-//! magic and offsets are also correct.
+//! Unlike the formatter's `log::read`, a walk trusts each length field, and decodes no records
+//! except transaction markers. A batch is *complete* if all its bytes are in the file. It is
+//! *valid* if its checksum, magic and offsets are also correct.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;

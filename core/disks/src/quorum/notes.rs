@@ -9,12 +9,13 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::format::{
     KeptTopic, LossCause, PartitionLoss, Remark, StrayTopic, UncleanElection,
 };
-use krabka_format_formatter::shown::{Shown, noun, with_noun};
+use krabka_format_formatter::shown::{Shown, noun};
 
 use crate::cluster::forecast::{KeptPartitions, RestoreForecast, Stray, StrayCause};
 use crate::cluster::join_ids;
 use crate::cluster::leaders::Loss;
 use crate::cluster::losses::LossGroup;
+use crate::wording::with_noun;
 
 /// The maximum number of notes of one kind. The JSON output has the full lists.
 const MAX_NOTES: usize = 200;

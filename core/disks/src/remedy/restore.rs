@@ -7,7 +7,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::{Action, Remedy};
-use krabka_format_formatter::shown::with_noun;
+
+use crate::wording::with_noun;
 
 /// The state of the disks of a node that gets a restored log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -66,12 +66,11 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::shown::with_noun;
-
 use crate::cluster::join_ids;
 use crate::node::NodeFiles;
 use crate::quorum::Circumstances;
 use crate::repair::Machine;
+use crate::wording::with_noun;
 
 pub use answer::{Answer, NextStep};
 

@@ -109,7 +109,9 @@ impl Finding {
     #[must_use]
     pub fn once_online(mut self) -> Self {
         self.consequence = self.consequence.min(Consequence::Degraded);
-        self.problem.text += ". This applies once the directory is online again";
+        self.problem
+            .text
+            .push_str(". This applies once the directory is online again");
         self.not_logged()
     }
 

@@ -34,7 +34,6 @@ pub use releases::{
     ConfigBehavior, FeatureFlag, KafkaRelease, NodeBehavior, Patches, ToolBehavior,
     ZeroCheckpointRecords,
 };
-#[doc(hidden)]
-pub use resolve::resolve_for_kafka;
+pub(crate) use resolve::resolve_for_kafka;
 pub use resolve::{FeatureSettings, QuorumKind, resolve};
 pub use target_kafka::{InvalidKafkaVersion, KafkaVersionError, TargetKafka};

@@ -5,8 +5,6 @@ pub mod base64;
 pub mod double;
 #[doc(hidden)]
 pub mod number;
-#[doc(hidden)]
-pub mod order;
 pub mod properties;
 #[doc(hidden)]
 pub mod text;

@@ -23,7 +23,7 @@ const MISSING_VALUES: [&str; 5] = ["null", "None", "undefined", "<nil>", "<no va
 
 /// The kind of value, which decides what characters may be intentional.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Field {
+pub(crate) enum Field {
     /// An id, a host, a user, or a part of an ACL.
     Name,
     Path,
@@ -34,7 +34,7 @@ pub enum Field {
 /// A probably unintended part of a value. Its text completes a sentence that begins with the
 /// value's name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
-pub enum Artifact {
+pub(crate) enum Artifact {
     #[display("looks like an unexpanded variable or template")]
     Template,
     #[display("stands for a missing value")]
@@ -48,7 +48,7 @@ pub enum Artifact {
 }
 
 /// Returns the first artifact in a value.
-pub fn find(text: &str, field: Field) -> Option<Artifact> {
+pub(crate) fn find(text: &str, field: Field) -> Option<Artifact> {
     let text = match field {
         Field::Password => Cow::Borrowed(text),
         Field::Name | Field::Path => reinterpret_as_utf8(text),

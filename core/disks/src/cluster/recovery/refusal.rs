@@ -3,10 +3,10 @@
 
 use alloc::string::String;
 
-use krabka_format_formatter::shown::with_noun;
 use krabka_format_formatter::voters::VoterSetError;
 
 use crate::cluster::restore_safety::UnsafeRestore;
+use crate::wording::with_noun;
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum PlanRefusal {

@@ -11,7 +11,6 @@ use krabka_format_formatter::filesystem::{
 use krabka_format_formatter::format::{Quorum as Requested, Request};
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::layout::{Layout, METADATA_PARTITION};
-use krabka_format_formatter::shown::with_noun;
 use krabka_format_formatter::voters::VoterSet;
 use sha2::{Digest as _, Sha256};
 
@@ -26,6 +25,7 @@ use crate::node::{Holdings, NodeFiles, ReplayedPrefix, Replica, Replicas};
 use crate::restore::new_log::copied::{chosen_files, metadata_version};
 use crate::restore::new_log::error::RestoreRefusal;
 use crate::restore::new_log::segment::{self, Purpose, Segment};
+use crate::wording::with_noun;
 
 /// A log that is ready to be staged.
 #[derive(Debug)]

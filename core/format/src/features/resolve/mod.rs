@@ -100,8 +100,7 @@ pub fn resolve(
 }
 
 /// Resolves the settings for nodes of Apache Kafka.
-#[doc(hidden)]
-pub fn resolve_for_kafka(
+pub(crate) fn resolve_for_kafka(
     settings: &FeatureSettings,
     quorum: QuorumKind,
 ) -> Result<FinalizedFeatures, FeatureError> {

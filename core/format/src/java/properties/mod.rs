@@ -6,8 +6,6 @@ mod reader;
 mod writer;
 
 pub use date::{LAST_SECOND, java_date};
-#[doc(hidden)]
-pub use reader::loads_unchanged;
 pub use reader::{PropertiesError, load, load_with_lines};
 pub use writer::store;
 #[doc(hidden)]

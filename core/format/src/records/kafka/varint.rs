@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 use super::message::FieldError;
 
 /// Writes an unsigned 32-bit integer, 1 to 5 bytes.
+#[inline]
 pub fn write_unsigned(out: &mut Vec<u8>, value: u32) {
     write_bits(out, u64::from(value));
 }

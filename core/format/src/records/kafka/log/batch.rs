@@ -24,6 +24,7 @@ pub struct BatchPrefix {
 
 impl BatchPrefix {
     #[doc(hidden)]
+    #[inline]
     pub fn read(bytes: &[u8]) -> Result<Self, FieldError> {
         let mut reader = Reader::new(bytes);
         Ok(Self {
@@ -37,6 +38,7 @@ impl BatchPrefix {
     }
 
     /// Returns the size of the whole batch, or `None` if its length is too small.
+    #[inline]
     pub fn size(&self) -> Option<u64> {
         let length = u64::try_from(self.length).ok()?;
         (self.length >= MIN_LENGTH).then(|| length.saturating_add(to_u64(PREFIX_LENGTH)))

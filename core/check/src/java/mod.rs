@@ -1,0 +1,5 @@
+//! The rules of Java that only configurations depend on. The others are in
+//! [`krabka_format_formatter::java`].
+
+pub mod order;
+pub(crate) mod properties;
