@@ -7,7 +7,7 @@
 
 CARGO ?= cargo
 # The latest release.
-RELEASED := 37354a14
+RELEASED := ccbd76de
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 # Another choice of packages would give the dependencies other features, and compile them again.
 SHARED := --locked --workspace

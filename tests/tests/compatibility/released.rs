@@ -1,7 +1,7 @@
 //! Tests that this version accepts the log directories that earlier releases wrote, and the command
 //! lines that wrote them.
 
-use krabka_format_tests::command_line::{CLUSTER, run_line};
+use krabka_format_tests::command_line::run_line;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::schema::assert_valid;
@@ -9,7 +9,7 @@ use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
 /// Each archive in `tests/data/released`, with the number of formats in its `runs.tsv`.
-const ARCHIVES: [(&str, usize); 7] = [
+const ARCHIVES: [(&str, usize); 8] = [
     ("directories", 13),
     ("838b5b4f", 8),
     ("e6c78285", 8),
@@ -17,6 +17,7 @@ const ARCHIVES: [(&str, usize); 7] = [
     ("e69b76dc", 9),
     ("bb833c8b", 11),
     ("37354a14", 12),
+    ("ccbd76de", 13),
 ];
 
 pub(crate) fn cases(mut suite: Suite) -> Suite {
@@ -55,7 +56,7 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
 }
 
 fn assert_partition_repairs(context: &Context, state: &str, results: &[&str]) {
-    for release in ["e69b76dc", "bb833c8b", "37354a14"] {
+    for release in ["e69b76dc", "bb833c8b", "37354a14", "ccbd76de"] {
         assert_partition_repair(context, release, state, results);
         shell("rm -rf ./*", context.dir());
     }
@@ -159,7 +160,10 @@ fn assert_node_is_accepted(context: &Context, name: &str, line: &str) {
     );
 
     let info = run_json("info", &format!("info {directories}"), 0);
-    assert_eq!(info["directories"][1]["clusterId"], CLUSTER, "{name}");
+    let words = line.split([' ', '=']);
+    let cluster = words.skip_while(|word| *word != "--cluster-id").nth(1);
+    let cluster = cluster.expect("the line has a cluster id");
+    assert_eq!(info["directories"][1]["clusterId"], cluster, "{name}");
     assert_eq!(info["metadata"]["users"], json!(["ops (SCRAM-SHA-256)"]));
     let host = &info["metadata"]["voters"][0]["endpoint"]["host"];
     assert_eq!(host == "c1", line.contains("c1:9093"), "{name}");

@@ -50,6 +50,7 @@ fn released_kits_are_applied_verified_and_finished() {
     finish_kit_of("bb833c8b", "");
     // From this release on, the script turns unclean elections back on only if it is asked to.
     finish_kit_of("37354a14", "--release-all");
+    finish_kit_of("ccbd76de", "--release-all");
 }
 
 fn finish_kit_of(release: &str, script_flags: &str) {
