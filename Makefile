@@ -2,6 +2,7 @@
 
 .PHONY: help run unit test lint build
 .PHONY: test-tools test-programs test-kafka test-krabka test-nodes test-platforms check-compatible advisories
+.PHONY: rehearsal-programs test-packages
 .PHONY: init-container npm image deb wheel
 .PHONY: dist check-dist check-release wasm bench size fuzz reference troubleshooting
 
@@ -32,6 +33,7 @@ Against the real thing:
   make test-nodes         run the long tables of real nodes, or one SUITE=…
   make test-platforms     run deploy/ under systemd, Kubernetes and Compose, in qemu; needs root
   make test-krabka        read the written records with krabka's own crates
+  make test-packages      pack the debug programs as `make dist` does, and try each package; needs root
   make check-compatible   check that programs for earlier releases still work
 
 One user's files, into dist/:
@@ -113,6 +115,21 @@ test-platforms:
 test-krabka:
 	RUSTC_WORKSPACE_WRAPPER=clippy-driver $(CARGO) test --manifest-path tests/krabka/Cargo.toml \
 		--locked --ignore-rust-version --target-dir $(TARGET)/krabka
+
+# The rehearsal gets copies, since another run of cargo may replace the originals. It packs them faster
+# without their symbols.
+REHEARSAL := $(TARGET)/rehearsal
+rehearsal-programs:
+	@$(WASM_TARGET)
+	@scripts/rust-target wasm32-wasip2
+	$(CARGO) build --profile test $(SHARED) $(PROGRAMS)
+	$(CARGO) build --profile test $(SHARED) --example papers
+	install -D --strip -t $(REHEARSAL)/programs $(addprefix $(TARGET)/debug/,krabka-format kafka-storage examples/papers)
+	cp $(TARGET)/guest/wasm32-wasip1/wasm-dev/krabka-format-guest.wasm $(REHEARSAL)/programs
+	echo 'fn main() {}' | rustc - --target wasm32-wasip2 -C strip=symbols -o $(REHEARSAL)/programs/empty-component.wasm
+
+test-packages: rehearsal-programs
+	packaging/rehearse $(REHEARSAL)
 
 check-compatible:
 	@$(WASM_TARGET)

@@ -5,6 +5,9 @@
 # The same commit gives the same files on the same system. On another system, the binaries may
 # differ, because they contain its C library. The files contain no path of this machine, and all
 # their time stamps are the time of the commit.
+#
+# packaging/rehearse sets KRABKA_FORMAT_REHEARSAL to its folder. Then the programs come from there
+# instead of from cargo, and the files go there instead of into dist/.
 
 # shellcheck disable=SC2034 # The parts use the variables.
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit
@@ -18,10 +21,16 @@ architectures=("$@")
 
 version=$(sed -n 's/^version = "\(.*\)"/\1/p' Cargo.toml | head -n 1)
 readonly name=krabka-format-$version
-readonly manual=target/dist/manual papers=target/dist/papers licences=target/dist/licences
+readonly rehearsal=${KRABKA_FORMAT_REHEARSAL-}
+if [[ $rehearsal ]]; then
+    readonly out=$rehearsal/files work=$rehearsal/work
+else
+    readonly out=dist work=target/dist
+fi
+readonly manual=$work/manual papers=$work/papers licences=$work/licences
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct)}
 export SOURCE_DATE_EPOCH
-mkdir -p dist
+mkdir -p "$out"
 
 say() { printf 'dist: %s\n' "$*" >&2; }
 
@@ -45,7 +54,11 @@ report() {
 }
 
 # binary ARCHITECTURE [NAME]
-binary() { echo "target/dist/$1-unknown-linux-gnu/dist/${2:-krabka-format}"; }
+binary() {
+    local folder=target/dist/$1-unknown-linux-gnu/dist
+    [[ ! $rehearsal ]] || folder=$rehearsal/programs
+    echo "$folder/${2:-krabka-format}"
+}
 
 # encoded FLAG…: prints the flags for CARGO_ENCODED_RUSTFLAGS, which allows blanks in paths.
 encoded() {
@@ -65,6 +78,7 @@ build_binaries() {
     scripts/rust-target wasm32-wasip1
     for architecture in "${architectures[@]}"; do
         scripts/rust-target "$architecture-unknown-linux-gnu"
+        [[ ! $rehearsal ]] || continue
         # A container may have no /dev, so random bytes have to come from the system call getrandom.
         CARGO_TARGET_AARCH64_UNKNOWN_LINUX_GNU_LINKER=aarch64-linux-gnu-gcc \
             CARGO_TARGET_X86_64_UNKNOWN_LINUX_GNU_LINKER=x86_64-linux-gnu-gcc \
@@ -94,8 +108,10 @@ collect_licences() {
 
 # Writes the man pages and the completions.
 write_papers() {
+    local writer=(cargo run --quiet --locked --no-default-features --example papers --target-dir target/dist --)
+    [[ ! $rehearsal ]] || writer=("$rehearsal/programs/papers")
     rm -rf "$papers"
-    cargo run --quiet --locked --no-default-features --example papers --target-dir target/dist -- "$papers"
+    "${writer[@]}" "$papers"
     cat >>"$papers/krabka-format.1" <<'MAN'
 .SH FILES
 Paths that begin with docs/ refer to the manual, whose index is docs/README.md.
@@ -118,7 +134,7 @@ stand_in() {
 
 # image SUFFIX PATH_IN_IMAGE PLATFORM=PROGRAM… [OPTION…]: writes the image krabka-formatSUFFIX:VERSION.
 image() {
-    rm -rf target/dist/image
-    packaging/oci-image target/dist/image "$licences" "krabka-format$1:$version" "${@:2}"
-    pack target/dist/image . >"dist/$name$1-image.tar"
+    rm -rf "$work/image"
+    packaging/oci-image "$work/image" "$licences" "krabka-format$1:$version" "${@:2}"
+    pack "$work/image" . >"$out/$name$1-image.tar"
 }
