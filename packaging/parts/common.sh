@@ -23,9 +23,10 @@ version=$(sed -n 's/^version = "\(.*\)"/\1/p' Cargo.toml | head -n 1)
 readonly name=krabka-format-$version
 readonly rehearsal=${KRABKA_FORMAT_REHEARSAL-}
 if [[ $rehearsal ]]; then
-    readonly out=$rehearsal/files work=$rehearsal/work
+    # The debug programs are large, and at the usual levels their compression would take most of the time.
+    readonly out=$rehearsal/files work=$rehearsal/work gzip_level=1 xz_level=0
 else
-    readonly out=dist work=target/dist
+    readonly out=dist work=target/dist gzip_level=9 xz_level=6
 fi
 readonly manual=$work/manual papers=$work/papers licences=$work/licences
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct)}
@@ -135,6 +136,6 @@ stand_in() {
 # image SUFFIX PATH_IN_IMAGE PLATFORM=PROGRAM… [OPTION…]: writes the image krabka-formatSUFFIX:VERSION.
 image() {
     rm -rf "$work/image"
-    packaging/oci-image "$work/image" "$licences" "krabka-format$1:$version" "${@:2}"
+    packaging/oci-image "$work/image" "$licences" "krabka-format$1:$version" "${@:2}" --gzip-level "$gzip_level"
     pack "$work/image" . >"$out/$name$1-image.tar"
 }
