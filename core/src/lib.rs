@@ -59,13 +59,13 @@ pub mod doctor {
 /// Reads a metadata log offline, prints the lines of `kafka-dump-log --cluster-metadata-decoder`,
 /// and reports the faults in the log.
 pub mod dump {
-    #[doc(hidden)]
-    pub use krabka_format_disks::dump::parse_zoned_time;
     pub use krabka_format_disks::dump::{
         CONTROL_TYPES, Contents, Diagnosis, Dump, Extent, FileState, Filter, Findings, Form,
         GivenTime, LeftOut, NotRead, Options, Output, State, Verdict, Verified, VerifiedFile, Wait,
         parse_time, reads_directory, reads_file, sort_paths,
     };
+    #[doc(hidden)]
+    pub use krabka_format_formatter::date_time::parse_zoned_time;
     pub use krabka_format_formatter::records::kafka::log::{Log, Unread};
 }
 

@@ -36,7 +36,6 @@ extern crate std;
 mod cluster;
 #[doc(hidden)]
 pub mod config_finding;
-mod date_time;
 #[doc(hidden)]
 pub mod definitions;
 mod diagnostics;

@@ -70,6 +70,8 @@ mod code;
 #[cfg(feature = "conformance")]
 pub mod conformance;
 #[doc(hidden)]
+pub mod date_time;
+#[doc(hidden)]
 pub mod diagnostics;
 mod error;
 mod exit_code;

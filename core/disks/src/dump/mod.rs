@@ -24,8 +24,6 @@ use krabka_format_formatter::filesystem::{Directory, Fault, Filesystem, FsError,
 
 use crate::metadata_log::{Purpose, Scan, Sink, Totals};
 
-pub(crate) use crate::date_time::IsoTime;
-pub use crate::date_time::{parse_time, parse_zoned_time};
 pub use crate::metadata_log::content::CONTROL_TYPES;
 pub use crate::metadata_log::left_out::LeftOut;
 pub use crate::metadata_log::order::{reads_file, sort_paths};
@@ -33,6 +31,8 @@ pub use crate::metadata_log::output::{Both, Diagnosis, Output};
 pub use crate::metadata_log::scan::Wait;
 pub use crate::metadata_log::verdict::{Contents, Extent, Findings, NotRead, State, Verdict};
 pub use filter::{Filter, GivenTime};
+pub(crate) use krabka_format_formatter::date_time::IsoTime;
+pub use krabka_format_formatter::date_time::parse_time;
 pub use options::{Form, Options, reads_directory};
 pub use verified::{FileState, Verified, VerifiedFile};
 

@@ -1,7 +1,7 @@
 //! Parses `--found-until`, the deadline for bootstrapping a cluster, and `--replaced-nodes`, for
 //! both `krabka-format` and `kafka-storage`.
 
-use krabka_format_disks::dump::parse_zoned_time;
+use krabka_format_formatter::date_time::parse_zoned_time;
 use krabka_format_formatter::format::{ConfiguredRole, QuorumSettings, Settings};
 use krabka_format_formatter::ids::NodeId;
 

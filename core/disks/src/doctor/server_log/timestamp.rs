@@ -3,7 +3,7 @@
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::date_time::parse_zoned_nanoseconds;
+use krabka_format_formatter::date_time::parse_zoned_nanoseconds;
 
 const NANOSECONDS_PER_SECOND: i128 = 1_000_000_000;
 

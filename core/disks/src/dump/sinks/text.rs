@@ -15,11 +15,11 @@ use krabka_format_formatter::records::kafka::metadata;
 use krabka_format_formatter::shown::Shown;
 
 use super::{bootstrap, payload};
-use crate::date_time::IsoTime;
 use crate::dump::options::Options;
 use crate::metadata_log::content::Content;
 use crate::metadata_log::file_name::{FileKind, file_name};
 use crate::metadata_log::{Event, Payload, Report, Sink};
+use krabka_format_formatter::date_time::IsoTime;
 
 /// The text before a metadata record.
 const PAYLOAD: &str = " payload: {";

@@ -3,15 +3,16 @@
 use alloc::vec::Vec;
 use core::fmt;
 
-use krabka_format_formatter::java::number::parse_digits;
 use time::{Date, Duration, Month, UtcDateTime};
+
+use crate::java::number::parse_digits;
 
 const NANOSECONDS_PER_MS: i128 = 1_000_000;
 
 /// A time in milliseconds, printed in the format of RFC 3339. Outside the years 1970 to 9999, the
 /// number of milliseconds is printed.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct IsoTime(pub(crate) i64);
+pub struct IsoTime(pub i64);
 
 impl fmt::Display for IsoTime {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -27,20 +28,23 @@ impl fmt::Display for IsoTime {
 
 /// The format in which a time was written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Spelling {
+pub enum Spelling {
+    /// Milliseconds since the epoch.
     Number,
+    /// A date alone.
     Date,
+    /// A date and a time.
     WithoutZone,
+    /// A date, a time and a zone.
     WithZone,
 }
 
 /// Parses a time: milliseconds since the epoch, RFC 3339, or the form of Kafka's own logs. The
-/// seconds, the zone or all but the date may be left out. Without a zone, the time is UTC:
-/// [`GivenTime`](crate::dump::GivenTime) has a note for this. A fraction of a second is cut to
-/// milliseconds.
+/// seconds, the zone or all but the date may be left out. Without a zone, the time is UTC. A
+/// fraction of a second is cut to milliseconds.
 ///
 /// ```
-/// use krabka_format_disks::dump::parse_time;
+/// use krabka_format_formatter::date_time::parse_time;
 ///
 /// assert_eq!(parse_time("1764460800000"), Some(1_764_460_800_000));
 /// assert_eq!(parse_time("2025-11-30T00:00:00Z"), Some(1_764_460_800_000));
@@ -53,14 +57,13 @@ pub fn parse_time(text: &str) -> Option<i64> {
 }
 
 /// Parses a time as [`parse_time`] does, but only one that names its zone.
-#[doc(hidden)]
 pub fn parse_zoned_time(text: &str) -> Option<i64> {
     let (ms, spelling) = parse_spelled(text)?;
     (spelling == Spelling::WithZone).then_some(ms)
 }
 
 /// Parses a time as [`parse_time`] does, and also returns how it is written.
-pub(crate) fn parse_spelled(text: &str) -> Option<(i64, Spelling)> {
+pub fn parse_spelled(text: &str) -> Option<(i64, Spelling)> {
     let text = text.trim();
     if let Some(ms) = parse_digits(text) {
         return Some((ms, Spelling::Number));
@@ -73,7 +76,7 @@ pub(crate) fn parse_spelled(text: &str) -> Option<(i64, Spelling)> {
 }
 
 /// Parses a time with its zone into nanoseconds since the epoch.
-pub(crate) fn parse_zoned_nanoseconds(text: &str) -> Option<i128> {
+pub fn parse_zoned_nanoseconds(text: &str) -> Option<i128> {
     let (since_epoch, spelling) = parse_calendar_time(text)?;
     (spelling == Spelling::WithZone).then(|| since_epoch.whole_nanoseconds())
 }
