@@ -46,9 +46,7 @@ mod windows_path;
 
 pub use dialect::Dialect;
 pub use entry::Entry;
-pub use format::{
-    Chosen, Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds, check_newer_kafka,
-};
+pub use format::{Chosen, Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
 pub use line_findings::{RefusedLine, ValueNote};
 pub use node::NodeConfig;
 /// The name of [`ParsedConfig`] before 0.3.0.

@@ -8,6 +8,7 @@
 // | `request` | the settings, checked against each other |
 // | `deferred` | the invalid values that a rerun does not need |
 // | `bootstrap_deadline` | `--found-until` and `--replaced-nodes` |
+// | `newer_kafka` | the rule for a Kafka that is newer than this program knows |
 // | `caller_records` | the bootstrap records that a library caller supplies |
 // | `plan` | the steps of a run, as a value |
 // | `notes` | the notes and warnings that a run prints besides its result |
@@ -23,6 +24,7 @@ mod caller_records;
 mod deferred;
 mod error;
 mod host_check;
+mod newer_kafka;
 mod notes;
 mod options;
 mod plan;

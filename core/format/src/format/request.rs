@@ -265,7 +265,7 @@ impl Settings {
     }
 
     /// Parses the voters. In place of an invalid list, a rerun continues without voters.
-    fn check_quorum(&self, deferred: &mut Deferred) -> Result<Quorum, FormatError> {
+    pub(super) fn check_quorum(&self, deferred: &mut Deferred) -> Result<Quorum, FormatError> {
         let listener_name = self.listener_name();
         let voters = match &self.quorum {
             QuorumSettings::Static => return Ok(Quorum::Static),
@@ -641,43 +641,6 @@ impl Request {
             credentials,
             acls,
         })
-    }
-
-    /// Refuses to bootstrap a cluster whose Kafka is newer than this program, unless a
-    /// metadata.version is given. A node that only joins passes: its bootstrap records are never
-    /// used.
-    ///
-    /// # Errors
-    /// [`FormatError::NewerKafka`].
-    #[doc(hidden)]
-    pub fn check_newer_kafka(&self) -> Result<(), FormatError> {
-        let is_voter = match self.quorum {
-            Quorum::Static | Quorum::Standalone(_) => true,
-            Quorum::InitialControllers(_) => self.listed_voter().is_some(),
-            Quorum::NoInitialControllers => false,
-        };
-        let may_bootstrap = match self.role {
-            ConfiguredRole::Unknown => is_voter,
-            ConfiguredRole::Broker => false,
-            ConfiguredRole::StaticVoter => true,
-        };
-        if self.has_defaults_of_older_kafka() && may_bootstrap {
-            return Err(FormatError::NewerKafka);
-        }
-        Ok(())
-    }
-
-    /// Returns whether a `meta.properties` of a newer Kafka counts as formatted.
-    pub(super) fn accepts_newer_kafka(&self) -> bool {
-        self.layout == Layout::Kafka
-            && self.ignore_formatted
-            && self.kafka_support != KafkaSupport::Known
-    }
-
-    /// Returns whether the feature levels are the defaults of an older Kafka than the node runs.
-    pub(super) fn has_defaults_of_older_kafka(&self) -> bool {
-        self.kafka_support == KafkaSupport::Newer
-            && !self.requested_features.contains(&Feature::MetadataVersion)
     }
 
     /// Returns the text with which a new node stores a cluster id. krabka's layout uses the

@@ -7,7 +7,6 @@ use std::ffi::OsStr;
 use std::mem;
 
 use clap::{ArgMatches, FromArgMatches as _};
-use krabka_format_check::properties::{Refusal, check_newer_kafka};
 use krabka_format_disks::restore::legacy::Restore;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::features::KafkaRelease;
@@ -20,8 +19,8 @@ use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::shown::Shown;
 
 use super::arguments::{Arguments, NegativeNumber, parse_warning};
-use super::found_until;
 use super::secret::SecretText;
+use super::{found_until, kafka_version};
 use crate::commands::directories::{log_directories, metadata_log_directory};
 use crate::form::Inputs;
 use crate::secret_arguments::check_split_credential;
@@ -137,14 +136,19 @@ impl FormatInvocation {
 
     /// Applies the version before the other checks, so that its errors are errors of usage.
     fn apply_kafka_version(&mut self) -> Result<(), Usage> {
-        let usage = |refusal: Refusal| Usage::new(refusal.text);
-        let has_deadline = self.options.found_until_ms.is_some();
-        let checked = match self.settings.apply_kafka_version() {
-            Ok(()) => check_newer_kafka(&self.settings, has_deadline),
-            Err(error) if error.is_only_for_bootstrap() => Err(error.into()),
-            Err(error) => return Err(usage(error.into())),
-        };
-        self.defer(checked.map_err(usage), NeededFor::Bootstrap)?;
+        if let Err(error) = self.settings.apply_kafka_version() {
+            let usage = Usage::new(kafka_version::message(&error));
+            if !error.is_only_for_bootstrap() {
+                return Err(usage);
+            }
+            self.defer(Err::<(), _>(usage), NeededFor::Bootstrap)?;
+        }
+        // A rerun, or a run after the deadline, may write no feature levels. The plan applies the
+        // rule to those runs, once the directories are read.
+        if !self.settings.ignore_formatted && self.options.found_until_ms.is_none() {
+            let checked = self.settings.check_newer_kafka();
+            checked.map_err(|error| Usage::new(error.to_string()))?;
+        }
         Ok(())
     }
 

@@ -5,6 +5,7 @@ pub(crate) mod drop_in_options;
 mod found_until;
 mod help;
 mod invocation;
+mod kafka_version;
 mod prepare;
 mod rerun;
 mod secret;

@@ -2,28 +2,29 @@
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::features::{Feature, FinalizedFeatures, KafkaVersionError};
-use krabka_format_formatter::format::{KafkaSupport, QuorumSettings, Remark, Settings};
+use krabka_format_formatter::features::{FinalizedFeatures, KafkaVersionError};
+use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::shown::Refused;
-use krabka_format_formatter::voters::{ListenerName, parse_initial_controllers};
 
 use super::levels::several_directories;
 use super::settings::cluster_id_malformed;
 use crate::properties::dialect::Dialect;
 use crate::properties::node::NodeConfig;
 use crate::properties::refusal::Refusal;
-use crate::properties::release::newer_kafka_advice;
 use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
-    fn version_later(advice: Detail<'_>) {
+    #[expect(
+        dead_code,
+        reason = "the formatter decides and words this error; `--ignore` and `explain` accept the name"
+    )]
+    fn version_later() {
         name: "command/version-later",
         code: Usage,
         severity: Error,
-        message: "this krabka-format release does not know the feature levels of the version in \
-                  --kafka-version.",
-        help: "{advice}",
-        advice: "Upgrade krabka-format, or format with Kafka's own tool.",
+        message: "The node's Kafka is newer than this program knows.",
+        advice: "To bootstrap a cluster, pass --release-version with a known version, and raise \
+                 the feature levels with kafka-features once the cluster runs.",
     }
 
     fn version_not_installed(named: &str, installed: StaticText, level: Detail<'_>) {
@@ -61,35 +62,6 @@ impl From<KafkaVersionError> for Refusal {
             }
             other => Self::new(Code::Usage, other),
         }
-    }
-}
-
-/// Refuses early what the planner would refuse: to bootstrap a cluster of a Kafka that is newer than
-/// this program. `has_deadline` is true with `--found-until`.
-pub fn check_newer_kafka(settings: &Settings, has_deadline: bool) -> Result<(), Refusal> {
-    // A rerun, or a run after the deadline, may write no feature levels. The planner decides those
-    // cases, once it has read the disks.
-    let always_bootstraps = !settings.ignore_formatted && !has_deadline;
-    let asked = settings.features.asked();
-    let needs_defaults = always_bootstraps && !asked.contains(&Feature::MetadataVersion);
-    if settings.kafka_support == KafkaSupport::Newer
-        && needs_defaults
-        && is_initial_controller(settings)
-    {
-        return Err(version_later(&newer_kafka_advice()).into());
-    }
-    Ok(())
-}
-
-/// Without a quorum flag, the node may be a voter of a static quorum.
-fn is_initial_controller(settings: &Settings) -> bool {
-    match &settings.quorum {
-        QuorumSettings::NoInitialControllers => false,
-        QuorumSettings::InitialControllers(list) => {
-            let voters = parse_initial_controllers(list, &ListenerName::default());
-            voters.map_or(true, |voters| voters.get(settings.node_id.get()).is_some())
-        }
-        _ => true,
     }
 }
 

@@ -9,5 +9,4 @@ pub(crate) mod settings;
 mod tests;
 
 pub use command::{Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
-pub use kafka_version::check_newer_kafka;
 pub use settings::Chosen;
