@@ -1,4 +1,4 @@
-// Drives and backslashes. wasi-cli/src/guest/windows_path.rs is the program's side of this.
+// Drives and backslashes. wasi-cli/format/src/guest/windows_path.rs is the program's side of this.
 
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';

@@ -4,6 +4,10 @@ use clap::error::ErrorKind;
 use clap::parser::ValueSource;
 use clap::{ArgMatches, Command, FromArgMatches as _, Subcommand};
 use krabka_format_check::registry::RuleExplanation;
+use krabka_format_command::form::Inputs;
+use krabka_format_command::format::{self, ParsedFormat};
+use krabka_format_command::names;
+use krabka_format_command::usage::{Usage, overview};
 use krabka_format_formatter::Code;
 
 use crate::commands::check::CheckInvocation;
@@ -14,7 +18,7 @@ use crate::commands::explain::{ExplainArguments, Subject};
 use crate::commands::features::{
     FeatureDependenciesArguments, FeatureQuestion, VersionMappingArguments,
 };
-use crate::commands::format::{self, FormatInvocation};
+use crate::commands::format::FormatInvocation;
 use crate::commands::info::{InfoArguments, InfoInvocation};
 use crate::commands::initial_controllers::InitialControllersInvocation;
 use crate::commands::query::{JsonQuery, Query};
@@ -23,11 +27,8 @@ use crate::commands::random_uuid::RandomUuidArguments;
 use crate::commands::repair::{RepairArguments, RepairInvocation};
 use crate::commands::restore::{RestoreArguments, RestoreInvocation};
 use crate::commands::restore_from;
-use crate::console::fitted_to_terminal;
-use crate::form::Inputs;
 use crate::kafka_storage::Delegated;
-use crate::names;
-use crate::usage::{Usage, overview};
+use crate::terminal::{fitted_to_terminal, is_known_terminal};
 
 // The commands other than `format`, in the order of the help. clap would print a doc comment.
 #[derive(Subcommand)]
@@ -70,8 +71,17 @@ fn help_only_commands() -> [Command; 2] {
 /// Builds the whole command line: the flags of `format` at the top level, and the
 /// subcommands. With a subcommand, no flag of `format` is required.
 pub fn command() -> Command {
-    OtherCommand::augment_subcommands(restore_from::with_flags(format::command()))
-        .subcommands(help_only_commands())
+    OtherCommand::augment_subcommands(format_command()).subcommands(help_only_commands())
+}
+
+/// Builds the top level of the command line, without the subcommands.
+fn format_command() -> Command {
+    let command = restore_from::with_flags(format::command());
+    if is_known_terminal(&std::io::stdout()) {
+        command
+    } else {
+        command.term_width(format::PIPE_HELP_WIDTH)
+    }
 }
 
 /// One invocation of the program.
@@ -184,7 +194,9 @@ impl Typed {
             Err(usage) => {
                 let rerun = format::parse_without_invalid_values(inputs);
                 return Ok(Self {
-                    invocation: Invocation::Format(Box::new(rerun.ok_or_else(|| styled(usage))?)),
+                    invocation: Invocation::Format(Box::new(FormatInvocation::new(
+                        rerun.ok_or_else(|| styled(usage))?,
+                    ))),
                     sandbox: inputs.has("--sandbox"),
                 });
             }
@@ -203,7 +215,7 @@ impl Typed {
 fn matches(inputs: &Inputs) -> Result<ArgMatches, Usage> {
     let parse_with = |command| format::matches(command, restore_from::with_flags, inputs);
     if !format::may_name_another_command(inputs)
-        && let Ok(matches) = parse_with(restore_from::with_flags(format::command()))
+        && let Ok(matches) = parse_with(format_command())
     {
         return Ok(matches);
     }
@@ -213,7 +225,7 @@ fn matches(inputs: &Inputs) -> Result<ArgMatches, Usage> {
 
 fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage> {
     let Some(name) = matches.subcommand_name() else {
-        let mut invocation = FormatInvocation::new(matches, inputs)?;
+        let mut invocation = FormatInvocation::new(ParsedFormat::new(matches, inputs)?);
         restore_from::apply_flags(&mut invocation, matches, inputs)?;
         return Ok(Invocation::Format(Box::new(invocation)));
     };
@@ -346,6 +358,42 @@ mod tests {
                 let parsed = format::parse(&inputs);
                 assert!(matches!(parsed, Ok(None)), "{words:?}: {parsed:?}");
             }
+        }
+    }
+
+    fn usage_error(line: &str) -> String {
+        let words = std::iter::once("krabka-format").chain(line.split(' '));
+        let inputs = Inputs {
+            arguments: words.map(Into::into).collect(),
+            ..Inputs::default()
+        };
+        Invocation::parse(&inputs).unwrap_err().text
+    }
+
+    #[test]
+    fn hidden_flags_are_not_suggested() {
+        for line in [
+            "--kafka-layou",
+            "format --kafka-lay",
+            "--restore",
+            "--surviv",
+            "--earlier",
+        ] {
+            let text = usage_error(line);
+            assert!(text.starts_with("unexpected argument"), "{text}");
+            assert!(!text.contains("tip:"), "{text}");
+        }
+    }
+
+    #[test]
+    fn visible_flags_are_suggested() {
+        for (line, flag) in [
+            ("--standalon", "'--standalone'"),
+            ("quorum --earlier", "'--earlier-restores'"),
+            ("restore plan kit --earlier", "'--earlier-restores'"),
+        ] {
+            let text = usage_error(line);
+            assert!(text.contains(flag), "{text}");
         }
     }
 }

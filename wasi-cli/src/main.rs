@@ -1,15 +1,13 @@
 //! The guest: `krabka-format` under WASI. It can access only the
 //! directories that the runtime preopened.
 
-mod guest;
+use krabka_format_cli::ProcessStreams;
+use krabka_format_command::guest;
 
 fn main() -> std::process::ExitCode {
-    // Only this guest runs in the sandbox, whose host describes the terminal.
-    guest::main(|inputs, form, _| {
-        krabka_format_cli::run(
-            inputs,
-            form,
-            &mut krabka_format_cli::ProcessStreams::with_terminal_layout(),
-        )
+    guest::main(env!("CARGO_BIN_NAME"), |inputs, form| {
+        // Only this guest runs in the sandbox, whose host describes the terminal.
+        let mut console = ProcessStreams::with_terminal_layout();
+        krabka_format_cli::run(inputs, form, &mut console)
     })
 }

@@ -3,9 +3,8 @@
 use std::ffi::OsString;
 
 use clap::ArgMatches;
+use krabka_format_command::form::Form;
 use krabka_format_formatter::filesystem::{Directory, EntryKind, join};
-
-use crate::form::Form;
 
 /// The maximum number of files that are listed in a folder. `quorum` has a much lower limit.
 const MAX_REPORTS: usize = 1000;

@@ -1,20 +1,19 @@
 //! The entry points: parse a command line, execute its command, and return the exit code.
 
-use std::ffi::OsString;
-
+use krabka_format_command::console::{Console, Styled};
+use krabka_format_command::exit::{Ended, print_usage};
+use krabka_format_command::form::{Form, Inputs};
+use krabka_format_command::format;
+use krabka_format_command::usage::Usage;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::records::MetadataRecord;
 
 use crate::command_line::resolve_path_arguments;
 use crate::commands::{
-    check, doctor, dump, explain, features, format, info, quorum, random_uuid, repair, restore,
+    check, doctor, dump, explain, features, info, quorum, random_uuid, repair, restore,
     restore_from,
 };
-use crate::console::{Console, Styled};
-use crate::exit::{Ended, print_usage};
-use crate::form::{Form, Inputs};
 use crate::invocation::Invocation;
-use crate::usage::Usage;
 
 /// Runs the program, and returns its exit code.
 pub fn run(inputs: &Inputs, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
@@ -29,25 +28,6 @@ pub fn run(inputs: &Inputs, form: &mut dyn Form, console: &mut dyn Console) -> E
     }
 }
 
-/// Runs the program that only formats, and returns its exit code. A program that calls only this
-/// function contains no other command.
-#[doc(hidden)]
-pub fn run_init(inputs: &Inputs, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
-    let console = &mut Styled::new(console, inputs.has("--codes"));
-    let restores = |word: &OsString| word.as_encoded_bytes().starts_with(b"--restore-from");
-    let usage = match format::parse(inputs) {
-        Ok(Some(invocation)) => {
-            return format::run(&invocation, Vec::new(), form, console).exit_code;
-        }
-        Err(usage) if !inputs.arguments.iter().any(restores) => usage,
-        Ok(None) | Err(_) => Usage::new(
-            "this program only formats: for other commands and --restore-from, use the .wasm \
-             without -init in its name",
-        ),
-    };
-    print_usage(&usage.with_output_flags(inputs), console)
-}
-
 /// Executes an invocation. A run that formats also writes `records`, such as restored topics
 /// and their partitions. They come after the feature levels and before the credentials.
 pub fn execute(
@@ -58,7 +38,7 @@ pub fn execute(
 ) -> Ended {
     match invocation {
         Invocation::Format(invocation) => match &invocation.restore {
-            None => format::run(invocation, records, form, console),
+            None => format::run(&invocation.parsed(), records, form, console),
             Some(log) if records.is_empty() => restore_from::run(invocation, log, form, console),
             Some(_) => {
                 let usage = Usage::new("--restore-from takes no records from the caller");

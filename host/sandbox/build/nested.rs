@@ -13,7 +13,7 @@ const GUEST_TARGET: &str = "wasm32-wasip1";
 
 /// The files that determine the guest in addition to its sources. The paths are relative to the
 /// workspace.
-const MANIFESTS: [&str; 8] = [
+const MANIFESTS: [&str; 9] = [
     "Cargo.lock",
     "Cargo.toml",
     "core/check/Cargo.toml",
@@ -22,6 +22,7 @@ const MANIFESTS: [&str; 8] = [
     "host/os/Cargo.toml",
     "rust-toolchain.toml",
     "wasi-cli/Cargo.toml",
+    "wasi-cli/format/Cargo.toml",
 ];
 
 /// The compiler flag that selects hash functions with loops. These functions are smaller than

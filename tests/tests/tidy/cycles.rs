@@ -134,15 +134,17 @@ fn cyclic_imports(graph: &Graph) -> Vec<String> {
 }
 
 pub(crate) fn the_core_and_the_cli_have_no_import_cycle() {
-    for source_folder in [
-        "core/format/src/",
-        "core/disks/src/",
-        "core/check/src/",
-        "wasi-cli/src/",
+    // A graph with few imports would mean that they were not recognised.
+    for (source_folder, min_imports) in [
+        ("core/format/src/", 300),
+        ("core/disks/src/", 300),
+        ("core/check/src/", 300),
+        ("wasi-cli/format/src/", 50),
+        ("wasi-cli/src/", 150),
     ] {
         let files = file_graph(source_folder);
         let count: usize = files.values().map(BTreeSet::len).sum();
-        assert!(count > 300, "{source_folder}: only {count} imports");
+        assert!(count > min_imports, "{source_folder}: only {count} imports");
         let mut cyclic = cyclic_imports(&files);
         cyclic.extend(cyclic_imports(&folder_graph(&files)));
         assert!(cyclic.is_empty(), "{source_folder}: {cyclic:#?}");

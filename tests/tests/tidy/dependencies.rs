@@ -25,6 +25,14 @@ const NOT_FOR_BROKERS: [&str; 5] = [
     "wasmtime",
 ];
 
+/// Packages that only the other commands need.
+const NOT_FOR_INIT_CONTAINERS: [&str; 4] = [
+    "annotate-snippets",
+    "granit-parser",
+    "krabka-format-check",
+    "krabka-format-disks",
+];
+
 #[track_caller]
 fn assert_independent_of(packages: &Packages, name: &str, excluded: &[&str]) {
     let dependencies = packages.dependency_tree(name);
@@ -73,6 +81,20 @@ pub(crate) fn the_guest_depends_on_no_host_package() {
             .dependency_tree("krabka-format-cli")
             .contains("wasip1")
     );
+}
+
+pub(crate) fn the_init_program_depends_on_no_other_command() {
+    for target in ["wasm32-wasip1", "wasm32-wasip2"] {
+        let packages = Packages::resolved(Some(target));
+        assert_independent_of(&packages, "krabka-format-command", &NOT_FOR_INIT_CONTAINERS);
+        let full_program = packages.dependency_tree("krabka-format-cli");
+        for expected in NOT_FOR_INIT_CONTAINERS {
+            assert!(
+                full_program.contains(expected),
+                "the names are wrong: no {expected}"
+            );
+        }
+    }
 }
 
 /// Checks the two lists of packages in a release: the SBOM and the licences. Each list has the

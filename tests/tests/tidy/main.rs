@@ -32,6 +32,7 @@ fn main() -> ExitCode {
         cycles::the_core_and_the_cli_have_no_import_cycle,
         dependencies::a_release_lists_the_packages_that_it_contains,
         dependencies::the_guest_depends_on_no_host_package,
+        dependencies::the_init_program_depends_on_no_other_command,
         dependencies::the_workspace_is_layered,
         documents::documents_that_any_file_names_exist,
         documents::every_code_is_explained,

@@ -49,13 +49,13 @@ pub(crate) fn documents() -> Vec<(PathBuf, String)> {
 }
 
 /// The only files that may create or print notes and errors.
-const RENDERERS: [&str; 2] = ["wasi-cli/src/render", "wasi-cli/src/console.rs"];
+const RENDERERS: [&str; 2] = ["wasi-cli/format/src/render", "wasi-cli/src/render"];
 
 /// Checks that only the renderers create or print notes and errors.
 pub(crate) fn only_the_renderers_create_lines() {
     let mut found = Vec::new();
     for file in files() {
-        let is_product = ["core", "wasi-cli/src", "host"]
+        let is_product = ["core", "wasi-cli", "host"]
             .iter()
             .any(|directory| file.starts_with(directory));
         let is_exempt =

@@ -3,7 +3,7 @@
 
 /// The guest's own files. The rest of the guest would take minutes to compile.
 #[cfg(target_os = "wasi")]
-#[path = "../../../wasi-cli/src/guest"]
+#[path = "../../../wasi-cli/format/src/guest"]
 mod guest {
     mod directory;
     pub(crate) mod filesystem;

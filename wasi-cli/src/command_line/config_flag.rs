@@ -6,14 +6,14 @@
 use std::ffi::OsString;
 
 use krabka_format_check::properties::Storage;
+use krabka_format_command::console::Console;
+use krabka_format_command::form::{Form, Inputs};
+use krabka_format_command::names;
 use krabka_format_formatter::ExitCode;
 
 use crate::commands::configuration::{CommandContext, NodeOptions};
 use crate::commands::configured::storage;
-use crate::console::Console;
-use crate::form::{Form, Inputs};
 use crate::invocation::command;
-use crate::names;
 use crate::operands::as_operand;
 
 /// A command line, split into its `-c` values and the remaining words.

@@ -6,6 +6,10 @@
 
 use clap::ArgMatches;
 use krabka_format_check::discovery::FileKind;
+use krabka_format_command::form::{Form, Inputs, MAX_INPUT_BYTES};
+use krabka_format_command::names;
+use krabka_format_command::usage::Usage;
+use krabka_format_command::usage::tips::shell_quoted;
 use krabka_format_formatter::filesystem::{Directory, EntryKind, join};
 use krabka_format_formatter::layout::METADATA_PARTITION;
 use krabka_format_formatter::meta_properties::{FILE_NAME, KafkaMetaProperties, MOST_BYTES};
@@ -13,11 +17,7 @@ use krabka_format_formatter::partition_name::PartitionName;
 use krabka_format_formatter::shown::Shown;
 
 use crate::commands::server_log::{has_log_content, is_log_operand};
-use crate::form::{Form, Inputs, MAX_INPUT_BYTES};
-use crate::names;
 use crate::operands::{open_existing_directory, replace_last};
-use crate::usage::Usage;
-use crate::usage::tips::shell_quoted;
 
 /// The maximum number of entries that are searched for nested log directories.
 const MAX_ENTRIES: usize = 100;

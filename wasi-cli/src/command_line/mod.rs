@@ -18,12 +18,13 @@ mod mistaken_paths;
 use std::borrow::Cow;
 
 use clap::ArgMatches;
+use krabka_format_command::console::Console;
+use krabka_format_command::exit::print_usage;
+use krabka_format_command::form::{Form, Inputs};
+use krabka_format_command::names;
 use krabka_format_formatter::ExitCode;
 
-use crate::console::Console;
-use crate::exit::print_usage;
-use crate::form::{Form, Inputs};
-use crate::{invocation, names, operands};
+use crate::{invocation, operands};
 
 /// Rewrites the command line so that each path is a separate argument, and checks those paths.
 ///

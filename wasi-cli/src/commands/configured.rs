@@ -2,6 +2,8 @@
 //! node's configuration supplies the log directories.
 
 use krabka_format_check::properties::{Refusal, Sources as _, Storage};
+use krabka_format_command::console::Console;
+use krabka_format_command::form::{Form, Inputs};
 use krabka_format_disks::doctor::Question;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::Fault;
@@ -12,8 +14,6 @@ use super::info::{self, InfoInvocation};
 use super::repair::{self, RepairInvocation};
 use super::restore::{self, RestoreInvocation};
 use super::sandbox_inputs::SandboxInputs;
-use crate::console::Console;
-use crate::form::{Form, Inputs};
 use crate::render::{self, SourceFiles};
 
 /// The command to run on the node.

@@ -1,8 +1,10 @@
 //! The flags that name log directories.
 
 use clap::{ArgAction, Args};
-
-use crate::usage::Usage;
+use krabka_format_command::format::directories::{
+    NO_DIRECTORY, log_directories, metadata_log_directory,
+};
+use krabka_format_command::usage::Usage;
 
 // The log directories of one node. Not a doc comment, because clap would print it in the help.
 #[derive(Debug, Clone, Args)]
@@ -60,46 +62,4 @@ impl DirectoryArguments {
             metadata_holds_partitions,
         })
     }
-}
-
-/// The whitespace of Java's regular expressions (`\s`), which Kafka trims from list items.
-/// Non-ASCII whitespace is part of a name.
-const JAVA_WHITESPACE: [char; 6] = [' ', '\t', '\n', '\x0b', '\x0c', '\r'];
-
-/// The reason for refusing a value that has only blanks and commas.
-pub(crate) const NO_DIRECTORY: &str = "it names no directory";
-
-/// Splits the values of all `--log-dir` flags as Kafka parses a list: entries are trimmed,
-/// and empty entries are left out.
-pub(crate) fn log_directories(given: &[String]) -> Result<Vec<String>, Usage> {
-    let entries = given.iter().flat_map(|value| value.split(','));
-    let directories: Vec<String> = entries
-        .map(|entry| entry.trim_matches(JAVA_WHITESPACE))
-        .filter(|entry| !entry.is_empty())
-        .map(str::to_owned)
-        .collect();
-    if directories.is_empty() {
-        let given = given.join(",");
-        return Err(Usage::invalid_value(
-            &given,
-            "--log-dir <DIR>",
-            NO_DIRECTORY,
-        ));
-    }
-    Ok(directories)
-}
-
-pub(crate) fn metadata_log_directory(given: Option<String>) -> Result<Option<String>, Usage> {
-    let Some(given) = given else {
-        return Ok(None);
-    };
-    let path = given.trim_matches(JAVA_WHITESPACE);
-    if path.is_empty() {
-        return Err(Usage::invalid_value(
-            &given,
-            "--metadata-log-dir <DIR>",
-            NO_DIRECTORY,
-        ));
-    }
-    Ok(Some(path.to_owned()))
 }

@@ -2,6 +2,11 @@
 
 use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use clap::{Parser, value_parser};
+use krabka_format_command::console::Console;
+use krabka_format_command::exit::{finish, print_usage};
+use krabka_format_command::form::Form;
+use krabka_format_command::names;
+use krabka_format_command::usage::Usage;
 use krabka_format_disks::doctor::{self, Examination, Question, examine};
 use krabka_format_formatter::format::{Plan, Remark};
 use krabka_format_formatter::layout::Layout;
@@ -11,12 +16,7 @@ use super::configuration::{ConfigurationArguments, NodeOptions, kafka_version};
 use super::directories::DirectoryArguments;
 use super::dump::Printer;
 use super::server_log;
-use crate::console::Console;
-use crate::exit::{finish, print_usage};
-use crate::form::Form;
-use crate::names;
 use crate::render::{self, SourceFiles};
-use crate::usage::Usage;
 
 /// The arguments of `doctor`.
 #[derive(Debug, Clone, Parser)]

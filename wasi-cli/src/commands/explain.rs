@@ -2,15 +2,15 @@
 
 use clap::Parser;
 use krabka_format_check::registry::{RuleExplanation, code_named, rule_explanation};
+use krabka_format_command::console::Console;
+use krabka_format_command::exit::finish;
+use krabka_format_command::names;
 use krabka_format_disks::config_finding::Severity;
 use krabka_format_disks::explain::explanation;
 use krabka_format_formatter::json::encoded;
 use krabka_format_formatter::{Code, ExitCode};
 
 use super::json_result::JsonResult;
-use crate::console::Console;
-use crate::exit::finish;
-use crate::names;
 use crate::render;
 
 /// The arguments of `explain`.

@@ -2,6 +2,9 @@
 
 use clap::{ArgAction, Parser};
 use krabka_format_check::properties::{Kafka, Refusal};
+use krabka_format_command::console::Console;
+use krabka_format_command::exit::{finish, finish_with_error};
+use krabka_format_command::names;
 use krabka_format_formatter::features::{
     Dependency, DependencyError, Feature, FeatureError, KafkaRelease, MetadataVersion,
     feature_dependency, version_mapping,
@@ -12,9 +15,6 @@ use krabka_format_formatter::{Code, ExitCode};
 
 use super::configuration::kafka_version;
 use super::json_result::JsonResult;
-use crate::console::Console;
-use crate::exit::{finish, finish_with_error};
-use crate::names;
 use crate::render;
 
 /// The arguments of `version-mapping`.

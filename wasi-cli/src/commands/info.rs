@@ -1,17 +1,17 @@
 //! `krabka-format info`: the state of log directories.
 
 use clap::Parser;
+use krabka_format_command::console::Console;
+use krabka_format_command::exit::finish;
+use krabka_format_command::form::Form;
+use krabka_format_command::names;
+use krabka_format_command::usage::Usage;
 use krabka_format_disks::info::Info;
 use krabka_format_formatter::ExitCode;
 
 use super::configuration::{ConfigurationArguments, NodeOptions};
 use super::directories::DirectoryArguments;
-use crate::console::Console;
-use crate::exit::finish;
-use crate::form::Form;
-use crate::names;
 use crate::render;
-use crate::usage::Usage;
 
 /// The arguments of `info`.
 #[derive(Debug, Clone, Parser)]

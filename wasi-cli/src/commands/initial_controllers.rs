@@ -3,6 +3,10 @@
 use clap::{Parser, ValueHint};
 use krabka_format_check::cluster::InitialControllers;
 use krabka_format_check::properties::Refusal;
+use krabka_format_command::console::Console;
+use krabka_format_command::exit::finish;
+use krabka_format_command::form::{Form, Inputs};
+use krabka_format_command::names;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::Fault;
 use krabka_format_formatter::format::Remark;
@@ -12,10 +16,6 @@ use krabka_format_formatter::voters::{Voter, VoterSet};
 use super::configuration::{CommandContext, NodeOptions, kafka_version, load};
 use super::json_result::JsonResult;
 use super::sandbox_inputs::SandboxInputs;
-use crate::console::Console;
-use crate::exit::finish;
-use crate::form::{Form, Inputs};
-use crate::names;
 use crate::render;
 
 const AFTER_LONG_HELP: &str = "\

@@ -1,10 +1,10 @@
 //! Builds the JSON object of a successful command that has no report type.
 
+use krabka_format_command::console::Console;
+use krabka_format_command::exit::finish;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::json::{object, with_exit_code};
 
-use crate::console::Console;
-use crate::exit::finish;
 use crate::render;
 
 /// The members other than `schema` and `exitCode`. Each value is JSON already.

@@ -1,11 +1,11 @@
 //! Builds the platform services that `repair` and `restore` need.
 
+use krabka_format_command::console::Console;
+use krabka_format_command::form::Form;
 use krabka_format_disks::repair::Machine;
 
 use super::dump::Printer;
 use crate::SystemEntropy;
-use crate::console::Console;
-use crate::form::Form;
 
 /// Calls `work` with the form's file system and clock. Progress goes to the console.
 pub(super) fn with_machine<T>(

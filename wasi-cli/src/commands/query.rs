@@ -2,14 +2,14 @@
 //!
 //! Their variants of `Invocation` are released API, so a `json` field cannot be added to them.
 
+use krabka_format_command::console::Console;
+use krabka_format_command::exit::finish_with_error;
+use krabka_format_command::form::Form;
 use krabka_format_formatter::ExitCode;
 
 use super::explain::{self, Subject};
 use super::features::{self, FeatureQuestion};
 use super::random_uuid;
-use crate::console::Console;
-use crate::exit::finish_with_error;
-use crate::form::Form;
 use crate::render;
 
 /// A command that reads no files.

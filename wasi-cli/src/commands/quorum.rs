@@ -3,18 +3,18 @@
 
 use clap::builder::NonEmptyStringValueParser;
 use clap::{Parser, value_parser};
+use krabka_format_command::console::Console;
+use krabka_format_command::exit::finish;
+use krabka_format_command::form::Form;
+use krabka_format_command::format::directories::log_directories;
+use krabka_format_command::names;
+use krabka_format_command::usage::Usage;
 use krabka_format_disks::quorum::{Circumstances, describe_in};
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::voters::{Addresses, ListenerName};
 
 use super::configuration::config_as_paths;
-use super::directories::log_directories;
-use crate::console::Console;
-use crate::exit::finish;
-use crate::form::Form;
-use crate::names;
 use crate::render;
-use crate::usage::Usage;
 
 /// The arguments of `quorum`.
 #[derive(Debug, Clone, PartialEq, Eq, Parser)]

@@ -2,16 +2,16 @@
 
 use clap::Parser;
 use krabka_format_check::properties::Refusal;
+use krabka_format_command::console::Console;
+use krabka_format_command::exit::{finish, finish_with_format_error};
+use krabka_format_command::form::Form;
+use krabka_format_command::names;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::format::FormatError;
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::json::encoded;
 
 use super::json_result::JsonResult;
-use crate::console::Console;
-use crate::exit::{finish, finish_with_format_error};
-use crate::form::Form;
-use crate::names;
 use crate::render;
 
 /// The arguments of `random-uuid`.

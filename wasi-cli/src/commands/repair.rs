@@ -2,6 +2,11 @@
 
 use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use clap::{ArgGroup, Parser, value_parser};
+use krabka_format_command::console::Console;
+use krabka_format_command::exit::{finish, finish_with_error, print_usage};
+use krabka_format_command::form::Form;
+use krabka_format_command::names;
+use krabka_format_command::usage::Usage;
 use krabka_format_disks::doctor::Question;
 use krabka_format_disks::repair::{self, FindingId, Request};
 use krabka_format_formatter::layout::Layout;
@@ -11,12 +16,7 @@ use super::configuration::{ConfigurationArguments, NodeOptions, kafka_version};
 use super::directories::DirectoryArguments;
 use super::doctor::parse_ignored_code;
 use super::machine;
-use crate::console::Console;
-use crate::exit::{finish, finish_with_error, print_usage};
-use crate::form::Form;
-use crate::names;
 use crate::render;
-use crate::usage::Usage;
 
 const AS_DOCTOR: &str = "Same as for doctor";
 

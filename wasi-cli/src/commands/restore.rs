@@ -5,20 +5,21 @@
 
 use clap::builder::NonEmptyStringValueParser;
 use clap::{Args, Parser, Subcommand, value_parser};
+use krabka_format_command::console::Console;
+use krabka_format_command::exit::{finish, finish_with_error, print_usage};
+use krabka_format_command::form::Form;
+use krabka_format_command::format::directories::log_directories;
+use krabka_format_command::names;
+use krabka_format_command::usage::Usage;
 use krabka_format_disks::doctor::Question;
 use krabka_format_disks::restore::{self, Node, PlanOptions, Step};
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::voters::{Addresses, ListenerName};
 
 use super::configuration::{ConfigurationArguments, NodeOptions};
-use super::directories::{DirectoryArguments, log_directories};
+use super::directories::DirectoryArguments;
 use super::machine;
-use crate::console::Console;
-use crate::exit::{finish, finish_with_error, print_usage};
-use crate::form::Form;
-use crate::names;
 use crate::render;
-use crate::usage::Usage;
 
 /// The arguments of `restore`.
 #[derive(Debug, Parser)]

@@ -5,6 +5,11 @@ use std::cell::{Cell, RefCell};
 
 use clap::builder::NonEmptyStringValueParser;
 use clap::{ArgMatches, Args, Command, FromArgMatches as _, value_parser};
+use krabka_format_command::console::{Console, Styled};
+use krabka_format_command::exit::Ended;
+use krabka_format_command::form::{Form, Inputs};
+use krabka_format_command::format::{self, ParsedFormat};
+use krabka_format_command::usage::Usage;
 use krabka_format_disks::restore::legacy::{
     self, FileProgress, Restore, Survivor, read_only_survivor,
 };
@@ -12,11 +17,7 @@ use krabka_format_formatter::features::MetadataVersion;
 use krabka_format_formatter::format::Event;
 use krabka_format_formatter::shown::Shown;
 
-use super::format::{self, FormatInvocation};
-use crate::console::{Console, Styled};
-use crate::exit::Ended;
-use crate::form::{Form, Inputs};
-use crate::usage::Usage;
+use super::format::FormatInvocation;
 
 /// A smaller file is read too quickly to show its progress.
 const MIN_PROGRESS_BYTES: u64 = 8 << 20;
@@ -99,7 +100,7 @@ pub(crate) fn parse(inputs: &Inputs) -> Result<Option<FormatInvocation>, Usage> 
     if matches.subcommand().is_some() {
         return Ok(None);
     }
-    let mut invocation = FormatInvocation::new(&matches, inputs)?;
+    let mut invocation = FormatInvocation::new(ParsedFormat::new(&matches, inputs)?);
     apply_flags(&mut invocation, &matches, inputs)?;
     Ok(Some(invocation))
 }
@@ -143,9 +144,10 @@ pub(crate) fn run(
     form: &mut dyn Form,
     console: &mut dyn Console,
 ) -> Ended {
-    let prepared = match format::prepare(invocation, Vec::new(), form) {
+    let parsed = &invocation.parsed();
+    let prepared = match format::prepare(parsed, Vec::new(), form) {
         Ok(prepared) => prepared,
-        Err(error) => return format::report_invalid_invocation(invocation, &error, console).into(),
+        Err(error) => return format::report_invalid_arguments(parsed, &error, console).into(),
     };
     let restore = &mut restore.clone();
     read_only_survivor(restore, form.filesystem(), &|path| {

@@ -9,12 +9,12 @@ use krabka_format_check::discovery::MAX_FILE_BYTES;
 use krabka_format_check::properties::{
     Entry, JAVA_OPTIONS, Kafka, ParsedConfig, ServerProperties, Sources, parse_version,
 };
+use krabka_format_command::form::{Form, Inputs, MAX_INPUT_BYTES};
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use zeroize::Zeroizing;
 
 use super::check::flag_file::config_paths;
 use super::configuration::{HOST_KAFKA_VERSION, NodeOptions, kafka_version, variable};
-use crate::form::{Form, Inputs, MAX_INPUT_BYTES};
 
 /// The variable that lists the names of the host's variables whose values the guest does not get.
 pub(super) const WITHHELD_VARIABLES: &str = "KRABKA_FORMAT_HOST_VARIABLES";

@@ -1,14 +1,14 @@
 //! `krabka-format doctor LOG`: recognises Kafka's server log, and finds the cause of a failed start
 //! in it.
 
+use krabka_format_command::console::Console;
+use krabka_format_command::exit::finish;
+use krabka_format_command::form::Form;
 use krabka_format_disks::doctor::{HEAD_BYTES, examine_logs, is_server_log, matches_known_cause};
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::{ErrorKind, ReadFile};
 use zeroize::Zeroizing;
 
-use crate::console::Console;
-use crate::exit::finish;
-use crate::form::Form;
 use crate::operands::open_existing_directory;
 use crate::render;
 

@@ -5,12 +5,11 @@ pub(crate) mod parser;
 use std::cmp::Reverse;
 
 use krabka_format_check::properties::Refusal;
+use krabka_format_command::names;
+use krabka_format_command::secret_arguments::{HiddenArgument, is_secret_setting};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::shown::{Shown, looks_like_a_credential};
 use zeroize::Zeroizing;
-
-use crate::names;
-use crate::secret_arguments::{HiddenArgument, is_secret_setting};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Command {

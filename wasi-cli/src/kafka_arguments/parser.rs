@@ -4,14 +4,16 @@
 use std::collections::VecDeque;
 use std::ffi::OsString;
 
+use krabka_format_command::form::MAX_INPUT_BYTES;
+use krabka_format_command::names;
+use krabka_format_command::secret_arguments::{
+    HiddenArgument, check_split_credential, may_contain_secret,
+};
 use krabka_format_formatter::shown::Shown;
 use zeroize::Zeroizing;
 
 use super::{Arguments, Command, CommandFlags, Flag, GivenFlag};
 use crate::InputFiles;
-use crate::form::MAX_INPUT_BYTES;
-use crate::names;
-use crate::secret_arguments::{HiddenArgument, check_split_credential, may_contain_secret};
 
 /// The maximum number of `@FILE` arguments. A file may name itself.
 const MAX_ARGUMENT_FILES: usize = 16;

@@ -1,12 +1,12 @@
 //! `krabka-format kafka-storage …`: runs the drop-in replacement as a subcommand.
 
+use krabka_format_command::console::Console;
+use krabka_format_command::form::{Form, Inputs};
+use krabka_format_command::names;
 use krabka_format_formatter::ExitCode;
 
 use super::program::run_with;
 use crate::commands::configuration::variable;
-use crate::console::Console;
-use crate::form::{Form, Inputs};
-use crate::names;
 
 /// The arguments of the `kafka-storage` subcommand.
 #[derive(Clone, derive_more::Debug)]

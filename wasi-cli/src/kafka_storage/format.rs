@@ -6,6 +6,8 @@
 use krabka_format_check::properties::{
     Dialect, FormatCommand, Kafka, NodeConfig, ParsedConfig, Refusal, Review, Surroundings,
 };
+use krabka_format_command::exit::finish;
+use krabka_format_command::format::{Prepared, has_meta_properties, hint, prepare};
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_disks::doctor::Reported;
 use krabka_format_formatter::format::{
@@ -18,9 +20,7 @@ use super::format_output::{error_message, lines};
 use super::{help, missing_flags};
 use crate::commands::configuration::{CommandContext, environment, kafka_version, load};
 use crate::commands::doctor;
-use crate::commands::format::drop_in_options::{self, flags};
-use crate::commands::format::{Prepared, has_meta_properties, hint, prepare};
-use crate::exit::finish;
+use crate::commands::drop_in_options::{self, flags};
 use crate::kafka_arguments::{Arguments, Command, Flag};
 use crate::render;
 

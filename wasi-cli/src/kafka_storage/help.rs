@@ -2,11 +2,11 @@
 
 use std::fmt::Write as _;
 
+use krabka_format_command::names;
 use krabka_format_formatter::{Code, ExitCode};
 
 use crate::commands::configuration::{CommandContext, Syntax};
 use crate::kafka_arguments::{Command, CommandFlags, Flag, FlagNames};
-use crate::names;
 use crate::render;
 
 pub(super) const VERSION: &str = concat!(

@@ -1,6 +1,7 @@
 //! `kafka-storage info`, with the output of Kafka's tool.
 
 use krabka_format_check::properties::{Refusal, Storage};
+use krabka_format_command::exit::finish;
 use krabka_format_disks::info::DirectoryInfo;
 use krabka_format_formatter::log_directories::DirectoryState;
 use krabka_format_formatter::shown::Shown;
@@ -9,7 +10,6 @@ use krabka_format_formatter::{Code, ExitCode};
 use super::{java, meta_properties};
 use crate::commands::configuration::CommandContext;
 use crate::commands::configured::storage;
-use crate::exit::finish;
 use crate::render;
 
 /// The findings of Kafka's tool, which reads only `meta.properties`.

@@ -3,6 +3,10 @@
 use std::ffi::OsString;
 
 use krabka_format_check::properties::Refusal;
+use krabka_format_command::console::{Console, Styled};
+use krabka_format_command::exit::{finish, print_usage};
+use krabka_format_command::form::{Form, Inputs};
+use krabka_format_command::names;
 use krabka_format_formatter::ExitCode;
 
 use super::{features, format, help, info, options, properties};
@@ -10,12 +14,8 @@ use crate::commands::configuration::{CommandContext, NodeOptions, Syntax, Variab
 use crate::commands::configured::{self, Task};
 use crate::commands::repair::{self, RepairArguments, RepairInvocation};
 use crate::commands::{check, doctor, random_uuid};
-use crate::console::{Console, Styled};
-use crate::exit::{finish, print_usage};
-use crate::form::{Form, Inputs};
 use crate::kafka_arguments::parser::{self, Parsed};
 use crate::kafka_arguments::{Arguments, Command, Flag};
-use crate::names;
 use crate::render;
 
 /// Prints the help or the version, and returns the exit code.

@@ -2,13 +2,13 @@
 //! same flags.
 
 use krabka_format_check::properties::Refusal;
+use krabka_format_command::exit::finish;
 use krabka_format_formatter::filesystem::{Directory, EntryKind, Fault, Readers};
 use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
 
 use crate::commands::configuration::{CommandContext, kafka_version, load};
-use crate::exit::finish;
 use crate::kafka_arguments::{Arguments, Flag};
 use crate::render;
 

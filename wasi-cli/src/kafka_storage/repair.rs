@@ -3,13 +3,13 @@
 use std::ffi::OsString;
 
 use clap::{CommandFactory as _, FromArgMatches as _};
+use krabka_format_command::form::{Form, Inputs};
+use krabka_format_command::names;
+use krabka_format_command::usage::Usage;
 
 use crate::commands::repair::RepairArguments;
-use crate::console::fitted_to_terminal;
-use crate::form::{Form, Inputs};
-use crate::names;
 use crate::operands::split_lists;
-use crate::usage::Usage;
+use crate::terminal::fitted_to_terminal;
 
 /// Parses the command line of `kafka-storage`, if it is for `repair`. Kafka's tool has no such
 /// command, so the flags and the exit codes are those of `krabka-format`.

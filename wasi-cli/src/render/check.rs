@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use krabka_format_check::report::{Checked, ClusterVerdict, Finding, Verdict};
+use krabka_format_command::render::Screen;
 use krabka_format_formatter::shown::{Shown, counted};
 use krabka_format_formatter::{Code, ExitCode};
 
@@ -11,7 +12,6 @@ use super::annotations::without_workflow_command;
 use super::diagnostic::{Detail, Diagnostic, Location, Severity, SourceFiles};
 use super::explain::explain_rule_hint;
 use super::note_groups::{NoteGroup, note_groups, short_list};
-use super::screen::Screen;
 use super::wrap::wrap_escaped;
 
 /// With more clusters than this, the clusters with the same verdict share a line.

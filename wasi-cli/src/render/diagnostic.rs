@@ -7,11 +7,11 @@ use std::ops::Range;
 use annotate_snippets::renderer::{AnsiColor, Style};
 use annotate_snippets::{Annotation, AnnotationKind, Group, Level, Renderer, Snippet};
 use krabka_format_check::source_mask::{masked_lines, without_value};
+use krabka_format_command::render::Screen;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::shown::Shown;
 use zeroize::Zeroizing;
 
-use super::screen::Screen;
 use super::wrap::{wrap_escaped, wrap_long_lines};
 
 /// The narrowest column of text beside a label. With less room, the text continues under the label.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use krabka_format_command::render::Screen;
 use krabka_format_disks::doctor::{Assumed, Effect, Entry, Examination, SourceLine, Verdict};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::layout::Layout;
@@ -9,7 +10,6 @@ use krabka_format_formatter::shown::{Shown, counted};
 
 use super::diagnostic::{Detail, Diagnostic, Severity, SourceFiles};
 use super::explain::explain_hint;
-use super::screen::Screen;
 use super::wrap::wrap_escaped;
 use super::{Label, Line};
 

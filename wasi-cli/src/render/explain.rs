@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 
 use krabka_format_check::registry::RuleExplanation;
 use krabka_format_check::report::Finding;
+use krabka_format_command::render::Screen;
 use krabka_format_disks::config_finding::Severity;
 use krabka_format_disks::explain::Explanation;
 use krabka_format_formatter::Code;
 
 use super::Line;
-use super::screen::Screen;
 use super::wrap::wrap_escaped;
 
 /// The page that lists all codes. The links in explanations are relative to it.

@@ -1,5 +1,6 @@
 //! Renders the result of `quorum`.
 
+use krabka_format_command::render::Screen;
 use krabka_format_disks::doctor::Entry;
 use krabka_format_disks::quorum::{Broker, Description, NO_METADATA_ADVICE, Recovery, Row};
 use krabka_format_formatter::Code;
@@ -9,7 +10,6 @@ use super::Line;
 use super::diagnostic::SourceFiles;
 use super::doctor::{entry, entry_on_screen};
 use super::narrow_help::reflowed;
-use super::screen::Screen;
 
 const COLUMNS: [&str; 9] = [
     "NodeId",

@@ -1,12 +1,12 @@
 //! Renders the result of `restore`. In a pipe, lines fit 80 columns unless a name or a command is
 //! longer.
 
+use krabka_format_command::render::Screen;
 use krabka_format_disks::restore::Answer;
 use krabka_format_formatter::format::Failure;
 use krabka_format_formatter::shown::Shown;
 
 use super::Line;
-use super::screen::Screen;
 use super::wrap::{fill, wrap_escaped};
 
 const WIDTH: usize = 80;

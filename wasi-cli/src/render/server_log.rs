@@ -1,5 +1,6 @@
 //! Renders the result of `doctor` for Kafka's server log.
 
+use krabka_format_command::render::Screen;
 use krabka_format_disks::doctor::{Effect, Entry, Examination};
 use krabka_format_formatter::shown::{Shown, counted};
 
@@ -7,7 +8,6 @@ use super::Line;
 use super::diagnostic::{Detail, SourceFiles};
 use super::doctor::{coloured_verdict, headline};
 use super::explain::explain_hint;
-use super::screen::Screen;
 use super::wrap::wrap_escaped;
 
 /// The number of findings that a terminal shows with their details.

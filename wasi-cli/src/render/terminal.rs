@@ -1,13 +1,13 @@
 //! Wraps and colours a [`Line`] for a terminal.
 
+use krabka_format_command::render::Screen;
+use krabka_format_command::usage::overview::OVERVIEW;
 use krabka_format_formatter::Code;
 
 use super::diagnostic::{Diagnostic, Severity, SourceFiles};
 use super::narrow_help::reflowed;
-use super::screen::Screen;
 use super::wrap::wrap_long_lines;
 use super::{Label, Line, Stream};
-use crate::usage::overview::OVERVIEW;
 
 /// Returns the text that a terminal shows, with its last newline.
 pub(crate) fn on_terminal(line: &Line, screen: Screen) -> String {
@@ -22,9 +22,25 @@ pub(crate) fn on_terminal(line: &Line, screen: Screen) -> String {
         return format!("{finding}\n{}", wrap_long_lines(rest, screen.width));
     }
     if screen.has_colours && line.stream == Stream::Stderr {
-        return wrap_long_lines(&line.coloured(), screen.width);
+        return wrap_long_lines(&coloured(line), screen.width);
     }
     wrap_long_lines(&text, screen.width)
+}
+
+/// Returns the coloured text with its newline. An error's first line is bold and red. In a note
+/// or a warning, only the label is coloured.
+pub(crate) fn coloured(line: &Line) -> String {
+    let text = line.with_newline();
+    // A guest's lines arrive as plain text, without `line.label`.
+    for (label, colour) in [(Label::Note.text(), 36), (Label::Warning.text(), 33)] {
+        if let Some(rest) = text.strip_prefix(label) {
+            return format!("\x1b[{colour}m{label}\x1b[0m{rest}");
+        }
+    }
+    match text.split_once('\n') {
+        Some((first, rest)) if line.is_error => format!("\x1b[1;31m{first}\x1b[0m\n{rest}"),
+        _ => text.into_owned(),
+    }
 }
 
 /// Converts a note, a warning or an error to a finding. A usage error keeps the layout of its

@@ -46,7 +46,7 @@ impl Owners {
         owners
     }
 
-    /// Returns the variables that `wasi-cli/src/guest/owners.rs` reads.
+    /// Returns the variables that `wasi-cli/format/src/guest/owners.rs` reads.
     pub(crate) fn variables(&self) -> BTreeMap<&'static str, Zeroizing<String>> {
         BTreeMap::from([
             ("KRABKA_FORMAT_HOST_OWNERS", self.other_lines.clone().into()),

@@ -9,6 +9,8 @@ use krabka_format_check::properties::{
     StoredIds, Surroundings,
 };
 use krabka_format_check::report::Finding;
+use krabka_format_command::form::{Inputs, MAX_INPUT_BYTES};
+use krabka_format_command::names;
 use krabka_format_disks::config_finding::{Place, PlannedBootstrap};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault};
@@ -18,11 +20,10 @@ use krabka_format_formatter::shown::Refused;
 
 use crate::InputFiles;
 use crate::commands::configuration::kafka_version;
-use crate::commands::format::{check_first_format, drop_in_options};
-use crate::form::{Inputs, MAX_INPUT_BYTES};
+use crate::commands::drop_in_options;
+use crate::commands::format::check_first_format;
 use crate::kafka_arguments::parser::{self, Parsed};
 use crate::kafka_arguments::{Arguments, Command, Flag};
-use crate::names;
 
 pub(super) type ReadConfig<'a> = &'a dyn Fn(&str) -> Result<Vec<u8>, Fault>;
 

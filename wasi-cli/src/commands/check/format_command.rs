@@ -6,13 +6,13 @@ use krabka_format_check::cluster::CheckedNode;
 use krabka_format_check::discovery::program_name;
 use krabka_format_check::report::Finding;
 use krabka_format_check::source_mask::{HiddenWords, masked_arguments};
+use krabka_format_command::form::Inputs;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::pasted::invisible_character;
 use zeroize::Zeroizing;
 
 use crate::commands::format::check_first_format;
 use crate::commands::restore_from;
-use crate::form::Inputs;
 
 type CheckResult = Result<CheckedNode, Box<Finding>>;
 
@@ -103,5 +103,6 @@ fn parse(words: &[String], line: usize) -> CheckResult {
     let invocation = parsed
         .map_err(|error| usage(&error.summary()))?
         .ok_or_else(|| usage("the command does not format log directories"))?;
-    check_first_format(invocation, line).map_err(|error| Finding::refused(line, &error).into())
+    check_first_format(invocation.parsed(), line)
+        .map_err(|error| Finding::refused(line, &error).into())
 }

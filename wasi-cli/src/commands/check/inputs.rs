@@ -8,6 +8,8 @@ use krabka_format_check::deployment::format::FormatParser;
 use krabka_format_check::discovery::{Inputs, MAX_FILE_BYTES};
 use krabka_format_check::properties::{Kafka, Sources};
 use krabka_format_check::report::{Checked, Finding};
+use krabka_format_command::form::MAX_INPUT_BYTES;
+use krabka_format_command::names;
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem, Operation};
@@ -19,8 +21,6 @@ use super::flag_file;
 use super::format_command;
 use crate::commands::configuration::CommandContext;
 use crate::commands::sandbox_inputs::WITHHELD_VARIABLES;
-use crate::form::MAX_INPUT_BYTES;
-use crate::names;
 use crate::render::SourceFiles;
 
 pub(super) struct CheckInputs<'a, 'c> {

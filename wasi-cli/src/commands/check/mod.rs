@@ -13,6 +13,11 @@ use krabka_format_check::command;
 use krabka_format_check::discovery::{MAX_FILE_BYTES, Program, Request, Selector};
 use krabka_format_check::properties::Refusal;
 use krabka_format_check::report::Checked;
+use krabka_format_command::console::{Console, Styled};
+use krabka_format_command::exit::{finish, finish_with_error, print_usage};
+use krabka_format_command::form::{Form, Inputs};
+use krabka_format_command::names;
+use krabka_format_command::usage::Usage;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, FsError};
 use krabka_format_formatter::format::{self, Failure};
@@ -22,12 +27,7 @@ use super::configuration::{
     CommandContext, NodeOptions, Syntax, config_as_paths, kafka_version, variable,
 };
 use super::sandbox_inputs::SandboxInputs;
-use crate::console::{Console, Styled};
-use crate::exit::{finish, finish_with_error, print_usage};
-use crate::form::{Form, Inputs};
-use crate::names;
 use crate::render;
-use crate::usage::Usage;
 use inputs::CheckInputs;
 
 /// The arguments of `check`.

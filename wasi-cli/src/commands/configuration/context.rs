@@ -3,14 +3,14 @@
 use std::ffi::OsString;
 
 use krabka_format_check::properties::{Refusal, Sources};
+use krabka_format_command::console::Console;
+use krabka_format_command::form::{Form, Inputs, MAX_INPUT_BYTES};
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_formatter::format::{self, Failure};
 use krabka_format_formatter::json::{encoded, with_exit_code};
 use krabka_format_formatter::{Code, ExitCode};
 
 use super::arguments::NodeOptions;
-use crate::console::Console;
-use crate::form::{Form, Inputs, MAX_INPUT_BYTES};
 use crate::render;
 
 /// The variable in which the sandbox host passes the installed Kafka version, or an empty value if

@@ -6,13 +6,13 @@
 use std::collections::BTreeSet;
 
 use krabka_format_check::properties::{Dialect, Kafka, Refusal, parse_version};
+use krabka_format_command::form::{Form, Inputs};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::features::{InvalidKafkaVersion, TargetKafka};
 use krabka_format_formatter::filesystem::join;
 use krabka_format_formatter::shown::Shown;
 
 use super::context::{CommandContext, HOST_KAFKA_VERSION, Variables};
-use crate::form::{Form, Inputs};
 
 /// The folders of the jars below the root of an installation: Apache's, and Confluent's.
 const JAR_FOLDERS: [&str; 2] = ["libs", "share/java/kafka"];

@@ -4,6 +4,7 @@ use krabka_format_check::properties::{
     Dialect, Entry, JAVA_OPTIONS, NodeConfig, ParsedConfig, Refusal, Review, ServerProperties,
     Sources as _, Surroundings,
 };
+use krabka_format_command::form::MAX_INPUT_BYTES;
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use krabka_format_disks::mask::Masked;
 use krabka_format_formatter::Code;
@@ -13,7 +14,6 @@ use zeroize::Zeroizing;
 
 use super::context::{CommandContext, Syntax};
 use super::environment;
-use crate::form::MAX_INPUT_BYTES;
 use crate::render::{self, Line};
 
 fn read_file<'a>(

@@ -1,12 +1,12 @@
 //! The flags of `dump`, and the parsers of their values.
 
 use clap::{ArgAction, Parser};
+use krabka_format_command::names;
 use krabka_format_disks::dump::{CONTROL_TYPES, Diagnosis, GivenTime};
 use krabka_format_formatter::records::kafka::schema::METADATA_TYPES;
 
 use super::help;
 use crate::commands::configuration::config_as_paths;
-use crate::names;
 
 /// The reason for refusing a time.
 const TIME_FORMS: &str = "it must be a time such as 2026-01-31T12:00:00Z, 2026-01-31 or \

@@ -8,13 +8,13 @@ mod invocation;
 mod parallel;
 mod print;
 
+use krabka_format_command::console::Console;
+use krabka_format_command::exit::finish;
+use krabka_format_command::form::Form;
 use krabka_format_disks::dump::{Dump, Form as OutputForm, Verified};
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 
-use crate::console::Console;
-use crate::exit::finish;
-use crate::form::Form;
 use crate::render;
 
 pub(crate) use arguments::DumpArguments;

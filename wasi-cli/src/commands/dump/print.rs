@@ -2,12 +2,12 @@
 
 use std::mem;
 
+use krabka_format_command::console::{Console, Stdout};
 use krabka_format_disks::dump::{Diagnosis, Output, Verdict, Verified};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::Platform;
 use krabka_format_formatter::shown::Shown;
 
-use crate::console::{Console, Stdout};
 use crate::render;
 
 /// The size of one write to standard output, in bytes.

@@ -1,9 +1,8 @@
 //! The timestamps of Loki's exports: a Unix time, or RFC 3339.
 
+use krabka_format_formatter::date_time::parse_zoned_nanoseconds;
 use serde::Deserialize;
 use serde_json::Value;
-
-use krabka_format_formatter::date_time::parse_zoned_nanoseconds;
 
 const NANOSECONDS_PER_SECOND: i128 = 1_000_000_000;
 

@@ -4,9 +4,9 @@ use alloc::format;
 use core::ops::Range;
 
 use krabka_format_formatter::Code;
+use krabka_format_formatter::date_time::{IsoTime, Spelling, parse_spelled};
 
 use crate::metadata_log::Diagnosis;
-use krabka_format_formatter::date_time::{IsoTime, Spelling, parse_spelled};
 
 /// The time from the beginning of a day to its last millisecond.
 const TO_END_OF_DAY_MS: i64 = 86_399_999;

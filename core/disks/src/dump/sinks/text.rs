@@ -7,6 +7,7 @@ use alloc::string::String;
 use core::fmt::{self, Write as _};
 
 use krabka_format_formatter::append;
+use krabka_format_formatter::date_time::IsoTime;
 use krabka_format_formatter::java::properties;
 use krabka_format_formatter::java::text::decode_utf8;
 use krabka_format_formatter::records::kafka::batch::{BatchHeader, Compression};
@@ -19,7 +20,6 @@ use crate::dump::options::Options;
 use crate::metadata_log::content::Content;
 use crate::metadata_log::file_name::{FileKind, file_name};
 use crate::metadata_log::{Event, Payload, Report, Sink};
-use krabka_format_formatter::date_time::IsoTime;
 
 /// The text before a metadata record.
 const PAYLOAD: &str = " payload: {";

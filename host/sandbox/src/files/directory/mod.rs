@@ -295,7 +295,7 @@ impl GuestDirectory {
     }
 
     /// Encodes the user's access to an entry, or a node's lock on it, as an error number.
-    /// `wasi-cli/src/guest/directory.rs` decodes it.
+    /// `wasi-cli/format/src/guest/directory.rs` decodes it.
     fn probe(&self, name: &str) -> Errno {
         let is_locked = || {
             let file = open_regular(&self.directory, name, FsOperation::Inspect);

@@ -27,7 +27,7 @@ const HARMLESS_NAMESPACES: [&str; 8] = [
 
 /// The position of an argument, which a message shows instead of its text.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct HiddenArgument(pub(crate) usize);
+pub struct HiddenArgument(pub usize);
 
 impl fmt::Display for HiddenArgument {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -36,7 +36,7 @@ impl fmt::Display for HiddenArgument {
 }
 
 /// Returns whether any of these arguments is a secret, or is a flag that takes one.
-pub(crate) fn may_contain_secret(arguments: &[impl AsRef<str>]) -> bool {
+pub fn may_contain_secret(arguments: &[impl AsRef<str>]) -> bool {
     let mut words = arguments.iter().map(AsRef::as_ref);
     while let Some(word) = words.next() {
         let (name, attached) = word
@@ -57,7 +57,7 @@ pub(crate) fn may_contain_secret(arguments: &[impl AsRef<str>]) -> bool {
 }
 
 /// Returns whether the `KEY=VALUE` of `--override` may have a secret.
-pub(crate) fn is_secret_setting(setting: &str) -> bool {
+pub fn is_secret_setting(setting: &str) -> bool {
     let namespace = setting.split(['.', '=']).next().unwrap_or_default();
     !HARMLESS_NAMESPACES.contains(&namespace) || mentions_password(setting)
 }
@@ -78,11 +78,14 @@ fn is_scram_flag(name: &str) -> bool {
     is_short || name.starts_with("--a") && SCRAM_FLAG.starts_with(name)
 }
 
-/// Returns the error for a credential that ends in a later argument than it begins.
+/// Rejects a credential that ends in a later argument than it begins.
 ///
 /// A parser accepts the pieces if they happen to be a flag and its value. Later messages would
 /// print that value, and a rerun would even use it.
-pub(crate) fn check_split_credential(arguments: &[impl AsRef<str>]) -> Result<(), String> {
+///
+/// # Errors
+/// The message for the user, which has no part of the credential.
+pub fn check_split_credential(arguments: &[impl AsRef<str>]) -> Result<(), String> {
     let is_credential = |word: &str| word.contains("=[") && looks_like_a_credential(word);
     let mut last_credential = None;
     for (position, word) in (1..).zip(arguments) {

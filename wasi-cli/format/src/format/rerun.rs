@@ -7,7 +7,7 @@ use clap::value_parser;
 use krabka_format_formatter::format::NeededFor;
 
 use super::arguments::{self, FLAG_ID, for_target};
-use super::invocation::{FormatInvocation, InvalidArgument};
+use super::parsed::{InvalidArgument, ParsedFormat};
 use crate::form::Inputs;
 use crate::usage::Usage;
 
@@ -27,7 +27,7 @@ fn needed_for(flag_id: &str, inputs: &Inputs) -> Option<NeededFor> {
 
 /// Retries a format with `--ignore-formatted` that clap has rejected, without the invalid values.
 /// Returns `None` if the command line has any other error.
-pub(crate) fn parse_without_invalid_values(inputs: &Inputs) -> Option<FormatInvocation> {
+pub fn parse_without_invalid_values(inputs: &Inputs) -> Option<ParsedFormat> {
     let words = arguments::format_words(inputs);
     let mut command = for_target(arguments::command(), inputs);
     let mut invalid_ids = Vec::new();
@@ -49,7 +49,7 @@ pub(crate) fn parse_without_invalid_values(inputs: &Inputs) -> Option<FormatInvo
     for id in &invalid_ids {
         matches.try_clear_id(id).ok()?;
     }
-    let mut invocation = FormatInvocation::new(&matches, inputs).ok()?;
-    invocation.invalid_arguments.splice(..0, invalid_arguments);
-    invocation.settings.ignore_formatted.then_some(invocation)
+    let mut parsed = ParsedFormat::new(&matches, inputs).ok()?;
+    parsed.invalid_arguments.splice(..0, invalid_arguments);
+    parsed.settings.ignore_formatted.then_some(parsed)
 }

@@ -44,17 +44,13 @@ pub fn print_usage(usage: &Usage, console: &mut dyn Console) -> ExitCode {
 }
 
 /// Prints the error that ends a run, and returns its exit code.
-pub(crate) fn finish_with_format_error(error: &FormatError, console: &mut dyn Console) -> ExitCode {
+pub fn finish_with_format_error(error: &FormatError, console: &mut dyn Console) -> ExitCode {
     finish_with_error(error.code(), error, console)
 }
 
 /// Prints the error that ends a run, and returns its exit code. A failure of standard output is
 /// reported first, so that the error stays last.
-pub(crate) fn finish_with_error(
-    code: Code,
-    error: &dyn Display,
-    console: &mut dyn Console,
-) -> ExitCode {
+pub fn finish_with_error(code: Code, error: &dyn Display, console: &mut dyn Console) -> ExitCode {
     if let Stdout::Failed(kind) = console.stdout() {
         console.print(&render::stdout_error(&kind));
     }
@@ -64,7 +60,7 @@ pub(crate) fn finish_with_error(
 
 /// Returns the final exit code. If standard output has failed, reports that and turns success into
 /// failure.
-pub(crate) fn finish(code: ExitCode, console: &mut dyn Console) -> ExitCode {
+pub fn finish(code: ExitCode, console: &mut dyn Console) -> ExitCode {
     match console.stdout() {
         Stdout::Failed(kind) if code == ExitCode::Success => {
             console.print_all(&render::stdout_error_with_advice(&kind, false));

@@ -7,7 +7,7 @@ use crate::form::Inputs;
 use crate::names;
 
 /// The summary. It fits an 80 by 24 terminal, including the prompts before and after it.
-pub(crate) const OVERVIEW: &str = "\
+pub const OVERVIEW: &str = "\
 Format a node, here the only controller of a new Kafka cluster:
   krabka-format --kafka-version 4.3.1 --log-dir /data/node --node-id 1 \\
     --standalone --controller-listener host1:9093
@@ -32,7 +32,7 @@ Commands: check, doctor, repair, quorum, restore, info, dump, explain,
 Run krabka-format --help for all flags, or krabka-format help COMMAND.";
 
 /// Returns the summary for a lone `-h` or `help`. Without arguments, returns it as a usage error.
-pub(crate) fn if_requested(inputs: &Inputs) -> Option<Usage> {
+pub fn if_requested(inputs: &Inputs) -> Option<Usage> {
     let words = match inputs.command_index() {
         Some(at) => inputs.arguments.get(at..)?,
         None => &[],
@@ -51,7 +51,7 @@ pub(crate) fn if_requested(inputs: &Inputs) -> Option<Usage> {
 }
 
 /// Turns `help COMMAND` into `COMMAND --help`.
-pub(crate) fn with_help_as_flag(inputs: &Inputs) -> Option<Inputs> {
+pub fn with_help_as_flag(inputs: &Inputs) -> Option<Inputs> {
     if inputs.command() != Some(names::HELP) {
         return None;
     }

@@ -14,10 +14,12 @@ use krabka_format_formatter::voters::{ControllerListener, ListenerName};
 
 use super::secret::SecretText;
 use super::{found_until, help};
-use crate::console::is_known_terminal;
 use crate::form::Inputs;
 use crate::names;
 use crate::usage::{Usage, tips};
+
+/// The width of the help if no terminal shows it.
+pub const PIPE_HELP_WIDTH: usize = 80;
 
 /// The arguments. Each value is parsed independently of the other flags.
 #[derive(Debug, Clone, Parser)]
@@ -195,6 +197,25 @@ pub(crate) struct Arguments {
     pub(crate) codes: bool,
 }
 
+/// The flags that every command has.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct GlobalFlags {
+    /// True for `--sandbox`.
+    pub sandbox: bool,
+    /// True for `--codes`.
+    pub codes: bool,
+}
+
+impl GlobalFlags {
+    /// Reads the flags, whether they stand before or after a subcommand.
+    pub fn from_matches(matches: &ArgMatches) -> Self {
+        Self {
+            sandbox: matches.get_flag("sandbox"),
+            codes: matches.get_flag("codes"),
+        }
+    }
+}
+
 /// The key under which an error of [`WithFlagId`] has the flag's id. clap does not print it.
 pub(super) const FLAG_ID: ContextKind = ContextKind::Custom;
 
@@ -228,36 +249,39 @@ fn add_flag_id(mut error: clap::Error, flag: Option<&Arg>) -> clap::Error {
 pub(crate) struct NegativeNumber(pub(crate) i128);
 
 /// Returns whether any word is the name of another command. It may also be the value of a flag.
-pub(crate) fn may_name_another_command(inputs: &Inputs) -> bool {
+pub fn may_name_another_command(inputs: &Inputs) -> bool {
     let mut words = inputs.arguments.iter().skip(1);
     words.any(|word| names::SUBCOMMANDS.iter().any(|name| word == name))
 }
 
 /// Builds the top level of the command line. With a subcommand, no flag of `format` is required.
-pub(crate) fn command() -> Command {
+pub fn command() -> Command {
     // Without `term_width`, clap uses the width of the terminal, up to the maximum.
-    let mut command = Arguments::command().max_term_width(100);
-    if !is_known_terminal(&std::io::stdout()) {
-        command = command.term_width(80);
-    }
-    command
+    Arguments::command()
+        .max_term_width(100)
         .subcommand_negates_reqs(true)
         .disable_help_subcommand(true)
 }
 
 /// Builds a parser for `format` only. The other commands are hidden stubs that accept any
 /// arguments, so their code is not linked.
-pub(crate) fn format_only_command() -> Command {
+pub fn format_only_command() -> Command {
     let any = Arg::new("any").num_args(0..).allow_hyphen_values(true);
     let other = |name| Command::new(name).hide(true).disable_help_flag(true);
     let others = names::SUBCOMMANDS.map(|name| other(name).arg(&any));
     let usage = help::USAGE.lines().next().unwrap_or_default();
-    command().override_usage(usage).subcommands(others)
+    command()
+        .term_width(PIPE_HELP_WIDTH)
+        .override_usage(usage)
+        .subcommands(others)
 }
 
 /// Matches the arguments against `command`. After the verb `format`, no other command may follow.
 /// `more_flags` adds the flags that the program for init containers lacks.
-pub(crate) fn matches(
+///
+/// # Errors
+/// The help, the version, or an argument that clap rejects.
+pub fn matches(
     command: Command,
     more_flags: fn(Command) -> Command,
     inputs: &Inputs,

@@ -9,7 +9,8 @@ pub struct Screen {
     /// True if the text may have colours.
     pub has_colours: bool,
     /// The full width of the terminal, which a table may fill.
-    pub(crate) columns: usize,
+    #[doc(hidden)]
+    pub columns: usize,
 }
 
 impl Screen {

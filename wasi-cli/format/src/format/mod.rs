@@ -1,16 +1,15 @@
 //! `krabka-format [format]`: formats log directories.
 
 mod arguments;
-pub(crate) mod drop_in_options;
-mod found_until;
+pub mod directories;
+pub mod found_until;
 mod help;
-mod invocation;
 mod kafka_version;
+mod parsed;
 mod prepare;
 mod rerun;
 mod secret;
 
-use krabka_format_disks::restore::legacy;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::features::FeatureError;
 use krabka_format_formatter::format::{
@@ -24,40 +23,44 @@ use crate::form::{Form, Inputs, MAX_INPUT_BYTES};
 use crate::render;
 use crate::usage::Usage;
 
-pub(crate) use arguments::{command, format_only_command, matches, may_name_another_command};
-pub use invocation::FormatInvocation;
-pub use prepare::{Prepared, prepare};
-pub(crate) use prepare::{check_first_format, has_meta_properties};
-pub(crate) use rerun::parse_without_invalid_values;
+pub use arguments::{
+    GlobalFlags, PIPE_HELP_WIDTH, command, format_only_command, matches, may_name_another_command,
+};
+pub use parsed::{ParsedFormat, is_quiet};
+pub use prepare::{Prepared, check_first_format, has_meta_properties, prepare};
+pub use rerun::parse_without_invalid_values;
 
 /// Parses a command line without knowing the flags of other commands. Returns `None` if it
 /// names another command.
-pub(crate) fn parse(inputs: &Inputs) -> Result<Option<FormatInvocation>, Usage> {
+///
+/// # Errors
+/// The help, the version or a usage error.
+pub fn parse(inputs: &Inputs) -> Result<Option<ParsedFormat>, Usage> {
     let matches = match matches(format_only_command(), std::convert::identity, inputs) {
         Ok(matches) => matches,
         Err(usage) => return parse_without_invalid_values(inputs).map(Some).ok_or(usage),
     };
     let formats = matches.subcommand().is_none();
     formats
-        .then(|| FormatInvocation::new(&matches, inputs))
+        .then(|| ParsedFormat::new(&matches, inputs))
         .transpose()
 }
 
-/// Validates the invocation, formats the log directories, and prints the result.
-pub(crate) fn run(
-    invocation: &FormatInvocation,
+/// Validates the arguments, formats the log directories, and prints the result.
+pub fn run(
+    parsed: &ParsedFormat,
     records: Vec<MetadataRecord>,
     form: &mut dyn Form,
     console: &mut dyn Console,
 ) -> Ended {
     let Prepared {
         request, options, ..
-    } = match prepare(invocation, records, form) {
+    } = match prepare(parsed, records, form) {
         Ok(prepared) => prepared,
-        Err(error) => return report_invalid_invocation(invocation, &error, console).into(),
+        Err(error) => return report_invalid_arguments(parsed, &error, console).into(),
     };
-    let is_json = invocation.json;
-    let console = &mut Styled::quiet(console, invocation.is_quiet());
+    let is_json = parsed.json;
+    let console = &mut Styled::quiet(console, parsed.is_quiet());
     let mut shows_progress = false;
     let run = format::run(&request, &options, form, &mut |event| {
         let progress = render::progress(&event);
@@ -77,7 +80,7 @@ pub(crate) fn run(
 
 /// Prints an event of a run. If the report is printed as JSON, standard output has nothing
 /// else.
-pub(super) fn print_event(event: &Event<'_>, is_json: bool, console: &mut dyn Console) {
+pub fn print_event(event: &Event<'_>, is_json: bool, console: &mut dyn Console) {
     if let Some(line) = render::event(event)
         && (!is_json || line.stream() == render::Stream::Stderr)
     {
@@ -106,7 +109,7 @@ pub fn succeed(report: Report, is_json: bool, console: &mut dyn Console) -> Ende
 }
 
 /// Prints the report and the error of a failed run.
-pub(super) fn fail(failed: FailedRun, is_json: bool, console: &mut dyn Console) -> Ended {
+pub fn fail(failed: FailedRun, is_json: bool, console: &mut dyn Console) -> Ended {
     if is_json {
         console.print(&render::json(&failed.report));
     } else {
@@ -119,47 +122,19 @@ pub(super) fn fail(failed: FailedRun, is_json: bool, console: &mut dyn Console) 
     }
 }
 
-/// Prepares a sandboxed format, and makes the checks that the guest cannot make through its
-/// handles.
-///
-/// The result has the guest's inputs: the log directories and the SCRAM credentials file.
-///
-/// # Errors
-/// The result of the run, if it is refused. The reason was printed.
-pub fn prepare_for_sandbox(
-    invocation: &FormatInvocation,
-    form: &mut dyn Form,
-    console: &mut dyn Console,
-) -> Result<Prepared, Box<Ended>> {
-    let prepared = prepare(invocation, Vec::new(), form)
-        .map_err(|error| Box::new(report_invalid_invocation(invocation, &error, console).into()))?;
-    let request = &prepared.request;
-    let options = &prepared.options;
-    let is_json = invocation.json;
-    let on_event = &mut |event: Event<'_>| print_event(&event, is_json, console);
-    let checked = match &invocation.restore {
-        None => format::check_outside(request, options, form, on_event),
-        Some(log) => legacy::check_outside(request, log, options, form, on_event),
-    };
-    match checked {
-        Ok(()) => Ok(prepared),
-        Err(failed) => Err(Box::new(fail(*failed, is_json, console))),
-    }
-}
-
-/// Prints the error for an invalid invocation, and returns the exit code.
+/// Prints the error for invalid arguments, and returns the exit code.
 ///
 /// Notes that identify the wrong flag come before the error. Only the advice to name a later krabka
 /// version comes after it.
-pub(super) fn report_invalid_invocation(
-    invocation: &FormatInvocation,
+pub fn report_invalid_arguments(
+    parsed: &ParsedFormat,
     error: &FormatError,
     console: &mut dyn Console,
 ) -> ExitCode {
     if let FormatError::Argument { .. } = error
-        && let Some(invalid) = invocation.invalid_arguments.first()
+        && let Some(invalid) = parsed.invalid_arguments.first()
     {
-        let json = invocation.json;
+        let json = parsed.json;
         return print_usage(
             &Usage {
                 json,
@@ -168,32 +143,30 @@ pub(super) fn report_invalid_invocation(
             console,
         );
     }
-    if invocation.json {
+    if parsed.json {
         console.print(&render::refused_json(error.code(), error.to_string()));
     }
-    let value_note = note_on_refusal(&invocation.settings, error).into_iter();
-    for note in value_note.chain(hint(invocation, error)) {
+    let value_note = note_on_refusal(&parsed.settings, error).into_iter();
+    for note in value_note.chain(hint(parsed, error)) {
         console.print(&render::note(&note));
     }
     let exit_code = finish_with_format_error(error, console);
-    if let Some(note) = format::note_on_later_krabka(&invocation.settings, error) {
+    if let Some(note) = format::note_on_later_krabka(&parsed.settings, error) {
         console.print(&render::note(&note));
     }
     exit_code
 }
 
 /// Returns a note on what is wrong with a refused value, if the error does not show it.
-pub(crate) fn hint(invocation: &FormatInvocation, error: &FormatError) -> Option<Note> {
+pub fn hint(parsed: &ParsedFormat, error: &FormatError) -> Option<Note> {
     let index = |number: &usize| number.saturating_sub(1);
-    let settings = &invocation.settings;
+    let settings = &parsed.settings;
     let refused_text = match (error, &settings.quorum) {
-        (FormatError::Scram { number, .. }, _) => invocation
+        (FormatError::Scram { number, .. }, _) => parsed
             .scram
             .get(index(number))
             .map(secret::SecretText::reveal),
-        (FormatError::Acl { number, .. }, _) => {
-            invocation.acls.get(index(number)).map(String::as_str)
-        }
+        (FormatError::Acl { number, .. }, _) => parsed.acls.get(index(number)).map(String::as_str),
         (FormatError::Voters(_), QuorumSettings::InitialControllers(list)) => Some(list.as_str()),
         (FormatError::Feature(FeatureError::UnknownRelease { given, .. }), _) => {
             Some(given.as_str())

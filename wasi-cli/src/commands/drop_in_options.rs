@@ -1,14 +1,13 @@
 //! Turns the arguments of `kafka-storage format` into the invocation of a format.
 
 use krabka_format_check::properties::{FormatFlags, QuorumFlag, Refusal};
+use krabka_format_command::form::Inputs;
+use krabka_format_command::format::{ParsedFormat, found_until};
+use krabka_format_command::usage::Usage;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::{NeededFor, RunOptions, Settings};
 
-use super::found_until;
-use super::invocation::FormatInvocation;
-use crate::form::Inputs;
 use crate::kafka_arguments::{Arguments, Flag};
-use crate::usage::Usage;
 
 /// Returns the flags that Kafka's own tool has.
 pub(crate) fn flags<'a>(arguments: &'a Arguments, cluster_id: Option<&'a str>) -> FormatFlags<'a> {
@@ -34,7 +33,7 @@ pub(crate) fn invocation(
     settings: Settings,
     arguments: &Arguments,
     inputs: &Inputs,
-) -> Result<FormatInvocation, Refusal> {
+) -> Result<ParsedFormat, Refusal> {
     let deadline_check = found_until::check(&settings);
     let mut invocation = without_bootstrap(settings, arguments, inputs)?;
     invocation.set_credentials(
@@ -55,13 +54,13 @@ pub(crate) fn without_bootstrap(
     settings: Settings,
     arguments: &Arguments,
     inputs: &Inputs,
-) -> Result<FormatInvocation, Refusal> {
+) -> Result<ParsedFormat, Refusal> {
     let has_guard = arguments.has(Flag::FoundUntil) || arguments.has(Flag::Strict);
     if arguments.has(Flag::ReplacedNodes) && !has_guard {
         let text = "argument --replaced-nodes: it needs --found-until or --strict";
         return Err(refusal(Usage::bare(text)));
     }
-    let mut invocation = FormatInvocation::from_settings(settings, inputs).map_err(refusal)?;
+    let mut invocation = ParsedFormat::from_settings(settings, inputs).map_err(refusal)?;
     invocation.options.dry_run = arguments.has(Flag::DryRun);
     invocation.options.strict = arguments.has(Flag::Strict);
     for set_option in [set_deadline, set_replaced_nodes, set_ignored] {

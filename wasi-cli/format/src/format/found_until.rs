@@ -7,7 +7,10 @@ use krabka_format_formatter::ids::NodeId;
 
 /// Parses the deadline. It needs a time zone, because a wrong guess would shift it by more than a
 /// first start takes.
-pub(crate) fn parse(text: &str) -> Result<i64, &'static str> {
+///
+/// # Errors
+/// The requirement that the text does not meet.
+pub fn parse(text: &str) -> Result<i64, &'static str> {
     parse_zoned_time(text).ok_or(
         "it must be a time with its zone, such as 2026-01-31T12:00:00Z. \
          `date -u -d '+1 hour' +%FT%TZ` prints one",
@@ -16,7 +19,10 @@ pub(crate) fn parse(text: &str) -> Result<i64, &'static str> {
 
 /// Rejects `--found-until` for a possible voter of a static quorum, which the flag cannot protect.
 /// A broker never votes, so it may use the flag with any quorum.
-pub(crate) fn check(settings: &Settings) -> Result<(), &'static str> {
+///
+/// # Errors
+/// The message for the user.
+pub fn check(settings: &Settings) -> Result<(), &'static str> {
     let is_broker = settings.role == ConfiguredRole::Broker;
     match settings.quorum {
         QuorumSettings::Static if !is_broker => Err(
@@ -29,11 +35,14 @@ pub(crate) fn check(settings: &Settings) -> Result<(), &'static str> {
 
 /// The value of `--replaced-nodes`.
 #[derive(Debug, Clone)]
-pub(crate) struct ReplacedNodes(pub(crate) Vec<NodeId>);
+pub struct ReplacedNodes(pub Vec<NodeId>);
 
 /// Parses the node ids. A literal `$(NAME)` counts as empty: Kubernetes leaves it unexpanded if an
 /// optional key is missing.
-pub(crate) fn parse_replaced(text: &str) -> Result<ReplacedNodes, &'static str> {
+///
+/// # Errors
+/// The requirement that the text does not meet.
+pub fn parse_replaced(text: &str) -> Result<ReplacedNodes, &'static str> {
     let is_unset = text.starts_with("$(") && text.ends_with(')');
     if is_unset || text.trim().is_empty() {
         return Ok(ReplacedNodes(Vec::new()));

@@ -11,7 +11,7 @@ use zeroize::Zeroize as _;
 
 /// The maximum size of a credentials file, an argument file or a `server.properties`. It is enough
 /// for thousands of entries.
-pub(crate) const MAX_INPUT_BYTES: usize = 1 << 20;
+pub const MAX_INPUT_BYTES: usize = 1 << 20;
 
 /// The arguments and the environment variables of a run.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -48,19 +48,23 @@ impl Inputs {
     }
 
     /// Returns the index of the first argument after the global flags, where a subcommand belongs.
-    pub(crate) fn command_index(&self) -> Option<usize> {
+    #[doc(hidden)]
+    pub fn command_index(&self) -> Option<usize> {
         let mut words = self.arguments.iter().enumerate().skip(1);
         let (at, _) = words.find(|(_, word)| *word != "--sandbox" && *word != "--codes")?;
         Some(at)
     }
 
     /// Returns the argument at [`Self::command_index`]. For a format, this may be a flag.
-    pub(crate) fn command(&self) -> Option<&str> {
+    #[doc(hidden)]
+    pub fn command(&self) -> Option<&str> {
         self.arguments.get(self.command_index()?)?.to_str()
     }
 
     /// Returns these inputs with no argument but the name of the program.
-    pub(crate) fn without_arguments(&self) -> Self {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn without_arguments(&self) -> Self {
         Self {
             arguments: self.arguments.iter().take(1).cloned().collect(),
             source_date_epoch: self.source_date_epoch.clone(),

@@ -1,7 +1,7 @@
 //! Help, the version and usage errors. No error repeats a secret.
 
-pub(crate) mod overview;
-pub(crate) mod tips;
+pub mod overview;
+pub mod tips;
 
 use std::borrow::Cow;
 use std::fmt::Display;
@@ -76,7 +76,9 @@ impl Inputs {
 
 impl Usage {
     /// Applies `--json` and `--codes`, which take effect even if the command line does not parse.
-    pub(crate) fn with_output_flags(self, inputs: &Inputs) -> Self {
+    #[must_use]
+    #[doc(hidden)]
+    pub fn with_output_flags(self, inputs: &Inputs) -> Self {
         Self {
             json: inputs.has("--json") && !inputs.is_command(names::DUMP),
             codes: inputs.has("--codes"),
@@ -85,7 +87,8 @@ impl Usage {
     }
 
     /// Converts clap's error: redacts possible secrets, escapes user input, and adds a tip.
-    pub(crate) fn from_clap(mut error: clap::Error, inputs: &Inputs) -> Self {
+    #[doc(hidden)]
+    pub fn from_clap(mut error: clap::Error, inputs: &Inputs) -> Self {
         let exit_code = match error.kind() {
             ErrorKind::DisplayHelp | ErrorKind::DisplayVersion => ExitCode::Success,
             _ => ExitCode::Usage,
@@ -121,7 +124,8 @@ impl Usage {
 
     /// Creates the usage error for a value that clap accepted, but a later check refuses. The
     /// message has the words of clap's own error for an invalid value.
-    pub(crate) fn invalid_value(value: &str, flag: &str, cause: impl Display) -> Self {
+    #[doc(hidden)]
+    pub fn invalid_value(value: &str, flag: &str, cause: impl Display) -> Self {
         Self::new(format!(
             "invalid value '{}' for '{flag}': {cause}",
             Refused(value)
@@ -129,7 +133,8 @@ impl Usage {
     }
 
     /// Returns the first paragraph, on one line. The other paragraphs may list flags.
-    pub(crate) fn summary(&self) -> String {
+    #[doc(hidden)]
+    pub fn summary(&self) -> String {
         let lines = self.text.lines().map(str::trim);
         let first_paragraph: Vec<&str> = lines.take_while(|line| !line.is_empty()).collect();
         first_paragraph.join(" ")
@@ -144,7 +149,8 @@ impl Usage {
     }
 
     /// Creates a usage error that does not point to the help.
-    pub(crate) fn bare(text: impl Into<String>) -> Self {
+    #[doc(hidden)]
+    pub fn bare(text: impl Into<String>) -> Self {
         Self {
             text: text.into(),
             exit_code: ExitCode::Usage,

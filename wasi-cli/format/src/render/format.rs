@@ -73,7 +73,8 @@ pub(super) fn restored(report: &Report) -> Option<String> {
     ))
 }
 
-pub(crate) fn summary(report: &Report) -> String {
+/// Returns the last line of a run that has formatted.
+pub fn summary(report: &Report) -> String {
     let directories = counted(report.planned(), "log directory", "log directories");
     let records = match report.seeded.records {
         0 => String::new(),

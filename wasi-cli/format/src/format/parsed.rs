@@ -7,7 +7,6 @@ use std::ffi::OsStr;
 use std::mem;
 
 use clap::{ArgMatches, FromArgMatches as _};
-use krabka_format_disks::restore::legacy::Restore;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::features::KafkaRelease;
 use krabka_format_formatter::format::{
@@ -18,17 +17,17 @@ use krabka_format_formatter::java::properties::LAST_SECOND;
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::shown::Shown;
 
-use super::arguments::{Arguments, NegativeNumber, parse_warning};
+use super::arguments::{Arguments, GlobalFlags, NegativeNumber, parse_warning};
+use super::directories::{log_directories, metadata_log_directory};
 use super::secret::SecretText;
 use super::{found_until, kafka_version};
-use crate::commands::directories::{log_directories, metadata_log_directory};
 use crate::form::Inputs;
 use crate::secret_arguments::check_split_credential;
 use crate::usage::Usage;
 
-/// One invocation of `format`.
+/// The command line of a format, with each value parsed by itself.
 #[derive(Debug, Clone)]
-pub struct FormatInvocation {
+pub struct ParsedFormat {
     /// The settings of the run. Each value is parsed, but not yet checked against the others.
     pub settings: Settings,
     /// The options of the run.
@@ -37,15 +36,14 @@ pub struct FormatInvocation {
     pub json: bool,
     /// True if standard output has only the requested output.
     pub quiet: bool,
+    /// The flags that every command has.
+    pub global: GlobalFlags,
     /// The SCRAM credentials as they were given.
     pub(crate) scram: Vec<SecretText>,
     /// The path of the file of SCRAM credentials, or `-`.
-    pub(crate) scram_file: Option<String>,
+    pub scram_file: Option<String>,
     /// The entries of the access control list as they were given.
     pub(crate) acls: Vec<String>,
-    /// The options of `--restore-from`, if it was passed.
-    #[doc(hidden)]
-    pub restore: Option<Restore>,
     /// The invalid values whose errors are deferred, because a rerun may not need them.
     pub(crate) invalid_arguments: Vec<InvalidArgument>,
 }
@@ -63,32 +61,35 @@ impl InvalidArgument {
     }
 }
 
-impl FormatInvocation {
-    /// Creates an invocation with default options, and applies the environment variables.
-    pub(crate) fn from_settings(settings: Settings, inputs: &Inputs) -> Result<Self, Usage> {
-        let mut invocation = Self {
+impl ParsedFormat {
+    /// Creates a format with default options, and applies the environment variables.
+    ///
+    /// # Errors
+    /// `SOURCE_DATE_EPOCH` is invalid.
+    pub fn from_settings(settings: Settings, inputs: &Inputs) -> Result<Self, Usage> {
+        let mut parsed = Self {
             settings,
             options: RunOptions::default(),
             json: false,
             quiet: false,
+            global: GlobalFlags::default(),
             scram: Vec::new(),
             scram_file: None,
             acls: Vec::new(),
-            restore: None,
             invalid_arguments: Vec::new(),
         };
-        invocation.options.inherit_owner = true;
+        parsed.options.inherit_owner = true;
         let fail_after = inputs.fail_after.as_ref();
-        invocation.options.fail_after = fail_after.map(|name| name.to_string_lossy().into_owned());
+        parsed.options.fail_after = fail_after.map(|name| name.to_string_lossy().into_owned());
         if let Some(text) = &inputs.source_date_epoch {
-            let parsed = source_date_ms(text);
-            invocation.options.source_date_ms =
-                invocation.defer(parsed, NeededFor::AnyDirectory)?;
+            let date_ms = source_date_ms(text);
+            parsed.options.source_date_ms = parsed.defer(date_ms, NeededFor::AnyDirectory)?;
         }
-        Ok(invocation)
+        Ok(parsed)
     }
 
-    pub(crate) fn set_credentials<'a>(
+    /// Sets the values of `--add-scram` and `--add-scram-file`.
+    pub fn set_credentials<'a>(
         &mut self,
         scram: impl Iterator<Item = &'a str>,
         scram_file: Option<&str>,
@@ -99,7 +100,10 @@ impl FormatInvocation {
 
     /// Unwraps a parsed value. With `--ignore-formatted`, records an error instead of returning it,
     /// because a formatted node may not need the value.
-    pub(crate) fn defer<T>(
+    ///
+    /// # Errors
+    /// The error of `value`, without `--ignore-formatted`.
+    pub fn defer<T>(
         &mut self,
         value: Result<T, Usage>,
         needed_for: NeededFor,
@@ -114,24 +118,29 @@ impl FormatInvocation {
         }
     }
 
-    /// Returns whether `--quiet` has an effect. It has none with `--json` and on a dry run.
+    /// Returns whether `--quiet` has an effect.
     pub const fn is_quiet(&self) -> bool {
-        self.quiet && !self.json && !self.options.dry_run
+        is_quiet(self.quiet, self.json, &self.options)
     }
 
-    pub(crate) fn new(matches: &ArgMatches, inputs: &Inputs) -> Result<Self, Usage> {
+    /// Converts the matches of [`command`](super::command).
+    ///
+    /// # Errors
+    /// The first invalid value that is not deferred.
+    pub fn new(matches: &ArgMatches, inputs: &Inputs) -> Result<Self, Usage> {
         check_split_credential(&inputs.typed_words()).map_err(Usage::new)?;
         let mut arguments = Arguments::from_arg_matches(matches)
             .map_err(|error| Usage::from_clap(error, inputs))?;
-        let mut invocation = Self::from_settings(settings(&arguments, inputs)?, inputs)?;
-        invocation.json = arguments.json;
-        invocation.quiet = arguments.quiet;
-        invocation.scram = mem::take(&mut arguments.add_scram);
-        invocation.scram_file = arguments.add_scram_file.take();
-        invocation.acls = mem::take(&mut arguments.add_acl);
-        invocation.set_options(&arguments)?;
-        invocation.apply_kafka_version()?;
-        Ok(invocation)
+        let mut parsed = Self::from_settings(settings(&arguments, inputs)?, inputs)?;
+        parsed.json = arguments.json;
+        parsed.quiet = arguments.quiet;
+        parsed.global = GlobalFlags::from_matches(matches);
+        parsed.scram = mem::take(&mut arguments.add_scram);
+        parsed.scram_file = arguments.add_scram_file.take();
+        parsed.acls = mem::take(&mut arguments.add_acl);
+        parsed.set_options(&arguments)?;
+        parsed.apply_kafka_version()?;
+        Ok(parsed)
     }
 
     /// Applies the version before the other checks, so that its errors are errors of usage.
@@ -171,6 +180,11 @@ impl FormatInvocation {
         }
         Ok(())
     }
+}
+
+/// Returns whether `--quiet` has an effect. JSON and the plan of a dry run are the requested output.
+pub const fn is_quiet(has_quiet_flag: bool, is_json: bool, options: &RunOptions) -> bool {
+    has_quiet_flag && !is_json && !options.dry_run
 }
 
 fn settings(arguments: &Arguments, inputs: &Inputs) -> Result<Settings, Usage> {

@@ -176,7 +176,7 @@ fn kafka_storage_command(inputs: &Inputs) -> String {
 }
 
 /// Quotes words for a shell. A character that could harm a terminal is escaped.
-pub(crate) fn shell_quoted<'a>(words: impl Iterator<Item = &'a OsString>) -> String {
+pub fn shell_quoted<'a>(words: impl Iterator<Item = &'a OsString>) -> String {
     let quoted = words.map(|word| {
         let word = Shown(&word.to_string_lossy()).to_string();
         shlex::try_quote(&word)
@@ -229,45 +229,4 @@ fn for_unknown_word(unknown: &str, arguments: &[OsString]) -> Option<&'static st
     let mut tips = FLAG_TIPS.iter().chain(&COMMAND_TIPS);
     tips.find(|(word, _)| *word == unknown)
         .map(|(_, advice)| *advice)
-}
-
-#[cfg(test)]
-mod tests {
-    use crate::{Inputs, Invocation};
-
-    fn usage_error(line: &str) -> String {
-        let words = std::iter::once("krabka-format").chain(line.split(' '));
-        let inputs = Inputs {
-            arguments: words.map(Into::into).collect(),
-            ..Inputs::default()
-        };
-        Invocation::parse(&inputs).unwrap_err().text
-    }
-
-    #[test]
-    fn hidden_flags_are_not_suggested() {
-        for line in [
-            "--kafka-layou",
-            "format --kafka-lay",
-            "--restore",
-            "--surviv",
-            "--earlier",
-        ] {
-            let text = usage_error(line);
-            assert!(text.starts_with("unexpected argument"), "{text}");
-            assert!(!text.contains("tip:"), "{text}");
-        }
-    }
-
-    #[test]
-    fn visible_flags_are_suggested() {
-        for (line, flag) in [
-            ("--standalon", "'--standalone'"),
-            ("quorum --earlier", "'--earlier-restores'"),
-            ("restore plan kit --earlier", "'--earlier-restores'"),
-        ] {
-            let text = usage_error(line);
-            assert!(text.contains(flag), "{text}");
-        }
-    }
 }

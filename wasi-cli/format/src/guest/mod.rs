@@ -20,28 +20,29 @@ mod windows_path;
 
 use std::process::ExitCode;
 
-use krabka_format_cli::{Console, Form, Inputs};
+use crate::form::{Form, Inputs};
 
-type Run = fn(&Inputs, &mut dyn Form, &mut dyn Console) -> krabka_format_formatter::ExitCode;
+/// The work of a WASI program.
+pub type Run = fn(&Inputs, &mut dyn Form) -> krabka_format_formatter::ExitCode;
 
+/// Calls `run` with the arguments of this process and its preopened directories.
 #[cfg(target_os = "wasi")]
-pub(crate) fn main(run: Run) -> ExitCode {
+pub fn main(_program: &str, run: Run) -> ExitCode {
     let inputs = Inputs::of_this_process().with_krabka_version();
     let filesystem = filesystem::PreopenedFilesystem::new();
-    let mut form = krabka_format_cli::ThisProcess::new(filesystem);
-    let mut console = krabka_format_cli::ProcessStreams::default();
-    exit::with_code(run(&inputs, &mut form, &mut console).number())
+    let mut form = krabka_format_os::ThisProcess::new(filesystem);
+    exit::with_code(run(&inputs, &mut form).number())
 }
 
+/// Reports that `program` runs only under WASI.
 #[cfg(not(target_os = "wasi"))]
-pub(crate) fn main(_: Run) -> ExitCode {
+pub fn main(program: &str, _run: Run) -> ExitCode {
     use std::io::Write as _;
 
     // `eprintln!` would panic if standard error is closed.
     writeln!(
         std::io::stderr(),
-        "{} runs only under WASI: outside of it, run krabka-format",
-        env!("CARGO_BIN_NAME")
+        "{program} runs only under WASI: outside of it, run krabka-format"
     )
     .ok();
     ExitCode::from(4)

@@ -1,17 +1,20 @@
 //! The names of the commands, for every parser and every comparison with an argument.
 //!
-//! They are plain strings, so that the init `.wasm` can recognise a command without linking it.
+//! They are plain strings, so that the init `.wasm` can recognise a command that it lacks.
 
 /// The default command. Its name may be omitted.
-pub(crate) const FORMAT: &str = "format";
+pub const FORMAT: &str = "format";
 
 /// Declares one constant per subcommand, and the list of them all.
 macro_rules! subcommands {
     ($($constant:ident = $name:literal,)*) => {
-        $(pub(crate) const $constant: &str = $name;)*
+        $(
+            #[doc = concat!("The command `", $name, "`.")]
+            pub const $constant: &str = $name;
+        )*
 
         /// Every command of `krabka-format` except [`FORMAT`].
-        pub(crate) const SUBCOMMANDS: [&str; [$($name),*].len()] = [$($constant),*];
+        pub const SUBCOMMANDS: [&str; [$($name),*].len()] = [$($constant),*];
     };
 }
 

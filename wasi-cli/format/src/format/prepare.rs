@@ -1,20 +1,19 @@
-//! Converts an invocation to a request: validates the settings, and parses the credentials and ACLs
+//! Converts a parsed format to a request: validates the settings, and parses the credentials and ACLs
 //! for the bootstrap records.
 //!
 //! A *rerun* is a run with `--ignore-formatted` whose metadata log directory is already formatted.
 //! Any other run is a *first format*.
 
-use krabka_format_check::cluster::CheckedNode;
 use krabka_format_formatter::filesystem::{Fault, join};
 use krabka_format_formatter::format::{FormatError, Note, Request, RunOptions, Seed, Settings};
 use krabka_format_formatter::meta_properties::FILE_NAME;
 use krabka_format_formatter::records::MetadataRecord;
 use krabka_format_formatter::seed::{AclSpecification, ScramSpecification, parse_scram_file};
 use krabka_format_formatter::shown::NOT_SHOWN;
+use krabka_format_os::InputFiles;
 use zeroize::Zeroizing;
 
-use super::invocation::FormatInvocation;
-use crate::InputFiles;
+use super::parsed::ParsedFormat;
 use crate::form::MAX_INPUT_BYTES;
 
 /// The inputs of a run.
@@ -44,39 +43,32 @@ struct Validated {
     seed: Seed,
 }
 
-/// Checks an invocation, in the order of docs/reference/format.md: the settings, then the SCRAM
-/// credentials and the entries of the access control list. The options may get a note on
-/// the permissions of the file of credentials, which the sandbox's guest cannot check.
-///
-/// With `--ignore-formatted` on a formatted node, an invalid value is left to the run, which may
-/// not need it.
+/// Checks the settings, then the SCRAM credentials and the ACLs. On a rerun, an invalid value is
+/// left to the run, which may not need it.
 ///
 /// # Errors
-/// The errors of [`Settings::check`], and
-/// [`FormatError::ScramUnsupported`], [`FormatError::Scram`],
-/// [`FormatError::ScramFile`], [`FormatError::ScramFileContent`],
-/// [`FormatError::Acl`], and those of [`Request::with_seed`].
+/// The first invalid value that is not deferred.
 pub fn prepare(
-    invocation: &FormatInvocation,
+    parsed: &ParsedFormat,
     records: Vec<MetadataRecord>,
     files: &dyn InputFiles,
 ) -> Result<Prepared, FormatError> {
-    let mut scram_file = invocation.scram_file.as_deref().map(|path| ScramFile {
+    let mut scram_file = parsed.scram_file.as_deref().map(|path| ScramFile {
         path,
         files,
         content: None,
     });
     let Validated { request, mut seed } =
-        match validate(invocation, RunKind::FirstFormat, scram_file.as_mut()) {
-            Err(_) if may_be_rerun(&invocation.settings, files) => {
-                validate(invocation, RunKind::Rerun, scram_file.as_mut())?
+        match validate(parsed, RunKind::FirstFormat, scram_file.as_mut()) {
+            Err(_) if may_be_rerun(&parsed.settings, files) => {
+                validate(parsed, RunKind::Rerun, scram_file.as_mut())?
             }
             validated => validated?,
         };
     seed.records = records;
     let request = request.with_seed(seed)?;
-    let mut options = invocation.options.clone();
-    if let Some(path) = &invocation.scram_file
+    let mut options = parsed.options.clone();
+    if let Some(path) = &parsed.scram_file
         && files.is_input_file_exposed(path)
     {
         let path = path.clone();
@@ -93,43 +85,40 @@ pub fn prepare(
     })
 }
 
-/// Checks an invocation as `check` does: for empty directories, and without its credentials file.
-pub(crate) fn check_first_format(
-    invocation: FormatInvocation,
-    line: usize,
-) -> Result<CheckedNode, FormatError> {
-    let Validated { request, seed } = validate(&invocation, RunKind::FirstFormat, None)?;
-    let mut node = CheckedNode::new(line, request.with_seed(seed)?);
-    node.has_scram_file = invocation.scram_file.is_some();
-    node.options = Some(invocation.options);
-    Ok(node)
+/// Checks a format as `check` does: for empty directories, and without its credentials file.
+///
+/// # Errors
+/// The first invalid value.
+pub fn check_first_format(parsed: &ParsedFormat) -> Result<Request, FormatError> {
+    let Validated { request, seed } = validate(parsed, RunKind::FirstFormat, None)?;
+    request.with_seed(seed)
 }
 
 fn validate(
-    invocation: &FormatInvocation,
+    parsed: &ParsedFormat,
     kind: RunKind,
     scram_file: Option<&mut ScramFile<'_>>,
 ) -> Result<Validated, FormatError> {
     if kind == RunKind::FirstFormat
-        && let Some(first) = invocation.invalid_arguments.first()
+        && let Some(first) = parsed.invalid_arguments.first()
     {
         return Err(first.error());
     }
-    let mut request = invocation.settings.clone().check()?;
+    let mut request = parsed.settings.clone().check()?;
     let scram_support = request.check_scram();
     let deferred = &mut request.deferred;
     if kind == RunKind::FirstFormat {
         deferred.disable()?;
     }
-    for argument in &invocation.invalid_arguments {
+    for argument in &parsed.invalid_arguments {
         deferred.add(argument.error(), argument.needed_for)?;
     }
 
     let mut seed = Seed::default();
-    let has_credentials = !invocation.scram.is_empty() || invocation.scram_file.is_some();
+    let has_credentials = !parsed.scram.is_empty() || parsed.scram_file.is_some();
     // Like Kafka, this checks the release before any credential is parsed.
     if has_credentials && deferred.check(scram_support)?.is_some() {
-        for (number, text) in (1..).zip(&invocation.scram) {
+        for (number, text) in (1..).zip(&parsed.scram) {
             let credential = ScramSpecification::parse(text.reveal())
                 .map_err(|cause| FormatError::Scram { number, cause });
             seed.credentials.extend(deferred.check(credential)?);
@@ -139,7 +128,7 @@ fn validate(
             seed.credentials.extend(credentials.unwrap_or_default());
         }
     }
-    for (number, text) in (1..).zip(&invocation.acls) {
+    for (number, text) in (1..).zip(&parsed.acls) {
         let acl = AclSpecification::parse(text).map_err(|cause| FormatError::Acl { number, cause });
         seed.acls.extend(deferred.check(acl)?);
     }
@@ -160,7 +149,7 @@ fn may_be_rerun(settings: &Settings, files: &dyn InputFiles) -> bool {
 }
 
 /// Returns whether a directory's `meta.properties` can be opened. Only the survey parses it.
-pub(crate) fn has_meta_properties(directory: &str, files: &dyn InputFiles) -> bool {
+pub fn has_meta_properties(directory: &str, files: &dyn InputFiles) -> bool {
     files.open_input_file(&join(directory, FILE_NAME)).is_ok()
 }
 

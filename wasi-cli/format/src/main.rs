@@ -1,0 +1,10 @@
+//! The guest for init containers, which only formats.
+
+use krabka_format_command::streams::PlainStreams;
+use krabka_format_command::{guest, init};
+
+fn main() -> std::process::ExitCode {
+    guest::main(env!("CARGO_BIN_NAME"), |inputs, form| {
+        init::run_init(inputs, form, &mut PlainStreams::default())
+    })
+}
