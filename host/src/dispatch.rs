@@ -23,33 +23,32 @@ pub fn run(
         Caller::Program => &mut ThisProcess::new(NativeFilesystem),
         Caller::Library => &mut LibraryPlatform::default(),
     };
-    let console = &mut Styled::new(console, inputs.has("--codes"));
-    let inputs = &match resolve_path_arguments(inputs, form, console) {
+    let inputs = &match resolve_path_arguments(inputs, form) {
         Ok(inputs) => inputs,
-        Err(exit_code) => return exit_code.into(),
+        Err(usage) => return end_with_usage(&usage, console),
     };
-    match Typed::parse(inputs) {
-        Err(usage) => print_usage(&version::with_details(usage, inputs), console).into(),
-        Ok(typed) if caller == Caller::Library && is_endless(&typed.invocation) => {
-            let usage = Usage::new(
-                "'--follow' works only in the program: the library returns the lines when the run \
-                 has ended",
-            );
-            print_usage(&usage, console).into()
-        }
-        Ok(typed) if typed.sandbox => {
-            let has_records = !records.is_empty();
-            sandboxed::run(
-                inputs,
-                &typed.invocation,
-                has_records,
-                caller,
-                form,
-                console,
-            )
-        }
-        Ok(typed) => execute(&typed.invocation, records, form, console),
+    let typed = match Typed::parse(inputs) {
+        Ok(typed) => typed,
+        Err(usage) => return end_with_usage(&version::with_details(usage, inputs), console),
+    };
+    let console = &mut Styled::new(console, typed.codes);
+    let invocation = &typed.invocation;
+    if caller == Caller::Library && is_endless(invocation) {
+        let usage = Usage::new(
+            "'--follow' works only in the program: the library returns the lines when the run has \
+             ended",
+        );
+        print_usage(&usage, console).into()
+    } else if typed.sandbox {
+        let has_records = !records.is_empty();
+        sandboxed::run(inputs, invocation, has_records, caller, form, console)
+    } else {
+        execute(invocation, records, form, console)
     }
+}
+
+fn end_with_usage(usage: &Usage, console: &mut dyn Console) -> Ended {
+    print_usage(usage, &mut Styled::new(console, usage.codes)).into()
 }
 
 /// Returns whether the command runs until it is killed.

@@ -61,32 +61,26 @@ mod with_guest {
                 let usage = Usage::new("--sandbox takes no records from the caller");
                 Ok(print_usage(&usage, console).into())
             }
-            Invocation::Format(invocation) => {
-                let prepared = match prepare_for_sandbox(invocation, form, console) {
-                    Ok(prepared) => prepared,
-                    Err(ended) => return *ended,
-                };
-                let options = &prepared.options;
-                let job = match &invocation.restore {
-                    None => Job::Task(Task::Format(&prepared)),
-                    Some(restore) => Job::RestoreWith(&prepared, restore),
-                };
-                // The guest's JSON lacks the host's notes, so the host has to capture it and add
-                // them.
-                let lacks_notes = invocation.json && !options.notes.is_empty();
-                if caller == Caller::Library || lacks_notes {
-                    format_captured(inputs, invocation, job, options, console)
-                } else {
-                    sandbox::run_job(inputs, job).map(Ended::from)
+            Invocation::Format(invocation) => run_format(inputs, invocation, caller, form, console),
+            Invocation::Dump(dump) => match dump.with_directories(form, console) {
+                Ok(dump) => {
+                    let job = Job::Task(Task::Dump(&dump.invocation));
+                    run_job(Job::WithDirectories(&job, &dump.configured), console)
                 }
-            }
-            Invocation::Dump(dump) => run_job(Job::Task(Task::Dump(dump)), console),
+                Err(code) => Ok(code.into()),
+            },
             Invocation::Info(info) => run_job(Job::Task(Task::Look(&info.paths)), console),
             Invocation::Doctor(doctor) if doctor.reads_server_logs(form) => {
                 run_job(Job::ReadLogs(&doctor.question.paths), console)
             }
             Invocation::Doctor(doctor) => run_job(Job::Examine(&doctor.question.paths), console),
-            Invocation::Quorum(quorum) => run_job(Job::Compare(&quorum.directories), console),
+            Invocation::Quorum(quorum) => match quorum.with_directories(form, console) {
+                Ok(quorum) => {
+                    let job = Job::Compare(&quorum.invocation.directories);
+                    run_job(Job::WithDirectories(&job, &quorum.configured), console)
+                }
+                Err(code) => Ok(code.into()),
+            },
             Invocation::Delegated(_) => Ok(reject_unsupported(invocation, console)),
             Invocation::Configured(configured) => match configured.sandbox_inputs(form) {
                 Some(shared) => run_with_inputs(shared, console),
@@ -108,6 +102,32 @@ mod with_guest {
             }
             report_error(error.code(), &text, console)
         })
+    }
+
+    fn run_format(
+        inputs: &Inputs,
+        invocation: &FormatInvocation,
+        caller: Caller,
+        form: &mut dyn Form,
+        console: &mut dyn Console,
+    ) -> Result<Ended, SandboxError> {
+        let prepared = match prepare_for_sandbox(invocation, form, console) {
+            Ok(prepared) => prepared,
+            Err(ended) => return Ok(*ended),
+        };
+        let options = &prepared.options;
+        let job = match &invocation.restore {
+            None => Job::Task(Task::Format(&prepared)),
+            Some(restore) => Job::RestoreWith(&prepared, restore),
+        };
+        // The guest's JSON lacks the host's notes, so the host has to capture it and add
+        // them.
+        let lacks_notes = invocation.json && !options.notes.is_empty();
+        if caller == Caller::Library || lacks_notes {
+            format_captured(inputs, invocation, job, options, console)
+        } else {
+            sandbox::run_job(inputs, job).map(Ended::from)
+        }
     }
 
     fn report_stdin_error(

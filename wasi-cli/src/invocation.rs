@@ -5,7 +5,7 @@ use clap::parser::ValueSource;
 use clap::{ArgMatches, Command, FromArgMatches as _, Subcommand};
 use krabka_format_check::registry::RuleExplanation;
 use krabka_format_command::form::Inputs;
-use krabka_format_command::format::{self, ParsedFormat};
+use krabka_format_command::format::{self, GlobalFlags, ParsedFormat};
 use krabka_format_command::names;
 use krabka_format_command::usage::{Usage, overview};
 use krabka_format_formatter::Code;
@@ -136,6 +136,9 @@ pub struct Typed {
     pub invocation: Invocation,
     /// True if the embedded guest executes the command.
     pub sandbox: bool,
+    /// True if `--codes` was passed.
+    #[doc(hidden)]
+    pub codes: bool,
 }
 
 impl Invocation {
@@ -184,27 +187,33 @@ impl Typed {
             return Self::parse(&inputs);
         }
         if let Some(delegated) = Delegated::from_inputs(inputs) {
-            return Ok(Self {
-                invocation: Invocation::Delegated(delegated),
-                sandbox: inputs.has("--sandbox"),
-            });
+            // The drop-in has its own parser, so clap sees none of its arguments.
+            let global = GlobalFlags {
+                sandbox: inputs.has_switch("--sandbox"),
+                codes: inputs.has_switch("--codes"),
+            };
+            return Ok(Self::new(Invocation::Delegated(delegated), global));
         }
         let matches = match matches(inputs) {
             Ok(matches) => matches,
             Err(usage) => {
                 let rerun = format::parse_without_invalid_values(inputs);
-                return Ok(Self {
-                    invocation: Invocation::Format(Box::new(FormatInvocation::new(
-                        rerun.ok_or_else(|| styled(usage))?,
-                    ))),
-                    sandbox: inputs.has("--sandbox"),
-                });
+                let rerun = rerun.ok_or_else(|| styled(usage))?;
+                let global = rerun.global;
+                let invocation = Invocation::Format(Box::new(FormatInvocation::new(rerun)));
+                return Ok(Self::new(invocation, global));
             }
         };
-        Ok(Self {
-            invocation: invocation(&matches, inputs).map_err(styled)?,
-            sandbox: matches.get_flag("sandbox"),
-        })
+        let invocation = invocation(&matches, inputs).map_err(styled)?;
+        Ok(Self::new(invocation, GlobalFlags::from_matches(&matches)))
+    }
+
+    const fn new(invocation: Invocation, global: GlobalFlags) -> Self {
+        Self {
+            invocation,
+            sandbox: global.sandbox,
+            codes: global.codes,
+        }
     }
 }
 
@@ -224,7 +233,7 @@ fn matches(inputs: &Inputs) -> Result<ArgMatches, Usage> {
 }
 
 fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage> {
-    let Some(name) = matches.subcommand_name() else {
+    let Some((name, own_matches)) = matches.subcommand() else {
         let mut invocation = FormatInvocation::new(ParsedFormat::new(matches, inputs)?);
         restore_from::apply_flags(&mut invocation, matches, inputs)?;
         return Ok(Invocation::Format(Box::new(invocation)));
@@ -240,60 +249,82 @@ fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage
         let text = format!("write '{name}' first");
         return Err(usage(command().error(ErrorKind::ArgumentConflict, text)));
     }
+    let command = OtherCommand::from_arg_matches(matches).map_err(usage)?;
+    other_invocation(command, own_matches, inputs)
+}
+
+/// Converts the arguments of a subcommand. `matches` are those of that subcommand.
+fn other_invocation(
+    command: OtherCommand,
+    matches: &ArgMatches,
+    inputs: &Inputs,
+) -> Result<Invocation, Usage> {
+    let global = GlobalFlags::from_matches(matches);
     let configured = |node, task, json| {
         Invocation::Configured(ConfiguredInvocation::new(inputs, node, task, json).into())
     };
-    Ok(
-        match OtherCommand::from_arg_matches(matches).map_err(usage)? {
-            OtherCommand::Dump(arguments) => match arguments.conflict() {
-                Some(text) => return Err(usage(command().error(ErrorKind::ValueValidation, text))),
-                None => Invocation::Dump(DumpInvocation::new(arguments)),
-            },
-            OtherCommand::Info(arguments) => match arguments.node_options() {
-                Some(node) => configured(node, Task::Info, arguments.json),
-                None => Invocation::Info(InfoInvocation::new(&arguments)?),
-            },
-            OtherCommand::Doctor(arguments) => match arguments.node_options() {
-                Some(node) => configured(node, Task::Doctor, arguments.json),
-                None => Invocation::Doctor(DoctorInvocation::new(arguments)?),
-            },
-            OtherCommand::Repair(arguments) => {
-                let node = arguments.node_options();
-                let repair = RepairInvocation::new(arguments, matches.get_flag("sandbox"))?;
-                let json = repair.json;
-                match node {
-                    Some(node) => configured(node, Task::Repair(repair.into()), json),
-                    None => Invocation::Repair(repair),
-                }
-            }
-            OtherCommand::Restore(arguments) => {
-                let node = arguments.node_options();
-                let step = RestoreInvocation::new(arguments, matches.get_flag("sandbox"))?;
-                let json = step.json;
-                match node {
-                    Some(node) => configured(node, Task::Restore(step.into()), json),
-                    None => Invocation::Restore(step),
-                }
-            }
-            OtherCommand::Quorum(quorum) => Invocation::Quorum(quorum.validate()?),
-            OtherCommand::Check(check) => Invocation::Check(check.with_program_name(inputs)),
-            OtherCommand::Explain(arguments) => {
-                query(Query::Explain(arguments.subject), arguments.json)
-            }
-            OtherCommand::RandomUuid(arguments) => {
-                query(Query::RandomUuid(arguments.count), arguments.json)
-            }
-            OtherCommand::InitialControllers(arguments) => {
-                Invocation::InitialControllers(arguments.with_program_name(inputs))
-            }
-            OtherCommand::VersionMapping(arguments) => {
-                query(Query::Features(arguments.question()), arguments.json)
-            }
-            OtherCommand::FeatureDependencies(arguments) => {
-                query(Query::Features(arguments.question()), arguments.json)
-            }
+    Ok(match command {
+        OtherCommand::Dump(mut arguments) => {
+            arguments
+                .validate()
+                .map_err(|error| Usage::from_clap(error, inputs))?;
+            arguments.configs.locate(matches, &["paths"], inputs);
+            Invocation::Dump(DumpInvocation::new(arguments))
+        }
+        OtherCommand::Info(arguments) => match arguments.node_options() {
+            Some(node) => configured(node, Task::Info, arguments.json),
+            None => Invocation::Info(InfoInvocation::new(&arguments)?),
         },
-    )
+        OtherCommand::Doctor(arguments) => match arguments.node_options() {
+            Some(node) => configured(node, Task::Doctor, arguments.json),
+            None => Invocation::Doctor(DoctorInvocation::new(arguments)?),
+        },
+        OtherCommand::Repair(arguments) => {
+            let node = arguments.node_options();
+            let repair = RepairInvocation::new(arguments, global.sandbox)?;
+            let json = repair.json;
+            match node {
+                Some(node) => configured(node, Task::Repair(repair.into()), json),
+                None => Invocation::Repair(repair),
+            }
+        }
+        OtherCommand::Restore(arguments) => {
+            let node = arguments.node_options();
+            let step = RestoreInvocation::new(arguments, global.sandbox)?;
+            let json = step.json;
+            match node {
+                Some(node) => configured(node, Task::Restore(step.into()), json),
+                None => Invocation::Restore(step),
+            }
+        }
+        OtherCommand::Quorum(mut quorum) => {
+            quorum
+                .configs
+                .locate(matches, &["directories", "log_dir"], inputs);
+            Invocation::Quorum(quorum.validate()?)
+        }
+        OtherCommand::Check(mut check) => {
+            check
+                .configs
+                .locate(matches, &["file", "more_files"], inputs);
+            Invocation::Check(check.with_program(inputs, global))
+        }
+        OtherCommand::Explain(arguments) => {
+            query(Query::Explain(arguments.subject), arguments.json)
+        }
+        OtherCommand::RandomUuid(arguments) => {
+            query(Query::RandomUuid(arguments.count), arguments.json)
+        }
+        OtherCommand::InitialControllers(arguments) => {
+            Invocation::InitialControllers(arguments.with_program_name(inputs))
+        }
+        OtherCommand::VersionMapping(arguments) => {
+            query(Query::Features(arguments.question()), arguments.json)
+        }
+        OtherCommand::FeatureDependencies(arguments) => {
+            query(Query::Features(arguments.question()), arguments.json)
+        }
+    })
 }
 
 fn query(query: Query, is_json: bool) -> Invocation {

@@ -24,6 +24,8 @@ pub use command_line::resolve_path_arguments;
 #[doc(hidden)]
 pub use commands::check::check_silently;
 pub use commands::check::{CheckInvocation, read as read_nodes};
+#[doc(hidden)]
+pub use commands::config_files::{ConfiguredDirectories, WithDirectories};
 pub use commands::doctor::DoctorInvocation;
 #[doc(hidden)]
 pub use commands::doctor::examine_node;

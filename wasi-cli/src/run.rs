@@ -13,18 +13,16 @@ use crate::commands::{
     check, doctor, dump, explain, features, info, quorum, random_uuid, repair, restore,
     restore_from,
 };
-use crate::invocation::Invocation;
+use crate::invocation::{Invocation, Typed};
 
 /// Runs the program, and returns its exit code.
 pub fn run(inputs: &Inputs, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
-    let console = &mut Styled::new(console, inputs.has("--codes"));
-    let inputs = match resolve_path_arguments(inputs, form, console) {
-        Ok(inputs) => inputs,
-        Err(exit_code) => return exit_code,
-    };
-    match Invocation::parse(&inputs) {
-        Ok(invocation) => execute(&invocation, Vec::new(), form, console).exit_code,
-        Err(usage) => print_usage(&usage, console),
+    match resolve_path_arguments(inputs, form).and_then(|inputs| Typed::parse(&inputs)) {
+        Ok(typed) => {
+            let console = &mut Styled::new(console, typed.codes);
+            execute(&typed.invocation, Vec::new(), form, console).exit_code
+        }
+        Err(usage) => print_usage(&usage, &mut Styled::new(console, usage.codes)),
     }
 }
 

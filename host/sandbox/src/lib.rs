@@ -27,7 +27,7 @@ use std::io::{self, Cursor};
 use std::panic::{self, AssertUnwindSafe};
 use std::sync::Arc;
 
-use krabka_format_cli::{DumpInvocation, Inputs, Prepared, SandboxInputs};
+use krabka_format_cli::{ConfiguredDirectories, DumpInvocation, Inputs, Prepared, SandboxInputs};
 use krabka_format_disks::restore::legacy::Restore;
 use krabka_format_formatter::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
@@ -157,6 +157,8 @@ pub enum Job<'a> {
     Read(&'a SandboxInputs),
     /// `doctor`: read these server logs. For `-`, the guest inherits standard input.
     ReadLogs(&'a [String]),
+    /// `dump` or `quorum`: do this job, with these directories in place of the files of `-c`.
+    WithDirectories(&'a Job<'a>, &'a ConfiguredDirectories),
 }
 
 /// The captured output of the guest.
@@ -255,6 +257,12 @@ impl GuestResources {
                 inherits_stdin: paths.iter().any(|path| path == "-"),
                 ..Self::new(handles::open_server_logs(paths))
             },
+            Job::WithDirectories(job, directories) => {
+                let mut resources = Self::for_job(job.clone());
+                let value = Zeroizing::new(directories.to_variable());
+                (resources.variables).insert(ConfiguredDirectories::VARIABLE, value);
+                resources
+            }
             Job::Restore(prepared, source) => Self::for_restore(prepared, source, None),
             Job::RestoreWith(prepared, restore) => {
                 Self::for_restore(prepared, &restore.source, restore.reports.as_deref())

@@ -71,6 +71,11 @@ fn output_matches_the_native_form(context: &Context) {
         "doctor -c s --json --override log.dirs=d2,d3",
         "doctor -c absent",
         "info -c -",
+        "dump -cs",
+        "dump --verify --json -c -",
+        "dump -c absent",
+        "quorum --json -c absent",
+        "check -cs r/bad.properties",
     ] {
         let native = Invocation::new(Form::Native, context.dir()).stdin(CONFIG);
         let native = native.arguments(line.split(' ')).run();

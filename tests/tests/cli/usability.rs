@@ -27,6 +27,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         [
             reads_configurations,
             takes_paths_from_a_configuration,
+            an_operand_after_two_dashes_is_no_flag,
+            a_conflict_of_dump_flags_prints_the_usage_of_dump,
             quorum_reads_a_directory_of_reports,
             format_lists_all_missing_flags,
             reads_a_directory_of_manifests,
@@ -330,6 +332,17 @@ fn takes_paths_from_a_configuration(context: &Context) {
             "quorum --json --log-dir d1,d2",
         ),
         ("quorum -c server.properties", "quorum --log-dir d1,d2"),
+        ("check -cserver.properties", "check server.properties"),
+        ("dump -cserver.properties", "dump d1"),
+        ("quorum -cserver.properties", "quorum --log-dir d1,d2"),
+        (
+            "dump --verify d2 -c server.properties",
+            "dump --verify d2 d1 d2",
+        ),
+        (
+            "dump --verify -c server.properties d2",
+            "dump --verify d1 d2 d2",
+        ),
     ] {
         let expected = run(context, intended);
         assert!(!expected.stdout.is_empty(), "{intended}");
@@ -337,13 +350,34 @@ fn takes_paths_from_a_configuration(context: &Context) {
             .assert_code(0)
             .assert_stdout(&expected.stdout);
     }
-    run(context, "check -cserver.properties")
-        .assert_code(2)
-        .assert_stderr_contains("write -c FILE");
     let missing = run(context, "dump -c missing.properties");
     missing
         .assert_code(4)
         .assert_stderr_contains("missing.properties");
+}
+
+fn an_operand_after_two_dashes_is_no_flag(context: &Context) {
+    // A flag file shows the codes of its findings only with `--codes`.
+    for name in ["--codes", "--json", "--sandbox"] {
+        context.write(name, "--node-id x --log-dir d\n");
+        let plain = run(context, &format!("check -- {name}"));
+        plain.assert_code(2).assert_stderr_contains("--node-id");
+        assert!(!plain.stderr.contains("[usage]"), "{plain}");
+        assert!(!plain.stdout.starts_with('{'), "{plain}");
+        run(context, &format!("check --codes -- {name}")).assert_stderr_contains("[usage]");
+
+        let rejected = run(context, &format!("check --no-such-flag -- {name}"));
+        rejected.assert_code(2).assert_stdout("");
+        assert!(!rejected.stderr.contains("[usage]"), "{rejected}");
+    }
+}
+
+fn a_conflict_of_dump_flags_prints_the_usage_of_dump(context: &Context) {
+    let output = run(context, "dump --from 5 --to 1 d1");
+    output
+        .assert_code(2)
+        .assert_stderr_contains("Usage: krabka-format dump ");
+    assert!(!output.stderr.contains("--node-id"), "{output}");
 }
 
 fn quorum_reads_a_directory_of_reports(context: &Context) {

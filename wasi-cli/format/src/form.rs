@@ -47,6 +47,14 @@ impl Inputs {
         self.arguments.iter().any(|argument| argument == word)
     }
 
+    /// Returns whether a flag without a value stands before `--`. This is for a command line that
+    /// clap has rejected, or does not parse.
+    #[doc(hidden)]
+    pub fn has_switch(&self, flag: &str) -> bool {
+        let mut flags = self.arguments.iter().take_while(|word| *word != "--");
+        flags.any(|word| word == flag)
+    }
+
     /// Returns the index of the first argument after the global flags, where a subcommand belongs.
     #[doc(hidden)]
     pub fn command_index(&self) -> Option<usize> {

@@ -2,44 +2,35 @@
 //!
 //! | step | module | job |
 //! |---|---|---|
-//! | 1 | `config_flag` | replaces `-c FILE` with paths, for commands that take only paths |
-//! | 2 | `operands` | expands comma-separated lists and folders of reports |
-//! | 3 | `mistaken_paths` | rejects a path that is clearly not a log directory |
-//! | 4 | `usage::overview` | handles `-h` and `help` |
-//! | 5 | clap | parses the flags |
-//! | 6 | `usage::tips` | adds advice to clap's error |
+//! | 1 | `operands` | expands comma-separated lists and folders of reports |
+//! | 2 | `mistaken_paths` | rejects a path that is clearly not a log directory |
+//! | 3 | `usage::overview` | handles `-h` and `help` |
+//! | 4 | clap | parses the flags |
+//! | 5 | `usage::tips` | adds advice to clap's error |
 //!
-//! Steps 1 to 3 read the file system, and are run by [`resolve_path_arguments`]. Steps 4 to 6 do not, and are
-//! run by [`Typed::parse`](crate::Typed::parse).
+//! Steps 1 and 2 read the file system, and are run by [`resolve_path_arguments`]. Steps 3 to 5 do
+//! not, and are run by [`Typed::parse`](crate::Typed::parse).
 
-mod config_flag;
 mod mistaken_paths;
 
 use std::borrow::Cow;
 
 use clap::ArgMatches;
-use krabka_format_command::console::Console;
-use krabka_format_command::exit::print_usage;
 use krabka_format_command::form::{Form, Inputs};
 use krabka_format_command::names;
-use krabka_format_formatter::ExitCode;
+use krabka_format_command::usage::Usage;
 
 use crate::{invocation, operands};
 
 /// Rewrites the command line so that each path is a separate argument, and checks those paths.
 ///
 /// # Errors
-/// The exit code, if a configuration is unusable or a path is clearly not what the command needs.
-/// The reason has been printed.
+/// A path is clearly not what the command needs.
 pub fn resolve_path_arguments<'a>(
     inputs: &'a Inputs,
-    form: &mut dyn Form,
-    console: &mut dyn Console,
-) -> Result<Cow<'a, Inputs>, ExitCode> {
+    form: &dyn Form,
+) -> Result<Cow<'a, Inputs>, Usage> {
     let mut inputs = Cow::Borrowed(inputs);
-    if let Some(words) = config_flag::expand(&inputs, form, console)? {
-        inputs.to_mut().arguments = words;
-    }
     let Some((command, matches)) = parse_directory_command(&inputs) else {
         return Ok(inputs);
     };
@@ -55,12 +46,12 @@ pub fn resolve_path_arguments<'a>(
 
     mistaken_paths::check_config(&matches, form)
         .and_then(|()| mistaken_paths::check_operands(&command, &paths, &inputs, form))
-        .map_err(|usage| print_usage(&usage.with_output_flags(&inputs), console))?;
+        .map_err(|usage| usage.with_output_flags(&inputs))?;
     Ok(inputs)
 }
 
 /// Returns the name and the flags of a command whose operands are log directories. Returns `None`
-/// for other commands, and for a usage error, which step 5 reports.
+/// for other commands, and for a usage error, which step 4 reports.
 fn parse_directory_command(inputs: &Inputs) -> Option<(String, ArgMatches)> {
     if !matches!(
         inputs.command()?,

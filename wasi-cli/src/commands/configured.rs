@@ -1,7 +1,7 @@
 //! Runs `info`, `doctor`, `repair` and `restore` with `--config` or `--from-environment`, where the
 //! node's configuration supplies the log directories.
 
-use krabka_format_check::properties::{Refusal, Sources as _, Storage};
+use krabka_format_check::properties::{Refusal, Sources as _};
 use krabka_format_command::console::Console;
 use krabka_format_command::form::{Form, Inputs};
 use krabka_format_disks::doctor::Question;
@@ -14,7 +14,7 @@ use super::info::{self, InfoInvocation};
 use super::repair::{self, RepairInvocation};
 use super::restore::{self, RestoreInvocation};
 use super::sandbox_inputs::SandboxInputs;
-use crate::render::{self, SourceFiles};
+use crate::render::SourceFiles;
 
 /// The command to run on the node.
 #[derive(Clone)]
@@ -74,7 +74,7 @@ pub(crate) fn run(task: &Task, context: &mut CommandContext<'_>) -> Result<ExitC
     let json = context.is_json;
     Ok(match task {
         Task::Info => {
-            let paths = storage(context)?.paths();
+            let paths = load::storage(context)?.paths();
             info::run(
                 &InfoInvocation { paths, json },
                 context.form,
@@ -98,16 +98,6 @@ pub(crate) fn run(task: &Task, context: &mut CommandContext<'_>) -> Result<ExitC
             context.console,
         ),
     })
-}
-
-/// Returns the directories of the configuration, unless Kafka's tool is known to refuse it.
-pub(crate) fn storage(context: &mut CommandContext<'_>) -> Result<Storage, Refusal> {
-    let dialect = kafka_version::detect(context)?.dialect;
-    let directories = load::parsed_config(context, dialect)?.into_directories()?;
-    if let Some(note) = &directories.waived {
-        context.console.print(&render::remark(note));
-    }
-    Ok(directories.storage)
 }
 
 /// Builds the input of `doctor` from the node's configuration.

@@ -2,6 +2,7 @@
 //! and a function `run`. No command imports the modules that choose between the commands.
 
 pub(crate) mod check;
+pub(crate) mod config_files;
 pub(crate) mod configuration;
 pub(crate) mod configured;
 mod directories;

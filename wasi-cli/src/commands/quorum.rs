@@ -1,10 +1,12 @@
 //! `krabka-format quorum`: compares the disks of several nodes, and reports whether they can elect
 //! a leader.
 
+use std::mem;
+
 use clap::builder::NonEmptyStringValueParser;
 use clap::{Parser, value_parser};
 use krabka_format_command::console::Console;
-use krabka_format_command::exit::finish;
+use krabka_format_command::exit::{finish, print_usage};
 use krabka_format_command::form::Form;
 use krabka_format_command::format::directories::log_directories;
 use krabka_format_command::names;
@@ -13,7 +15,9 @@ use krabka_format_disks::quorum::{Circumstances, describe_in};
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::voters::{Addresses, ListenerName};
 
-use super::configuration::config_as_paths;
+use super::config_files::{
+    CONFIG_FILES, ConfigFiles, ConfiguredDirectories, Selection, WithDirectories,
+};
 use crate::render;
 
 /// The arguments of `quorum`.
@@ -25,13 +29,13 @@ use crate::render;
     long_about = None,
     after_long_help = AFTER_LONG_HELP,
     disable_version_flag = true,
-    arg = config_as_paths("Read the log directories of this server.properties"),
+    mut_arg(CONFIG_FILES, |flag| flag.help("Read the log directories of this server.properties")),
 )]
 #[non_exhaustive]
 pub struct QuorumInvocation {
     /// A node's log directory or a copy of it, a report (the --json output for one node), or a
     /// directory of reports; at most 100
-    #[arg(value_name = "DIR", required_unless_present = "log_dir", value_parser = NonEmptyStringValueParser::new())]
+    #[arg(value_name = "DIR", required_unless_present_any = ["log_dir", CONFIG_FILES], value_parser = NonEmptyStringValueParser::new())]
     pub directories: Vec<String>,
 
     /// All remaining log directories of a single node, including metadata.log.dir. A replica in
@@ -62,6 +66,9 @@ pub struct QuorumInvocation {
     /// Print one JSON object
     #[arg(long)]
     pub json: bool,
+
+    #[command(flatten)]
+    pub(crate) configs: ConfigFiles,
 }
 
 const AFTER_LONG_HELP: &str = "\
@@ -90,12 +97,54 @@ impl QuorumInvocation {
     /// Moves the values of `--log-dir` into `directories`, and enforces the limit on their number.
     pub(crate) fn validate(mut self) -> Result<Self, Usage> {
         if !self.log_dir.is_empty() {
+            if self.configs.files().len() > 1 {
+                return Err(Usage::new(
+                    "--log-dir lists the directories of one node, so it takes at most one --config",
+                ));
+            }
             self.directories = log_directories(&self.log_dir)?;
         }
+        self.check_directory_count()?;
+        Ok(self)
+    }
+
+    /// Adds the directories of `-c` to the typed ones.
+    ///
+    /// # Errors
+    /// The exit code, if a configuration names no log directories or too many. The reason was
+    /// printed.
+    #[doc(hidden)]
+    pub fn with_directories(
+        &self,
+        form: &mut dyn Form,
+        console: &mut dyn Console,
+    ) -> Result<WithDirectories<Self>, ExitCode> {
+        let mut invocation = self.clone();
+        let configs = mem::take(&mut invocation.configs);
+        let directories =
+            configs.read_directories(Selection::AllDirectories, self.json, form, console)?;
+        // A configuration lists all directories of its node, as `--log-dir` does.
+        if configs.files().len() == 1 && self.directories.is_empty() {
+            invocation.log_dir.clone_from(&directories);
+        }
+        configs.insert(&directories, &mut invocation.directories);
+        if !directories.is_empty() {
+            invocation.check_directory_count().map_err(|usage| {
+                let json = self.json;
+                print_usage(&Usage { json, ..usage }, console)
+            })?;
+        }
+        Ok(WithDirectories {
+            invocation,
+            configured: ConfiguredDirectories(directories),
+        })
+    }
+
+    fn check_directory_count(&self) -> Result<(), Usage> {
         let why = "there are more than 100 directories. Leave out some brokers";
         match self.directories.get(MAX_DIRECTORIES) {
             Some(extra) => Err(Usage::invalid_value(extra, "<DIR>", why)),
-            None => Ok(self),
+            None => Ok(()),
         }
     }
 }
@@ -103,9 +152,13 @@ impl QuorumInvocation {
 /// Prints the description, and returns the exit code.
 pub(crate) fn run(
     invocation: &QuorumInvocation,
-    form: &dyn Form,
+    form: &mut dyn Form,
     console: &mut dyn Console,
 ) -> ExitCode {
+    let invocation = &match invocation.with_directories(form, console) {
+        Ok(complete) => complete.invocation,
+        Err(exit_code) => return exit_code,
+    };
     let open = |path: &str| form.open_input_file(path);
     let mut circumstances = Circumstances::default();
     circumstances.lost_brokers.extend(&invocation.lost_brokers);

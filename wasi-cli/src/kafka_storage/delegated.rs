@@ -29,7 +29,7 @@ impl Delegated {
     }
 
     pub(crate) fn is_json(&self) -> bool {
-        self.inputs.has("--json")
+        self.inputs.has_switch("--json")
     }
 
     pub(crate) fn run(&self, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {

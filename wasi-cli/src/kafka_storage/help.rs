@@ -104,7 +104,7 @@ pub(super) fn print_usage_error(
         context.syntax = Syntax::Kafka;
     }
     // The output of `properties` is a configuration file.
-    if context.inputs.has("--json") && command != Some(Command::Properties) {
+    if context.inputs.has_switch("--json") && command != Some(Command::Properties) {
         context.print_data(context.syntax.refusal_json(Code::Usage, text));
     }
     let text = format!("{}\nkafka-storage: error: {text}", usage(command));

@@ -9,7 +9,7 @@ use krabka_format_formatter::{Code, ExitCode};
 
 use super::{java, meta_properties};
 use crate::commands::configuration::CommandContext;
-use crate::commands::configured::storage;
+use crate::commands::configuration::load::storage;
 use crate::render;
 
 /// The findings of Kafka's tool, which reads only `meta.properties`.

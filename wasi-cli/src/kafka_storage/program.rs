@@ -73,7 +73,7 @@ pub(super) fn run_with(
     form: &mut dyn Form,
     console: &mut dyn Console,
 ) -> u8 {
-    let console = &mut Styled::new(console, inputs.has("--codes"));
+    let console = &mut Styled::new(console, inputs.has_switch("--codes"));
     let mut context = CommandContext {
         inputs,
         node: NodeOptions::default(),
@@ -146,6 +146,7 @@ fn execute(arguments: &Arguments, context: &mut CommandContext<'_>) -> Result<Ex
             let output = check::OutputFlags {
                 prints_annotations: arguments.has(Flag::GitHub),
                 is_verbose: arguments.has(Flag::Verbose),
+                names_rules: arguments.has(Flag::Codes),
             };
             check::check_and_print(&options::check(arguments)?, output, context)
         }

@@ -2,7 +2,7 @@
 
 use std::ffi::OsString;
 
-use clap::{CommandFactory as _, FromArgMatches as _};
+use clap::{Arg, ArgAction, CommandFactory as _, FromArgMatches as _};
 use krabka_format_command::form::{Form, Inputs};
 use krabka_format_command::names;
 use krabka_format_command::usage::Usage;
@@ -14,20 +14,23 @@ use crate::terminal::fitted_to_terminal;
 /// Parses the command line of `kafka-storage`, if it is for `repair`. Kafka's tool has no such
 /// command, so the flags and the exit codes are those of `krabka-format`.
 pub(super) fn parse(inputs: &Inputs, form: &dyn Form) -> Option<Result<RepairArguments, Usage>> {
-    // The caller applies `--codes`.
-    let words = inputs
-        .arguments
-        .iter()
-        .skip(1)
-        .filter(|word| *word != "--codes");
-    let mut words: Vec<OsString> = words.cloned().collect();
-    if matches!(words.as_slice(), [first, second, ..] if first == names::HELP && second == names::REPAIR)
-    {
-        words = vec![names::REPAIR.into(), "--help".into()];
-    } else if inputs.command() != Some(names::REPAIR) {
-        return None;
-    }
+    let (before, rest) = inputs.arguments.split_at_checked(inputs.command_index()?)?;
+    let flags_before = before.iter().skip(1);
+    // clap takes the first word for the name of the program.
+    let mut words: Vec<OsString> = match rest {
+        [first, second, ..] if first == names::HELP && second == names::REPAIR => {
+            vec![names::REPAIR.into(), "--help".into()]
+        }
+        [first, after @ ..] if first == names::REPAIR => {
+            let words = [first].into_iter().chain(flags_before).chain(after);
+            words.cloned().collect()
+        }
+        _ => return None,
+    };
+    // The caller applies this flag.
+    let codes = Arg::new("codes").long("codes").action(ArgAction::Count);
     let command = fitted_to_terminal(RepairArguments::command())
+        .arg(codes.hide(true))
         .bin_name("kafka-storage repair")
         .override_usage("kafka-storage repair --finding <ID> [OPTIONS] <DIR>...");
     if let Ok(matches) = command.clone().try_get_matches_from(&words) {

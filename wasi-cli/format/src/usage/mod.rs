@@ -80,8 +80,8 @@ impl Usage {
     #[doc(hidden)]
     pub fn with_output_flags(self, inputs: &Inputs) -> Self {
         Self {
-            json: inputs.has("--json") && !inputs.is_command(names::DUMP),
-            codes: inputs.has("--codes"),
+            json: inputs.has_switch("--json") && !inputs.is_command(names::DUMP),
+            codes: inputs.has_switch("--codes"),
             ..self
         }
     }

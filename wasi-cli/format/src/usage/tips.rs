@@ -144,7 +144,7 @@ fn for_missing_argument(error: &clap::Error, inputs: &Inputs) -> Option<&'static
         "-f",
         "--feature",
     ];
-    let lacks_version = inputs.has("--kafka-layout")
+    let lacks_version = inputs.has_switch("--kafka-layout")
         && !version_flags.into_iter().any(|flag| inputs.has_flag(flag));
     (error.kind() == ErrorKind::MissingRequiredArgument && lacks_version)
         .then_some(LAYOUT_NEEDS_VERSION)

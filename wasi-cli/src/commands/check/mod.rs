@@ -16,6 +16,7 @@ use krabka_format_check::report::Checked;
 use krabka_format_command::console::{Console, Styled};
 use krabka_format_command::exit::{finish, finish_with_error, print_usage};
 use krabka_format_command::form::{Form, Inputs};
+use krabka_format_command::format::GlobalFlags;
 use krabka_format_command::names;
 use krabka_format_command::usage::Usage;
 use krabka_format_formatter::ExitCode;
@@ -23,10 +24,10 @@ use krabka_format_formatter::filesystem::{ErrorKind, Fault, FsError};
 use krabka_format_formatter::format::{self, Failure};
 use krabka_format_formatter::shown::Shown;
 
-use super::configuration::{
-    CommandContext, NodeOptions, Syntax, config_as_paths, kafka_version, variable,
-};
+use super::config_files::{CONFIG_FILES, ConfigFiles};
+use super::configuration::{CommandContext, NodeOptions, Syntax, kafka_version, variable};
 use super::sandbox_inputs::SandboxInputs;
+use crate::operands::as_operand;
 use crate::render;
 use inputs::CheckInputs;
 
@@ -40,7 +41,7 @@ use inputs::CheckInputs;
     about = "Check the configuration of a cluster before it starts",
     after_long_help = AFTER_LONG_HELP,
     disable_version_flag = true,
-    arg = config_as_paths("A server.properties to check; the same as passing it without the flag"),
+    mut_arg(CONFIG_FILES, |flag| flag.help("A server.properties to check; the same as passing it without the flag")),
 )]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub struct CheckInvocation {
@@ -48,6 +49,7 @@ pub struct CheckInvocation {
     /// for standard input
     #[arg(value_name = "FILE", default_value = ".")]
     #[arg(default_value_if("compose_files", ArgPredicate::IsPresent, ""))]
+    #[arg(default_value_if(CONFIG_FILES, ArgPredicate::IsPresent, ""))]
     pub file: String,
 
     #[arg(value_name = "FILE", hide = true)]
@@ -96,9 +98,16 @@ pub struct CheckInvocation {
     #[arg(long)]
     pub json: bool,
 
-    /// The program's path, which is used to find Kafka's jars, and `--codes` if it was passed.
+    #[command(flatten)]
+    pub(crate) configs: ConfigFiles,
+
+    /// The program's path, which is used to find Kafka's jars.
     #[arg(skip)]
     program: Inputs,
+
+    /// True for `--codes`.
+    #[arg(skip)]
+    names_rules: bool,
 }
 
 const AFTER_LONG_HELP: &str = "\
@@ -131,19 +140,28 @@ Exit codes:
   5  invalid metadata.version, feature level or quorum mode";
 
 impl CheckInvocation {
-    pub(crate) fn with_program_name(self, inputs: &Inputs) -> Self {
-        let mut program = inputs.without_arguments();
-        (program.arguments).extend(inputs.has("--codes").then(|| "--codes".into()));
-        Self { program, ..self }
+    /// Adds what precedes the command's own arguments: the program's path, and the global flags.
+    pub(crate) fn with_program(self, inputs: &Inputs, global: GlobalFlags) -> Self {
+        Self {
+            program: inputs.without_arguments(),
+            names_rules: global.codes,
+            ..self
+        }
     }
 
     fn paths(&self) -> Vec<String> {
         let paths = [&self.file].into_iter().chain(&self.more_files);
-        // With `-f`, the default path is empty.
+        // With `-f` or `-c`, the default path is empty.
+        let has_default = self.compose_files.is_empty() && self.configs.files().is_empty();
+        let typed = paths.filter(|path| !path.is_empty() || has_default);
+        let mut paths = typed.cloned().collect();
+        let operand = |file: &String| match file.as_str() {
+            "-" => file.clone(),
+            path => as_operand(path),
+        };
+        let configs: Vec<String> = self.configs.files().iter().map(operand).collect();
+        self.configs.insert(&configs, &mut paths);
         paths
-            .filter(|path| !path.is_empty() || self.compose_files.is_empty())
-            .cloned()
-            .collect()
     }
 
     /// Collects the inputs for the sandbox guest, or prints why standard input cannot be read.
@@ -192,6 +210,7 @@ pub(crate) fn run(
         let output = OutputFlags {
             prints_annotations: invocation.github,
             is_verbose: invocation.verbose,
+            names_rules: invocation.names_rules,
         };
         check_and_print(&request, output, context)
     })
@@ -234,6 +253,8 @@ pub(crate) struct OutputFlags {
     /// True for `--github`.
     pub(crate) prints_annotations: bool,
     pub(crate) is_verbose: bool,
+    /// True for `--codes`.
+    pub(crate) names_rules: bool,
 }
 
 /// Runs the check, and prints the result as JSON, for a terminal, or as plain lines.
@@ -262,7 +283,7 @@ pub(crate) fn check_and_print(
     }
     let layout = render::CheckLayout {
         is_verbose: output.is_verbose,
-        names_rules: context.inputs.has("--codes"),
+        names_rules: output.names_rules,
         quotes_notes: output.is_verbose || inputs.has_named_sources(),
     };
     let sources = inputs.into_sources(&checked);
@@ -305,8 +326,10 @@ pub fn read(
     form: &dyn Form,
     console: &mut dyn Console,
 ) -> Result<Vec<u8>, ExitCode> {
-    let read = form.read_input_file(&invocation.file, MAX_FILE_BYTES);
-    read.map_err(|fault| report_unreadable(&invocation.file, fault, invocation.json, console))
+    let paths = invocation.paths();
+    let file = paths.first().unwrap_or(&invocation.file);
+    let read = form.read_input_file(file, MAX_FILE_BYTES);
+    read.map_err(|fault| report_unreadable(file, fault, invocation.json, console))
 }
 
 /// Prints why the only file of a check cannot be read.

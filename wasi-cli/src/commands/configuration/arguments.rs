@@ -1,6 +1,6 @@
 //! The flags that name the configuration of a node, in place of its log directories.
 
-use clap::{Arg, ArgAction, ArgGroup, Args, ValueHint};
+use clap::{ArgAction, ArgGroup, Args};
 use krabka_format_formatter::Code;
 use zeroize::Zeroizing;
 
@@ -58,18 +58,4 @@ impl ConfigurationArguments {
             ..NodeOptions::default()
         })
     }
-}
-
-/// Declares `-c` for the help of a command that takes paths.
-///
-/// The flag is replaced with paths before clap runs. clap therefore sees only unsupported spellings
-/// such as `-cFILE`, and rejects them.
-pub(crate) fn config_as_paths(help: &'static str) -> Arg {
-    Arg::new("config_as_paths")
-        .short('c')
-        .long("config")
-        .value_name("FILE")
-        .value_hint(ValueHint::FilePath)
-        .value_parser(|_: &str| Err::<String, _>("write -c FILE, with a space"))
-        .help(help)
 }

@@ -2,7 +2,7 @@
 
 use krabka_format_check::properties::{
     Dialect, Entry, JAVA_OPTIONS, NodeConfig, ParsedConfig, Refusal, Review, ServerProperties,
-    Sources as _, Surroundings,
+    Sources as _, Storage, Surroundings,
 };
 use krabka_format_command::form::MAX_INPUT_BYTES;
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
@@ -13,7 +13,7 @@ use krabka_format_formatter::shown::Shown;
 use zeroize::Zeroizing;
 
 use super::context::{CommandContext, Syntax};
-use super::environment;
+use super::{environment, kafka_version};
 use crate::render::{self, Line};
 
 fn read_file<'a>(
@@ -136,4 +136,14 @@ pub(crate) fn surroundings(context: &CommandContext<'_>) -> Surroundings {
     surroundings.java_options = Some(Zeroizing::new(options.join(" ")));
     surroundings.reads_files = true;
     surroundings
+}
+
+/// Returns the directories of the configuration, unless Kafka's tool is known to refuse it.
+pub(crate) fn storage(context: &mut CommandContext<'_>) -> Result<Storage, Refusal> {
+    let dialect = kafka_version::detect(context)?.dialect;
+    let directories = parsed_config(context, dialect)?.into_directories()?;
+    if let Some(note) = &directories.waived {
+        context.console.print(&render::remark(note));
+    }
+    Ok(directories.storage)
 }

@@ -6,6 +6,6 @@ pub(crate) mod environment;
 pub(crate) mod kafka_version;
 pub(crate) mod load;
 
-pub(crate) use arguments::{ConfigurationArguments, NodeOptions, config_as_paths};
+pub(crate) use arguments::{ConfigurationArguments, NodeOptions};
 pub use context::Variables;
 pub(crate) use context::{CommandContext, HOST_KAFKA_VERSION, Syntax, variable};

@@ -1,12 +1,13 @@
 //! The flags of `dump`, and the parsers of their values.
 
-use clap::{ArgAction, Parser};
+use clap::error::ErrorKind;
+use clap::{ArgAction, CommandFactory as _, Parser};
 use krabka_format_command::names;
 use krabka_format_disks::dump::{CONTROL_TYPES, Diagnosis, GivenTime};
 use krabka_format_formatter::records::kafka::schema::METADATA_TYPES;
 
 use super::help;
-use crate::commands::configuration::config_as_paths;
+use crate::commands::config_files::{CONFIG_FILES, ConfigFiles};
 
 /// The reason for refusing a time.
 const TIME_FORMS: &str = "it must be a time such as 2026-01-31T12:00:00Z, 2026-01-31 or \
@@ -21,7 +22,7 @@ const TIME_FORMS: &str = "it must be a time such as 2026-01-31T12:00:00Z, 2026-0
     about = help::ABOUT,
     after_long_help = help::AFTER_LONG_HELP,
     disable_version_flag = true,
-    arg = config_as_paths("Read the metadata log directory of this server.properties; with --verify, all its log directories"),
+    mut_arg(CONFIG_FILES, |flag| flag.help("Read the metadata log directory of this server.properties; with --verify, all its log directories")),
 )]
 #[expect(
     clippy::struct_excessive_bools,
@@ -29,7 +30,7 @@ const TIME_FORMS: &str = "it must be a time such as 2026-01-31T12:00:00Z, 2026-0
 )]
 pub(crate) struct DumpArguments {
     /// A segment (….log), a snapshot (….checkpoint), or a log directory
-    #[arg(value_name = "FILE|DIR", required = true)]
+    #[arg(value_name = "FILE|DIR", required_unless_present = CONFIG_FILES)]
     pub(crate) paths: Vec<String>,
 
     /// Print one JSON object per record; with --verify, --state or --topics, a single object
@@ -108,6 +109,9 @@ pub(crate) struct DumpArguments {
     /// Read at most BYTES of each log; the maximum, 2147483647, means no limit
     #[arg(long, value_name = "BYTES", value_parser = parse_bytes)]
     pub(crate) max_bytes: Option<u64>,
+
+    #[command(flatten)]
+    pub(crate) configs: ConfigFiles,
 }
 
 impl DumpArguments {
@@ -117,14 +121,21 @@ impl DumpArguments {
         times.filter_map(GivenTime::note)
     }
 
-    /// Returns a usage error for flag combinations that clap cannot check.
-    pub(crate) fn conflict(&self) -> Option<String> {
+    /// Rejects the flag combinations that clap cannot check.
+    pub(crate) fn validate(&self) -> Result<(), clap::Error> {
+        match self.conflict() {
+            Some(text) => Err(Self::command().error(ErrorKind::ValueValidation, text)),
+            None => Ok(()),
+        }
+    }
+
+    fn conflict(&self) -> Option<String> {
         if self.follow && cfg!(target_os = "wasi") {
             return Some(
                 "'--follow' works only in the native binary, without --sandbox".to_owned(),
             );
         }
-        if self.follow && self.paths.len() > 1 {
+        if self.follow && self.paths.len() + self.configs.files().len() > 1 {
             return Some("'--follow' takes one file or directory".to_owned());
         }
         match (self.from.zip(self.to), self.since.zip(self.until)) {

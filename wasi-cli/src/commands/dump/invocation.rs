@@ -1,9 +1,17 @@
 //! Converts the flags of `dump` to the core's options.
 
+use std::mem;
+
+use krabka_format_command::console::Console;
+use krabka_format_command::form;
 use krabka_format_disks::dump::{Diagnosis, Filter, Form, GivenTime, Options, sort_paths};
+use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::records::kafka::log::Log;
 
 use super::arguments::DumpArguments;
+use crate::commands::config_files::{
+    ConfigFiles, ConfiguredDirectories, Selection, WithDirectories,
+};
 
 /// The maximum number of bytes that Kafka's tool reads of a segment. As the value of
 /// `--max-bytes`, this number means that there is no limit.
@@ -13,7 +21,7 @@ const UNLIMITED_BYTES: u64 = 0x7fff_ffff;
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct DumpInvocation {
-    /// The files and directories, in the order of reading.
+    /// The files and directories, in the order of reading. A run adds those of `-c`.
     pub paths: Vec<String>,
     /// The options of the dump.
     pub options: Options,
@@ -23,6 +31,7 @@ pub struct DumpInvocation {
     pub follow: bool,
     /// The notes on the arguments.
     pub(super) notes: Vec<Diagnosis>,
+    configs: ConfigFiles,
 }
 
 impl DumpInvocation {
@@ -56,16 +65,53 @@ impl DumpInvocation {
         options.redact = arguments.redact;
         options.state_as_json = arguments.json;
         options.topic_names = arguments.topics;
-        let mut paths = arguments.paths;
-        if options.form == Form::State || arguments.summary {
-            sort_paths(&mut paths);
-        }
-        Self {
-            paths,
+        let mut invocation = Self {
+            paths: arguments.paths,
             options,
             json: arguments.json,
             follow: arguments.follow,
             notes,
+            configs: arguments.configs,
+        };
+        if invocation.configs.files().is_empty() {
+            invocation.order_paths();
+        }
+        invocation
+    }
+
+    /// Adds the directories of `-c` to the paths.
+    ///
+    /// # Errors
+    /// The exit code, if a configuration names no log directories. The reason was printed.
+    #[doc(hidden)]
+    pub fn with_directories(
+        &self,
+        form: &mut dyn form::Form,
+        console: &mut dyn Console,
+    ) -> Result<WithDirectories<Self>, ExitCode> {
+        let selection = if self.options.form == Form::Verdict {
+            Selection::AllDirectories
+        } else {
+            Selection::MetadataLogDirectory
+        };
+        let mut invocation = self.clone();
+        let configs = mem::take(&mut invocation.configs);
+        // `dump --json` does not print errors as JSON.
+        let directories = configs.read_directories(selection, false, form, console)?;
+        if !directories.is_empty() {
+            configs.insert(&directories, &mut invocation.paths);
+            invocation.order_paths();
+        }
+        Ok(WithDirectories {
+            invocation,
+            configured: ConfiguredDirectories(directories),
+        })
+    }
+
+    /// Sorts the paths by offset, if the records are replayed or counted.
+    fn order_paths(&mut self) {
+        if self.options.form == Form::State || self.options.summary {
+            sort_paths(&mut self.paths);
         }
     }
 }

@@ -25,9 +25,13 @@ pub(crate) use print::Printer;
 /// file or a directory cannot be read, reports this and continues with the next path.
 pub(crate) fn run(
     invocation: &DumpInvocation,
-    form: &dyn Form,
+    form: &mut dyn Form,
     console: &mut dyn Console,
 ) -> ExitCode {
+    let invocation = &match invocation.with_directories(form, console) {
+        Ok(complete) => complete.invocation,
+        Err(exit_code) => return exit_code,
+    };
     for note in &invocation.notes {
         console.print(&render::diagnosis(note));
     }
