@@ -25,6 +25,37 @@ const START_NODE_0: &str = r#"echo '{"leaderId":-1,"leaderEpoch":7,"votedId":-1,
     >n0/__cluster_metadata-0/quorum-state"#;
 
 #[test]
+fn the_code_follows_the_whole_of_a_wrapped_message() {
+    let cluster = Cluster::unpack(ONE_LOST);
+    cluster.shell("collect 0 2");
+    // The first command has notes, and the second an error.
+    for command in ["plan kit", "apply kit --node-id 7 n0"] {
+        let output = cluster
+            .0
+            .bash(&format!("krabka-format restore {command} --codes"));
+        let answer = cluster.restore_json(command);
+        let notes = answer["notes"].as_array().into_iter().flatten();
+        let with_codes = format!("{}{}", output.stdout, output.stderr);
+        let unwrapped = Vec::from_iter(with_codes.split_whitespace()).join(" ");
+        let mut wrapped_count = 0;
+        for entry in notes.chain(answer.get("error")) {
+            let Some(message) = entry["message"].as_str() else {
+                continue;
+            };
+            let code = entry["code"].as_str().unwrap();
+            if with_codes.contains(&format!("[{code}]")) {
+                assert!(
+                    unwrapped.contains(&format!("{message} [{code}]")),
+                    "{with_codes}"
+                );
+                wrapped_count += usize::from(!with_codes.contains(message));
+            }
+        }
+        assert!(wrapped_count > 0, "{with_codes}");
+    }
+}
+
+#[test]
 fn a_skipped_step_is_named() {
     let cluster = Cluster::unpack(ONE_LOST);
     for command in ["plan kit", "apply kit --node-id 1 n1", "verify kit"] {

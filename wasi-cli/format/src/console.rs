@@ -39,6 +39,13 @@ pub trait Console {
         None
     }
 
+    /// Returns whether [`print`](Self::print) adds the code to a line. A renderer that wraps a line
+    /// has to add the code first.
+    #[doc(hidden)]
+    fn shows_codes(&self) -> bool {
+        false
+    }
+
     /// Returns the state of standard output.
     fn stdout(&self) -> Stdout;
 
@@ -123,6 +130,10 @@ impl Console for Styled<'_> {
 
     fn stdout(&self) -> Stdout {
         self.console.stdout()
+    }
+
+    fn shows_codes(&self) -> bool {
+        self.codes || self.console.shows_codes()
     }
 
     fn takes_parts(&self) -> bool {

@@ -8,7 +8,7 @@ use krabka_format_formatter::format::{FormatError, Report};
 use krabka_format_formatter::{Code, ExitCode};
 
 use crate::console::{Console, Stdout};
-use crate::render;
+use crate::render::{self, Line};
 use crate::usage::Usage;
 
 /// The result of a run.
@@ -48,13 +48,18 @@ pub fn finish_with_format_error(error: &FormatError, console: &mut dyn Console) 
     finish_with_error(error.code(), error, console)
 }
 
-/// Prints the error that ends a run, and returns its exit code. A failure of standard output is
-/// reported first, so that the error stays last.
+/// Prints the error that ends a run, and returns its exit code.
 pub fn finish_with_error(code: Code, error: &dyn Display, console: &mut dyn Console) -> ExitCode {
+    finish_with_lines(code, &render::ending(code, error), console)
+}
+
+/// Prints the lines of the error that ends a run, and returns its exit code. A failure of standard
+/// output is reported first, so that the error stays last.
+pub fn finish_with_lines(code: Code, lines: &[Line], console: &mut dyn Console) -> ExitCode {
     if let Stdout::Failed(kind) = console.stdout() {
         console.print(&render::stdout_error(&kind));
     }
-    console.print_all(&render::ending(code, error));
+    console.print_all(lines);
     code.exit_code()
 }
 

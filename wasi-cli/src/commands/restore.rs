@@ -6,7 +6,7 @@
 use clap::builder::NonEmptyStringValueParser;
 use clap::{Args, Parser, Subcommand, value_parser};
 use krabka_format_command::console::Console;
-use krabka_format_command::exit::{finish, finish_with_error, print_usage};
+use krabka_format_command::exit::{finish, finish_with_lines, print_usage};
 use krabka_format_command::form::Form;
 use krabka_format_command::format::directories::log_directories;
 use krabka_format_command::names;
@@ -272,15 +272,19 @@ pub(crate) fn run(
     let answer = machine::with_machine(form, console, |machine| {
         restore::run(&invocation.kit, &invocation.step, machine)
     });
+    let layout = render::RestoreLayout {
+        screen: console.screen(),
+        shows_codes: console.shows_codes(),
+    };
     if invocation.json {
         console.print(&render::data(answer.to_json()));
     } else {
-        console.print_all(&render::restore_result(&answer, console.screen()));
+        console.print_all(&render::restore_result(&answer, layout));
     }
     match &answer.error {
-        Some(failure) => finish_with_error(
+        Some(failure) => finish_with_lines(
             failure.code,
-            &render::restore_error(failure, console.screen()),
+            &render::restore_error(failure, layout),
             console,
         ),
         None => finish(answer.exit_code, console),

@@ -35,7 +35,7 @@ pub(crate) use info::{info, meta_properties};
 pub(crate) use narrow_help::with_narrow_help;
 pub(crate) use quorum::quorum_result;
 pub(crate) use repair::{repair_error, repair_result};
-pub(crate) use restore::{restore_error, restore_result};
+pub(crate) use restore::{RestoreLayout, restore_error, restore_result};
 pub(crate) use server_log::server_log_diagnosis;
 pub(crate) use terminal::{coloured, on_terminal};
 
