@@ -2,7 +2,7 @@
 
 use cap_std::fs::MetadataExt as _;
 use krabka_format_formatter::filesystem::{
-    Fault, Filesystem, FinishProgram, Opened, Owner, ReadFile, VolumeOwner,
+    Fault, Filesystem, Opened, Owner, ReadFile, VolumeOwner,
 };
 use krabka_format_os::{InputFiles, OpenFile, OpenStream};
 use rustix::process::geteuid;
@@ -26,14 +26,6 @@ impl Filesystem for NativeFilesystem {
         let mut opened = Opened::new(directory, found.path, found.missing, found.above);
         opened.other_owner = other_owner;
         Ok(opened)
-    }
-
-    fn finish_program(&self) -> Option<FinishProgram> {
-        Some(FinishProgram {
-            launcher: include_bytes!("../finish/finish.sh"),
-            // Built by `scripts/finish-jar`.
-            jar: include_bytes!("../finish/finish.jar"),
-        })
     }
 }
 

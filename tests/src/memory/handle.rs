@@ -8,6 +8,7 @@ use krabka_format_core::filesystem::{
     Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Holder, Identity, Lock, Opened,
     Operation, Owner, ReadFile, Readers, Repairable, Room, in_blocks,
 };
+use krabka_format_formatter::filesystem::FinishProgram;
 
 use super::image::{Body, Image, Inode, ROOT};
 use super::state::{Existing, State};
@@ -317,6 +318,13 @@ impl Directory for Handle {
 
 /// The disk has neither owners nor modes, and only other processes have locks on files.
 impl Repairable for Handle {
+    fn finish_program(&self) -> Option<FinishProgram> {
+        Some(FinishProgram {
+            launcher: include_bytes!("../../../host/native/finish/finish.sh"),
+            jar: include_bytes!("../../../host/native/finish/finish.jar"),
+        })
+    }
+
     fn lock_file(&self, name: &str) -> Result<(), Fault> {
         self.read_state(Operation::Lock, |state| {
             let inode = state.regular_file(self.inode, name)?;

@@ -37,7 +37,6 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use krabka_format_core::filesystem::{ErrorKind, Fault, Filesystem, Opened, Operation};
-use krabka_format_formatter::filesystem::FinishProgram;
 
 pub use crash::{CrashState, MAX_CRASH_STATES, SEED_VARIABLE};
 pub use injection::CRASHED;
@@ -157,12 +156,5 @@ impl SimulatedFilesystem {
 impl Filesystem for SimulatedFilesystem {
     fn open(&self, path: &str) -> Result<Opened, Fault> {
         handle::open(&self.state, self.process, path)
-    }
-
-    fn finish_program(&self) -> Option<FinishProgram> {
-        Some(FinishProgram {
-            launcher: include_bytes!("../../../host/native/finish/finish.sh"),
-            jar: include_bytes!("../../../host/native/finish/finish.jar"),
-        })
     }
 }

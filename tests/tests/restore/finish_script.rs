@@ -1,7 +1,6 @@
 //! Tests `finish.sh` and the data that a restore kit stores for it. `scripts/finish-jar check`
 //! tests the Java program's decisions, and the suite `recovery` runs it against real nodes.
 
-use krabka_format_core::Code;
 use krabka_format_core::filesystem::{Fault, Filesystem, Opened};
 use krabka_format_disks::repair::Machine;
 use krabka_format_disks::restore::{self, PlanOptions, Step};
@@ -116,19 +115,18 @@ fn verify_names_a_damaged_file_of_the_script() {
     }
 }
 
-/// A file system that does not supply `finish.jar`.
-struct WithoutJar(SimulatedFilesystem);
+/// A library user's file system, which forwards only the documented method.
+struct Wrapper(SimulatedFilesystem);
 
-impl Filesystem for WithoutJar {
+impl Filesystem for Wrapper {
     fn open(&self, path: &str) -> Result<Opened, Fault> {
         self.0.open(path)
     }
 }
 
 #[test]
-fn a_platform_without_the_jar_stores_no_plan() {
-    let collected = &STAGES[2];
-    let filesystem = WithoutJar(disk_with(collected));
+fn a_wrapper_of_a_file_system_can_plan() {
+    let filesystem = Wrapper(disk_with(&STAGES[2]));
     let mut machine = Machine {
         filesystem: &filesystem,
         open_linked: &|_| unreachable!("the kit has no link"),
@@ -137,7 +135,5 @@ fn a_platform_without_the_jar_stores_no_plan() {
         output: &mut CapturedDump::default(),
     };
     let answer = restore::run("/kit", &Step::Plan(PlanOptions::default()), &mut machine);
-    assert!(answer.to_json().contains("does not contain finish.jar"));
-    assert_eq!(answer.error.unwrap().code, Code::Usage);
-    assert_eq!(&filesystem.0.contents(), collected);
+    assert!(answer.error.is_none(), "{}", answer.to_json());
 }

@@ -68,9 +68,9 @@ pub(super) fn run(
     machine: &mut Machine<'_>,
     answer: &mut Answer,
 ) -> Result<(), KitError> {
-    let program = machine.filesystem.finish_program();
-    let program = program.ok_or(KitError::NoFinishProgram)?;
     let kit = Kit::open(path, machine)?;
+    let program = kit.folder.repairable()?.finish_program();
+    let program = program.ok_or(KitError::NoFinishProgram)?;
     kit.require_current_reports()?;
     let mut listed_files = ListedFiles::new(machine.filesystem);
     let mut reports = Reports::new();

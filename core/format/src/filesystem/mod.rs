@@ -68,14 +68,6 @@ pub trait Filesystem {
     fn sets_modes(&self) -> bool {
         true
     }
-
-    /// Returns the program that a restore kit needs. Without it, `restore plan` refuses to run.
-    ///
-    /// The file system supplies it, so that any platform with the native file system can restore.
-    #[doc(hidden)]
-    fn finish_program(&self) -> Option<FinishProgram> {
-        None
-    }
 }
 
 /// An opened log directory, or its nearest existing ancestor.

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Fault, Readers};
+use super::{Fault, FinishProgram, Readers};
 
 /// The user and the group that an entry belongs to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -63,6 +63,13 @@ pub trait Repairable {
     /// Inspects the entry `name`, or this directory. Returns `None` if the platform cannot.
     #[doc(hidden)]
     fn rename_limits(&self, _name: Option<&str>) -> Option<RenameLimits> {
+        None
+    }
+
+    /// Returns the program that `restore plan` copies into a kit in this directory. It is here so
+    /// that every file system that opens native directories can restore.
+    #[doc(hidden)]
+    fn finish_program(&self) -> Option<FinishProgram> {
         None
     }
 

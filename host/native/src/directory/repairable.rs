@@ -6,7 +6,7 @@ use std::io;
 use cap_fs_ext::{DirExt as _, FollowSymlinks, OpenOptionsFollowExt as _, OpenOptionsSyncExt as _};
 use cap_std::fs::{Dir, File, MetadataExt as _, OpenOptions, Permissions, PermissionsExt as _};
 use krabka_format_formatter::filesystem::{
-    ErrorKind, Fault, Operation, Owner, Readers, RenameLimits, Repairable,
+    ErrorKind, Fault, FinishProgram, Operation, Owner, Readers, RenameLimits, Repairable,
 };
 use krabka_format_os::fault;
 use rustix::fs::{AtFlags, Gid, Mode, Uid, chownat, fchmod, fchown};
@@ -16,6 +16,14 @@ use super::{NativeDirectory, move_exclusively, open_for_reading, open_regular, t
 use crate::lock::RecordLock;
 
 impl Repairable for NativeDirectory {
+    fn finish_program(&self) -> Option<FinishProgram> {
+        Some(FinishProgram {
+            launcher: include_bytes!("../../finish/finish.sh"),
+            // Built by `scripts/finish-jar`.
+            jar: include_bytes!("../../finish/finish.jar"),
+        })
+    }
+
     fn lock_file(&self, name: &str) -> Result<(), Fault> {
         let mut locks = self.file_locks.borrow_mut();
         let lock = match locks.entry(name.to_owned()) {
