@@ -36,7 +36,8 @@ fn the_code_follows_the_whole_of_a_wrapped_message() {
         let answer = cluster.restore_json(command);
         let notes = answer["notes"].as_array().into_iter().flatten();
         let with_codes = format!("{}{}", output.stdout, output.stderr);
-        let unwrapped = Vec::from_iter(with_codes.split_whitespace()).join(" ");
+        let words: Vec<&str> = with_codes.split_whitespace().collect();
+        let unwrapped = words.join(" ");
         let mut wrapped_count = 0;
         for entry in notes.chain(answer.get("error")) {
             let Some(message) = entry["message"].as_str() else {
