@@ -69,7 +69,8 @@ impl FormatInvocation {
 /// The errors of [`Settings::check`], and
 /// [`FormatError::ScramUnsupported`], [`FormatError::Scram`],
 /// [`FormatError::ScramFile`], [`FormatError::ScramFileContent`],
-/// [`FormatError::Acl`], and those of [`Request::with_seed`].
+/// [`FormatError::Acl`], and those of
+/// [`Request::with_seed`](krabka_format_formatter::format::Request::with_seed).
 pub fn prepare(
     invocation: &FormatInvocation,
     records: Vec<MetadataRecord>,
