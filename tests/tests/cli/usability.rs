@@ -29,6 +29,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             takes_paths_from_a_configuration,
             an_operand_after_two_dashes_is_no_flag,
             a_conflict_of_dump_flags_prints_the_usage_of_dump,
+            a_format_words_version_errors_as_the_drop_in,
             quorum_reads_a_directory_of_reports,
             format_lists_all_missing_flags,
             reads_a_directory_of_manifests,
@@ -378,6 +379,29 @@ fn a_conflict_of_dump_flags_prints_the_usage_of_dump(context: &Context) {
         .assert_code(2)
         .assert_stderr_contains("Usage: krabka-format dump ");
     assert!(!output.stderr.contains("--node-id"), "{output}");
+}
+
+/// The format command cannot use the rules of `check`, so each has its own copy of Kafka's words.
+fn a_format_words_version_errors_as_the_drop_in(context: &Context) {
+    context.write("s", CONFIG);
+    for (flags, kafka_words) in [
+        (
+            "--kafka-version 3.6.2 -t my-cluster".to_owned(),
+            "does not appear to be a valid UUID",
+        ),
+        (
+            format!("--kafka-version 3.8.1 -r 3.6 -t {CLUSTER}"),
+            "Multiple log directories (aka JBOD) are not supported",
+        ),
+    ] {
+        let format = run(context, &format!("--node-id 1 --log-dir d1,d2 {flags}"));
+        format.assert_code(2).assert_stderr_contains(kafka_words);
+        let first_line = format.stderr.lines().next().unwrap();
+        let message = first_line.strip_prefix("error: ").unwrap();
+        run(context, &format!("kafka-storage format -c s {flags}"))
+            .assert_code(1)
+            .assert_stderr_contains(message);
+    }
 }
 
 fn quorum_reads_a_directory_of_reports(context: &Context) {
