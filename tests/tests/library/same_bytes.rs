@@ -207,7 +207,7 @@ fn assert_same_outcome(case: Case) -> bool {
         Err(Error::Run(run)) if matches!(run.error, FormatError::NewerKafka) && !may_be_rerun => {
             program
                 .assert_code(2)
-                .assert_stderr_contains("To format for a newer Kafka");
+                .assert_stderr_contains("Kafka is newer than this program knows");
             return false;
         }
         Err(error) => {
