@@ -28,8 +28,8 @@ const START_NODE_0: &str = r#"echo '{"leaderId":-1,"leaderEpoch":7,"votedId":-1,
 fn the_code_follows_the_whole_of_a_wrapped_message() {
     let cluster = Cluster::unpack(ONE_LOST);
     cluster.shell("collect 0 2");
-    // The first command has notes, and the second an error.
-    for command in ["plan kit", "apply kit --node-id 7 n0"] {
+    // The first command has a note, and the second an error.
+    for command in ["plan kit --from-backups", "apply kit --node-id 7 n0"] {
         let output = cluster
             .0
             .bash(&format!("krabka-format restore {command} --codes"));
