@@ -29,7 +29,6 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             takes_paths_from_a_configuration,
             an_operand_after_two_dashes_is_no_flag,
             a_conflict_of_dump_flags_prints_the_usage_of_dump,
-            a_format_words_version_errors_as_the_drop_in,
             quorum_reads_a_directory_of_reports,
             format_lists_all_missing_flags,
             reads_a_directory_of_manifests,
@@ -48,6 +47,12 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         "it compares with a native program",
         "prints_the_same_as_kafka_storage",
         prints_the_same_as_kafka_storage,
+    )
+    .case_in(
+        &[Form::Native],
+        "the sandbox does not run kafka-storage",
+        "a_format_words_version_errors_as_the_drop_in",
+        a_format_words_version_errors_as_the_drop_in,
     )
 }
 
