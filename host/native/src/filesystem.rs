@@ -1,14 +1,11 @@
 //! Implements [`Filesystem`] and [`InputFiles`] on the operating system's file system.
 
-use cap_std::fs::MetadataExt as _;
-use krabka_format_formatter::filesystem::{
-    Fault, Filesystem, Opened, Owner, ReadFile, VolumeOwner,
-};
+use krabka_format_formatter::filesystem::{Fault, Filesystem, Opened, ReadFile, Volume};
 use krabka_format_os::{InputFiles, OpenFile, OpenStream};
-use rustix::process::geteuid;
 
-use crate::ambient;
+use crate::ambient::path_owners::PathOwners;
 use crate::directory::NativeDirectory;
+use crate::{ambient, permissions};
 
 /// The file system of the operating system. Relative paths start in the current directory of
 /// this process.
@@ -18,14 +15,21 @@ pub struct NativeFilesystem;
 impl Filesystem for NativeFilesystem {
     fn open(&self, path: &str) -> Result<Opened, Fault> {
         let found = ambient::open(path)?;
-        let other_owner = found.directory.dir_metadata().ok().and_then(|status| {
-            let owner = Owner::new(status.uid(), status.gid());
-            VolumeOwner::other_than(geteuid().as_raw(), owner, status.mode())
-        });
         let directory = Box::new(NativeDirectory::new(found.directory));
-        let mut opened = Opened::new(directory, found.path, found.missing, found.above);
-        opened.other_owner = other_owner;
-        Ok(opened)
+        Ok(Opened::new(
+            directory,
+            found.path,
+            found.missing,
+            found.above,
+        ))
+    }
+
+    fn volume(&self, path: &str) -> Option<Volume> {
+        permissions::volume(&ambient::open(path).ok()?.directory, path)
+    }
+
+    fn could_be_planted(&self, path: &str) -> bool {
+        PathOwners::of(path).could_be_planted
     }
 }
 

@@ -23,6 +23,7 @@ pub mod directory;
 mod filesystem;
 #[doc(hidden)]
 pub mod lock;
+mod permissions;
 #[doc(hidden)]
 pub mod room;
 #[cfg(test)]

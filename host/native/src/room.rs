@@ -13,6 +13,8 @@ use rustix::fs::{FsWord, PROC_SUPER_MAGIC, fstatfs};
 use rustix::io::Errno;
 use rustix::process::geteuid;
 
+use crate::ambient::process::real_owner;
+
 /// Checks whether entries could be created in a directory, and returns the free space.
 ///
 /// # Errors
@@ -47,7 +49,7 @@ pub fn access_to(directory: &Dir, name: Option<&str>) -> Option<filesystem::Acce
     granted.user = Some(*USER);
     if *USER == 0 {
         let status = statat(directory, name, AtFlags::empty()).ok()?;
-        let owner = filesystem::Owner::new(status.st_uid, status.st_gid);
+        let owner = real_owner(status.st_uid, status.st_gid);
         let is_directory = FileType::from_raw_mode(status.st_mode).is_dir();
         #[allow(
             clippy::useless_conversion,

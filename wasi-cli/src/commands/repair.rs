@@ -223,6 +223,9 @@ pub(crate) fn run(
     } else {
         console.print_all(&render::repair_result(&report));
     }
+    for note in &report.notes {
+        console.print(&render::remark(note));
+    }
     match &report.error {
         Some(failure) => finish_with_error(
             failure.code,

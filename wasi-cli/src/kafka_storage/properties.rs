@@ -3,7 +3,8 @@
 
 use krabka_format_check::properties::Refusal;
 use krabka_format_command::exit::finish;
-use krabka_format_formatter::filesystem::{Directory, EntryKind, Fault, Readers};
+use krabka_format_disks::mask::{self, known::is_harmless};
+use krabka_format_formatter::filesystem::{Directory, EntryKind, Fault, Owner, Readers};
 use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
@@ -19,10 +20,11 @@ pub(super) fn run(
     let dialect = kafka_version::detect(context)?.dialect;
     let loaded = load::properties(context, dialect)?;
     let text = loaded.file.store();
+    let has_secret = !loaded.file.keys().all(is_harmless) || mask::has_secret(&text);
     let notes = loaded.into_note_lines();
     context.console.print_all(&notes);
     match arguments.get(Flag::Output).map(String::from) {
-        Some(path) if path != "-" => write_atomically(context, &path, text.as_bytes())?,
+        Some(path) if path != "-" => write_atomically(context, &path, text.as_bytes(), has_secret)?,
         _ => text.lines().for_each(|line| context.print_data(line)),
     }
     Ok(finish(ExitCode::Success, context.console))
@@ -33,6 +35,7 @@ fn write_atomically(
     context: &mut CommandContext<'_>,
     path: &str,
     bytes: &[u8],
+    has_secret: bool,
 ) -> Result<(), Refusal> {
     let failed = |fault: Fault| Refusal::new(fault.code(), fault.at(path));
     let (folder, name) = match path.rsplit_once('/') {
@@ -58,9 +61,26 @@ fn write_atomically(
     let unavailable = |error| Refusal::new(Code::NoEntropy, error);
     let random = u128::from_be_bytes(context.form.draw().map_err(unavailable)?);
     let temporary = format!(".{random:032x}.tmp");
-    // Only its owner may read the file, and the node must be able to (INV-16).
-    opened.directory.inherit_owner();
-    replace(&*opened.directory, &temporary, name, bytes).map_err(failed)?;
+    // Only its owner may read the file, and the node must be able to (INV-16). But a user who has
+    // merely created the directory first must not get a password.
+    let owner = opened.directory.inherit_owner();
+    let filesystem = context.form.filesystem();
+    let is_withheld = has_secret && owner.is_some() && filesystem.could_be_planted(folder);
+    let directory = if is_withheld {
+        filesystem.open(folder).map_err(failed)?.directory
+    } else {
+        opened.directory
+    };
+    replace(&*directory, &temporary, name, bytes).map_err(failed)?;
+    if let Some(owner) = owner {
+        let note = note_on_owner(
+            Shown(path),
+            owner,
+            is_withheld,
+            directory.was_owner_refused(),
+        );
+        context.console.print(&render::remark(&note));
+    }
     if !context.form.filesystem().sets_modes() {
         let text = format!(
             "{path} may hold secrets, but this runtime sets no file mode. Run it with umask 077."
@@ -69,6 +89,23 @@ fn write_atomically(
         context.console.print(&render::remark(&note));
     }
     Ok(())
+}
+
+fn note_on_owner(path: Shown<'_>, owner: Owner, is_withheld: bool, is_refused: bool) -> Remark {
+    let Owner { user, group, .. } = owner;
+    let reason = if is_withheld {
+        "it may hold a password, and any user could have created its directory"
+    } else if is_refused {
+        "the file system refuses to change its owner"
+    } else {
+        let text = format!("root gives {path} to user {user} and group {group}.");
+        return Remark::new(Code::NewOwner, text);
+    };
+    let text = format!(
+        "user {user} cannot read {path}: {reason}. If that is the node's user, chown the file, or \
+         run this command as that user."
+    );
+    Remark::new(Code::OwnerMismatch, text).into_warning()
 }
 
 fn replace(

@@ -103,13 +103,17 @@ fn undo(report: &Report) -> Vec<Line> {
         )];
     }
     if report.steps.len() > MAX_LISTED_STEPS {
-        return vec![match &report.undo_file {
-            Some(path) => Line::stdout(format!(
-                "To undo the repair before the node starts, run this file with sh from the current directory: {}",
-                Shown(path)
-            )),
-            None => Line::stdout("--json also lists the commands that undo the repair."),
-        }];
+        let Some(command) = report.undo_file_command() else {
+            return vec![Line::stdout(
+                "--json also lists the commands that undo the repair.",
+            )];
+        };
+        return vec![
+            Line::stdout(
+                "To undo the repair before the node starts, run this in the current directory:",
+            ),
+            Line::command(&command),
+        ];
     }
     let mut lines = vec![Line::stdout("To undo the repair before the node starts:")];
     lines.extend(report.undo.iter().map(|line| Line::command(line)));

@@ -433,8 +433,8 @@ impl FormatContainer {
 
     /// Checks that the node's user can use the formatted files.
     ///
-    /// Directories are created with mode 0755, and files with credentials with mode 0600. A node
-    /// that runs as another user stops with `AccessDeniedException`.
+    /// With a container's umask, a new directory has mode 0755. A node that runs as another user
+    /// stops with `AccessDeniedException`.
     pub(super) fn check_user(&self, node_uid: Option<u32>) -> Option<ConfigProblem> {
         let (Some(format_uid), Some(node_uid)) = (self.process.user, node_uid) else {
             return Some(user_not_known());
@@ -445,7 +445,7 @@ impl FormatContainer {
         // The root of a volume already exists, and may be writable by a group of both users.
         let paths = self.request().log_directories().iter();
         let mut mounted = paths.filter_map(|path| self.process.mounts.find(path));
-        if !self.node.has_scram_file && mounted.all(|mounted| mounted.relative_path.is_empty()) {
+        if mounted.all(|mounted| mounted.relative_path.is_empty()) {
             return Some(owner_not_known());
         }
         Some(files_of_other_user(format_uid.into(), node_uid.into()))

@@ -269,6 +269,19 @@ pub(super) const NOTES: Section = Section {
                    `.wasm` in a pod](../guide/kubernetes.md#use-the-wasm-as-the-init-container).",
         },
         ExplainedCodes {
+            codes: &[Code::NewOwner, Code::OtherOwner],
+            meaning: "Root gives the new files to the volume's owner, or they belong to someone \
+                      other than that owner.",
+            help: "Nothing, if the node runs as a user who can use them. Otherwise, `chown -R` the \
+                   log directory.",
+        },
+        ExplainedCodes {
+            codes: &[Code::CredentialsExposed],
+            meaning: "Everybody may write the metadata log directory, so everybody may read the \
+                      credentials in it.",
+            help: "Give the directory to the node's user, with mode 700.",
+        },
+        ExplainedCodes {
             codes: &[Code::ScramFileExposed],
             meaning: "The credentials file is world-readable.",
             help: "`chmod 600` the file.",

@@ -69,9 +69,16 @@ pub(super) const WARNINGS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::OwnerMismatch],
-            meaning: "The volume belongs to another user or group, who could not write the new \
-                      files. Only root can give them away, and not as `.wasm`.",
-            help: "Run the format as the node's user. If it already is, ignore the warning.",
+            meaning: "The directories are set up for a user or a group, but no user other than \
+                      root can use all of the new files.",
+            help: "Create the named directory for the node's user, and run the command as that \
+                   user. Or `chown -R` it afterwards.",
+        },
+        ExplainedCodes {
+            codes: &[Code::ForeignLink],
+            meaning: "Root follows a symbolic link that belongs to a user and leads into a \
+                      directory of someone else. That user may have planted it.",
+            help: "If the link is right, use its target, or give it to root with `chown -h`.",
         },
         ExplainedCodes {
             codes: &[Code::AddressOfOtherVoter],

@@ -223,7 +223,7 @@ impl Executor<'_> {
             }),
             (Edit::Restore(log), Some(source)) => self.publish(disk, entry, &|partial, owner| {
                 let folder = &create::folder(partial.folder, partial.name, owner)?;
-                folder.make_private()?;
+                folder.restrict_to_writers_of(Some(disk))?;
                 for LogFile { name, size, .. } in &log.files {
                     create::records(
                         FolderEntry { folder, name },

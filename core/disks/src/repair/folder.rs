@@ -120,7 +120,26 @@ impl Folder {
         };
         let path = || name.map_or_else(|| self.path.clone(), |name| join(&self.path, name));
         let given = self.repairable()?.set_owner(name, owner);
-        given.map_err(|fault| fault.at(path()))
+        match given {
+            // The run continues, and ends with a warning.
+            Err(fault)
+                if fault.kind == ErrorKind::PermissionDenied && self.handle.was_owner_refused() =>
+            {
+                Ok(())
+            }
+            given => given.map_err(|fault| fault.at(path())),
+        }
+    }
+
+    /// Closes this directory to the group and to others, each unless it may write `log_directory`.
+    pub(crate) fn restrict_to_writers_of(
+        &self,
+        log_directory: Option<&Self>,
+    ) -> Result<(), FsError> {
+        let model = log_directory.map(Self::repairable).transpose()?;
+        let classes = model.map_or(0, Repairable::writer_classes);
+        let restricted = self.repairable()?.restrict_to(classes);
+        restricted.map_err(|fault| fault.at(&self.path))
     }
 
     pub(crate) fn owner(&self, name: Option<&str>) -> Result<Option<Owner>, FsError> {

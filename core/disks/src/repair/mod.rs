@@ -21,6 +21,7 @@
 //! | `plan` | whether to start, resume or refuse |
 //! | `lossless`, `other_nodes` | which recorded steps are still safe |
 //! | `preflight`, `blocker` | whether every remaining step can work |
+//! | `owner_notes` | what root says about the owner of new files |
 //! | `undo_script` | the file that undoes the steps |
 //! | `apply` | the renames, in an order that survives a crash |
 //! | `start_detector` | a node that starts in spite of the lock |
@@ -39,6 +40,7 @@ mod folder;
 mod lossless;
 mod node_restore;
 mod other_nodes;
+mod owner_notes;
 mod plan;
 mod preflight;
 mod previous_run;
@@ -157,6 +159,8 @@ fn repair(
     {
         decision = decide(request, &disks, machine)?;
     }
+    report.owner = disks.owner;
+    report.notes = owner_notes::on_links(&disks, machine.filesystem);
     match decision {
         Decision::AlreadyDone(plan) => {
             report.describe(Outcome::DoneBefore, &plan, request);
@@ -172,6 +176,7 @@ fn repair(
             report.describe(Outcome::Repaired, &plan, request);
             let applied = apply::apply(&plan, &mut disks, None, machine);
             report.undo_file = stored_undo_script(&disks, &plan);
+            report.notes.extend(owner_notes::on_new_files(&disks));
             applied?;
             require_not_started(&plan.record.work)?;
         }

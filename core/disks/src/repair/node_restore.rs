@@ -8,12 +8,14 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::{Filesystem, FsError, join};
+use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::layout::METADATA_PARTITION;
 use krabka_format_formatter::meta_properties::FILE_NAME;
 
 use super::apply::{self, OpenSource, rename, sync_former_parent};
 use super::disks::Disks;
 use super::folder::Folder;
+use super::owner_notes;
 use super::plan::Plan;
 use super::previous_run::{self, PreviousRun};
 use super::progress::{Progress, Stage, is_done};
@@ -118,6 +120,13 @@ impl<'a> LockedNode<'a> {
     pub(crate) fn is_owned_by_root(&self) -> bool {
         let is_root = |metadata_dir: &Folder| matches!(metadata_dir.owner(None), Ok(Some(_)));
         self.disks.owner.is_none() && self.disks.folder(0).is_ok_and(is_root)
+    }
+
+    /// Returns the notes and warnings about the owner of the new files.
+    pub(crate) fn owner_notes(&self, filesystem: &dyn Filesystem) -> Vec<Remark> {
+        let mut notes = owner_notes::on_links(&self.disks, filesystem);
+        notes.extend(owner_notes::on_new_files(&self.disks));
+        notes
     }
 
     /// Starts a restore in a new attempt.

@@ -1,20 +1,21 @@
 //! The result of a repair. The steps and undo commands come from the plan that is executed, so a
 //! dry run lists exactly what a real run does.
 
+use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::diagnostics::Transfer;
-use krabka_format_formatter::filesystem::{join, join_all};
-use krabka_format_formatter::format::{Failure, SCHEMA};
+use krabka_format_formatter::filesystem::{Owner, join, join_all};
+use krabka_format_formatter::format::{Failure, Remark, SCHEMA};
 use krabka_format_formatter::json::encoded;
 use serde::Serialize;
 
 use super::plan::Plan;
 use super::record::Attempt;
 use super::{RepairError, Request};
-use crate::remedy::{Change, Edit, move_command};
+use crate::remedy::{Change, Edit, command_on, move_command};
 
 /// What a repair has done. As JSON, it is one object with the names of these fields in `camelCase`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -37,6 +38,13 @@ pub struct Report {
     pub undo: Vec<String>,
     /// The path of a script for `sh` that undoes the completed steps. A dry run writes none.
     pub undo_file: Option<String>,
+    /// The node's user, to whom root gives new files. That user can edit `undo_file`, so run the
+    /// script as that user. `None` unless root runs the repair.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub owner: Option<Owner>,
+    /// The notes and warnings about owners.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub notes: Vec<Remark>,
     /// Why the run was refused, or has failed.
     pub error: Option<Failure>,
 }
@@ -93,8 +101,22 @@ impl Report {
             steps: Vec::new(),
             undo: Vec::new(),
             undo_file: None,
+            owner: None,
+            notes: Vec::new(),
             error: None,
         }
+    }
+
+    /// Returns the command that runs [`undo_file`](Self::undo_file) as the user who owns it.
+    #[doc(hidden)]
+    pub fn undo_file_command(&self) -> Option<String> {
+        let shell = match self.owner {
+            Some(Owner { user, group, .. }) => {
+                format!("setpriv --reuid={user} --regid={group} --clear-groups sh")
+            }
+            None => "sh".into(),
+        };
+        command_on(&shell, &[self.undo_file.as_ref()?])
     }
 
     /// Returns the report as JSON, on one line and without control characters.

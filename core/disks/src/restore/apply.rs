@@ -153,6 +153,7 @@ impl TargetNode<'_> {
                                                 that user.",
             );
         }
+        answer.notes.extend(node.owner_notes(machine.filesystem));
         self.report_success(&receipt, node_plan, answer);
         // The kit does not show whether the other nodes have started.
         if absent_nodes::check(&plan, &[node_id].into()).is_ok() {

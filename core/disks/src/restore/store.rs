@@ -408,12 +408,17 @@ fn require_memory(file_size: usize, path: &str) -> Result<(), KitError> {
 }
 
 fn create_private_folder(parent: &Folder, name: &str) -> Result<Folder, FsError> {
-    match parent.handle.create_directory(name) {
-        Err(fault) if fault.kind == ErrorKind::AlreadyExists => {}
-        created => created.map_err(parent.at(name))?,
-    }
+    let is_new = match parent.handle.create_directory(name) {
+        Err(fault) if fault.kind == ErrorKind::AlreadyExists => false,
+        created => created.map(|()| true).map_err(parent.at(name))?,
+    };
     let folder = parent.enter(name)?;
-    folder.make_private()?;
+    // A folder stays open to a group only if the operator has prepared it so, whatever the umask is.
+    if is_new {
+        folder.restrict_to_writers_of(None)?;
+    } else {
+        folder.make_private()?;
+    }
     parent.sync()?;
     Ok(folder)
 }

@@ -505,6 +505,11 @@ codes! {
     // Likely mistakes in voters and ACLs
     AddressOfOtherVoter "address-of-other-voter" Note;
     LiteralWildcard "literal-wildcard" Note;
+    // Volumes of several users
+    NewOwner "new-owner" Note;
+    OtherOwner "other-owner" Note;
+    ForeignLink "foreign-link" Note;
+    CredentialsExposed "credentials-exposed" Note;
 }
 
 impl Code {

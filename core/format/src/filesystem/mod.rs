@@ -20,7 +20,7 @@ mod nearest;
 mod path;
 mod read_file;
 mod repairable;
-mod volume_owner;
+mod volume;
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -45,7 +45,7 @@ pub use read_file::fill;
 pub use read_file::in_blocks;
 pub use repairable::{Owner, RenameLimits, Repairable};
 #[doc(hidden)]
-pub use volume_owner::VolumeOwner;
+pub use volume::{Users, Volume, VolumeOwner};
 
 /// A file system that opens log directories by the path that the user gave.
 pub trait Filesystem {
@@ -68,6 +68,20 @@ pub trait Filesystem {
     fn sets_modes(&self) -> bool {
         true
     }
+
+    /// Returns the permissions of the directory that [`open`](Self::open) finds for `path`, or
+    /// `None` if the platform hides them.
+    #[doc(hidden)]
+    fn volume(&self, _path: &str) -> Option<Volume> {
+        None
+    }
+
+    /// Returns whether a user other than root owns an entry on `path` that any user could have
+    /// created, as in `/tmp`.
+    #[doc(hidden)]
+    fn could_be_planted(&self, _path: &str) -> bool {
+        false
+    }
 }
 
 /// An opened log directory, or its nearest existing ancestor.
@@ -84,10 +98,6 @@ pub struct Opened {
     /// The identities of the directories above `directory`, nearest first, up to the last
     /// one that the program can access.
     pub above: Vec<Identity>,
-    /// The owner of `directory`, if that owner could not write the files that this process creates.
-    /// Always `None` if the platform hides owners.
-    #[doc(hidden)]
-    pub other_owner: Option<VolumeOwner>,
 }
 
 impl Opened {
@@ -103,7 +113,6 @@ impl Opened {
             path: path.into(),
             missing,
             above,
-            other_owner: None,
         }
     }
 }
@@ -174,8 +183,8 @@ pub trait Directory: core::fmt::Debug {
     /// more than `max_bytes` bytes.
     fn read(&self, name: &str, max_bytes: usize) -> Result<Vec<u8>, Fault>;
 
-    /// Creates the directory `name` (`mkdirat`). If the platform has file permissions, the mode is
-    /// 0755 less the umask.
+    /// Creates the directory `name` (`mkdirat`). If the platform has file permissions, the umask or
+    /// the default ACL decides the mode.
     ///
     /// # Errors
     /// [`ErrorKind::AlreadyExists`] (also for a dangling symbolic link), [`ErrorKind::NoSpace`],
@@ -351,6 +360,18 @@ pub trait Directory: core::fmt::Debug {
         None
     }
 
+    /// Returns whether the platform has refused to change the owner of an entry, through this handle
+    /// or one that it opened. Such an entry stays as the platform has created it.
+    #[doc(hidden)]
+    fn was_owner_refused(&self) -> bool {
+        false
+    }
+
+    /// Makes this handle, and the handles that it opens, open each new file of [`Readers::Owner`] to
+    /// the users who may write its log directory.
+    #[doc(hidden)]
+    fn share_credentials(&self) {}
+
     /// The earlier name of [`rename_replacing`](Self::rename_replacing).
     ///
     /// # Errors
@@ -380,16 +401,17 @@ pub trait Directory: core::fmt::Debug {
 /// The users who may read a new file, which determine its mode.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Readers {
-    /// Everybody, as far as the umask allows: mode 0644.
+    /// Everybody, as far as the umask or the default ACL allows: usually mode 0644.
     #[serde(rename = "0644")]
     Everybody,
-    /// Only the owner, since the file holds credentials: mode 0600.
+    /// Only the owner, since the file holds credentials: mode 0600. A format adds the users who may
+    /// write the log directory.
     #[serde(rename = "0600")]
     Owner,
 }
 
 impl Readers {
-    /// Returns the permission bits of a new file, before the umask.
+    /// Returns the permission bits of a new file in a private directory, with a umask of 022.
     pub const fn mode(self) -> u32 {
         match self {
             Self::Everybody => 0o644,

@@ -109,6 +109,19 @@ pub trait Repairable {
         Ok(())
     }
 
+    /// Returns the permission bits of the group and of others, each if it may write this directory.
+    #[doc(hidden)]
+    fn writer_classes(&self) -> u32 {
+        0
+    }
+
+    /// Clears this directory's permission bits for the group and for others, except `classes`. Does
+    /// nothing if this user may not change the mode.
+    #[doc(hidden)]
+    fn restrict_to(&self, _classes: u32) -> Result<(), Fault> {
+        self.make_private()
+    }
+
     /// Grants the group and others the same permissions on the entry `name` as on this directory.
     ///
     /// If the directory is group-writable, the entry also gets the directory's group, since that

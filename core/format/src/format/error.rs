@@ -224,13 +224,19 @@ pub enum FormatError {
     #[error(transparent)]
     Restore(RestoreError),
     /// A strict run has warnings that the user has not accepted. The report has their messages.
-    #[error("--strict refuses this format, and nothing was written.{}", strict_advice(codes, *node_id))]
+    #[error(
+        "--strict refuses this format, and {}.{}",
+        if *is_staged { "leaves it unfinished" } else { "nothing was written" },
+        strict_advice(codes, *node_id)
+    )]
     #[non_exhaustive]
     Strict {
         /// The codes of the warnings, each once.
         codes: Vec<Code>,
         /// The id of the node.
         node_id: NodeId,
+        /// True if the cause appeared only while the files were written. No directory is formatted.
+        is_staged: bool,
     },
     /// The command line has an invalid value that this run needs. A rerun may do without it.
     #[error("{message}")]

@@ -55,7 +55,7 @@ pub use notes::{
     notes_on_first_format,
 };
 #[doc(hidden)]
-pub use notes::{note_on_sample_id, notes_on_supplied_log};
+pub use notes::{foreign_link, note_on_sample_id, notes_on_supplied_log};
 pub use options::RunOptions;
 pub use plan::{IdSource, Plan, PlannedDirectory, PlannedFile, plan};
 #[doc(hidden)]

@@ -16,8 +16,8 @@ pub struct PlannedFile {
     /// The size in bytes.
     #[serde(rename = "size")]
     pub size_bytes: usize,
-    /// The mode with which the file is created. The umask can remove permissions from it. Some
-    /// platforms have no file modes.
+    /// The mode of the file in a private directory, with a umask of 022. Some platforms have no
+    /// file modes.
     #[serde(rename = "mode")]
     pub readers: Readers,
     /// The SHA-256 of the bytes, in hexadecimal.

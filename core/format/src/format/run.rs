@@ -8,14 +8,15 @@ use alloc::vec::Vec;
 
 use super::error::FormatError;
 use super::notes::{
-    Note, note_on_id_mismatch, notes_on_newer_versions, notes_on_request, review_plan,
+    Note, check_permissions, note_on_id_mismatch, notes_on_new_owners, notes_on_newer_versions,
+    notes_on_request, review_plan,
 };
 use super::options::RunOptions;
 use super::plan::{Plan, StageLog, plan, plan_with_log};
 use super::platform::{Event, Platform};
 use super::report::{FailedRun, Report, RunResult};
 use super::request::Request;
-use super::strict;
+use super::strict::{self, Stage};
 use crate::filesystem::{Durability, Filesystem};
 use crate::layout::Layout;
 use crate::log_directories::{
@@ -124,6 +125,7 @@ impl<'a> Run<'a> {
         if self.options.inherit_owner {
             survey.inherit_owners();
         }
+        survey.prepare_permissions(platform.filesystem());
         self.report.add_survey(&self.request, &survey);
         if self.options.dry_run {
             self.lock_conflict = locked.err();
@@ -210,7 +212,7 @@ impl<'a> Run<'a> {
         let earlier = self.report.notes.iter().filter(|note| note.warning);
         let new = notes.iter().filter(|note| note.is_warning());
         let warnings = earlier.map(|note| note.code).chain(new.map(Note::code));
-        let verdict = strict::enforce(self.options, plan, warnings);
+        let verdict = strict::enforce(self.options, plan, warnings, Stage::Planned);
         if self.options.dry_run || verdict.is_err() {
             // An id that is never written must not be given to other nodes.
             self.emit_notes(notes.into_iter().map(Note::of_a_dry_run));
@@ -257,6 +259,7 @@ impl<'a> Run<'a> {
             (self.emit)(Event::Skipped(path));
         }
         let new_durability = self.execute_steps(plan, survey, platform, check)?;
+        self.emit_notes(notes_on_new_owners(survey));
         if existing_durability == Durability::Durable && new_durability == Durability::Durable {
             self.report.durability = Some(Durability::Durable);
         } else {
@@ -324,6 +327,7 @@ impl<'a> Run<'a> {
             return Err(conflict.into());
         }
         self.report.foresight = Some(rehearse(&plan.steps, &plan.places, survey)?);
+        self.emit_notes(notes_on_new_owners(survey));
         self.report.mark_succeeded(RunResult::Planned);
         Ok(())
     }
@@ -336,12 +340,11 @@ impl<'a> Run<'a> {
         platform: &dyn Platform,
         check: StagedCheck<'_>,
     ) -> Result<Durability, FormatError> {
-        let journal = &mut EventJournal {
-            emit: self.emit,
-            fail_after: self.options.fail_after.as_deref(),
-        };
         let mut walk = Walk::new(&plan.steps, &plan.places, survey);
-        let result = stage_and_publish(&mut walk, journal, platform.filesystem(), check);
+        let result = self.stage_and_publish(&mut walk, &mut |run| {
+            run.review_refused_owners(plan, survey)?;
+            check(platform.filesystem())
+        });
         self.report.changed = walk.has_changed();
         if result.is_err() {
             match observe(&self.request, platform) {
@@ -350,6 +353,47 @@ impl<'a> Run<'a> {
             }
         }
         result.map(|()| walk.durability())
+    }
+
+    fn stage_and_publish(
+        &mut self,
+        walk: &mut Walk<'_>,
+        check: &mut dyn FnMut(&mut Self) -> Result<(), FormatError>,
+    ) -> Result<(), FormatError> {
+        while !walk.publishes_next() {
+            if !walk.take_step(&mut self.journal())? {
+                return Ok(());
+            }
+        }
+        check(self)?;
+        while walk.take_step(&mut self.journal())? {}
+        Ok(())
+    }
+
+    fn journal(&mut self) -> EventJournal<'_> {
+        EventJournal {
+            emit: self.emit,
+            fail_after: self.options.fail_after.as_deref(),
+        }
+    }
+
+    /// Reviews the permissions again if a file system has refused a `chown`. An NFS server that
+    /// squashes root shows this only for a real file.
+    fn review_refused_owners(&mut self, plan: &Plan, survey: &Survey) -> Result<(), FormatError> {
+        let mut has_refusal = false;
+        for (surveyed, reported) in survey.directories.iter().zip(&mut self.report.directories) {
+            reported.owner = surveyed.accepted_owner();
+            has_refusal |= reported.owner != surveyed.new_owner;
+        }
+        if !has_refusal {
+            return Ok(());
+        }
+        let mut notes = check_permissions(survey, plan);
+        notes.retain(|note| !self.report.notes.contains(&note.remark()));
+        let warnings = notes.iter().filter(|note| note.is_warning());
+        let verdict = strict::enforce(self.options, plan, warnings.map(Note::code), Stage::Written);
+        self.emit_notes(notes);
+        verdict
     }
 }
 
@@ -383,22 +427,6 @@ pub(super) fn lock(survey: &mut Survey, options: &RunOptions) -> Result<(), Surv
     } else {
         survey.claim()
     }
-}
-
-fn stage_and_publish(
-    walk: &mut Walk<'_>,
-    journal: &mut dyn Journal,
-    filesystem: &dyn Filesystem,
-    check: StagedCheck<'_>,
-) -> Result<(), FormatError> {
-    while !walk.publishes_next() {
-        if !walk.take_step(journal)? {
-            return Ok(());
-        }
-    }
-    check(filesystem)?;
-    while walk.take_step(journal)? {}
-    Ok(())
 }
 
 /// Turns the progress of the steps into events.

@@ -1,5 +1,5 @@
-//! `--strict`: a warning refuses a run before its first write. A run that has nothing to format is
-//! never refused, so no restart is blocked (INV-14).
+//! `--strict`: a warning refuses a run before it formats any directory. A run that has nothing to
+//! format is never refused, so no restart is blocked (INV-14).
 
 use alloc::vec::Vec;
 
@@ -8,11 +8,20 @@ use super::options::RunOptions;
 use super::plan::Plan;
 use crate::Code;
 
+/// How far a run has come.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Stage {
+    Planned,
+    /// The files are written, but no `meta.properties` has its final name.
+    Written,
+}
+
 /// Refuses a strict run that would write despite a warning that the user has not accepted.
 pub(super) fn enforce(
     options: &RunOptions,
     plan: &Plan,
     warnings: impl Iterator<Item = Code>,
+    stage: Stage,
 ) -> Result<(), FormatError> {
     let mut codes = Vec::new();
     for code in warnings {
@@ -26,5 +35,6 @@ pub(super) fn enforce(
     Err(FormatError::Strict {
         codes,
         node_id: plan.node_id,
+        is_staged: stage == Stage::Written,
     })
 }

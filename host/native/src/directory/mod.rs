@@ -1,21 +1,21 @@
 //! Uses cap-std to implement the core's handle on a directory.
 
+mod creator;
 mod owner;
 mod rename_limits;
 mod repairable;
 mod system_calls;
 
-use std::cell::{Cell, OnceCell, RefCell};
+use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
 use std::io::{self, Write};
 
 use cap_fs_ext::{DirExt, FollowSymlinks, OpenOptionsFollowExt, OpenOptionsSyncExt};
-use cap_std::fs::{Dir, DirEntry, File, FileType, OpenOptions, OpenOptionsExt};
+use cap_std::fs::{Dir, DirEntry, File, FileType, OpenOptions};
 use krabka_format_formatter::filesystem::{
     Access, Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Holder, Identity, Lock,
     Operation, Owner, ReadFile, Readers, Repairable, Room, in_blocks,
 };
-use krabka_format_formatter::layout::METADATA_PARTITION;
 use krabka_format_os::{OpenFile, fault, read_bounded};
 
 use crate::ambient;
@@ -23,9 +23,9 @@ use crate::lock::{
     DirectoryLock, RecordLock, directory_lock_holder, is_locked_by_this_process, record_lock_holder,
 };
 use crate::room::{access_to, room};
-use system_calls::{make_directory, move_exclusively, sync_directory};
+use system_calls::{move_exclusively, sync_directory};
 
-pub use owner::inheritable_owner;
+pub use creator::EntryCreator;
 pub use system_calls::{open_for_sync, rename_exclusively, sync_to_disk};
 
 /// A handle on one directory of the operating system.
@@ -36,8 +36,7 @@ pub struct NativeDirectory {
     lock: OnceCell<DirectoryLock>,
     /// The locks that this handle holds on files, by their names.
     file_locks: RefCell<BTreeMap<String, RecordLock>>,
-    /// The owner of new entries, if that is not this process.
-    new_owner: Cell<Option<Owner>>,
+    creator: RefCell<EntryCreator>,
 }
 
 impl NativeDirectory {
@@ -47,12 +46,15 @@ impl NativeDirectory {
             directory,
             lock: OnceCell::new(),
             file_locks: RefCell::default(),
-            new_owner: Cell::new(None),
+            creator: RefCell::default(),
         }
     }
 
     fn create_empty_file(&self, name: &str, readers: Readers) -> Result<File, Fault> {
-        let created = create_file_for(&self.directory, name, readers, self.new_owner.get());
+        let created = self
+            .creator
+            .borrow()
+            .create_file(&self.directory, name, readers);
         created.map_err(to_fault(Operation::Create))
     }
 }
@@ -94,7 +96,7 @@ impl Directory for NativeDirectory {
             other => other,
         })?;
         let child = Self::new(directory);
-        child.new_owner.set(self.new_owner.get());
+        child.creator.replace(self.creator.borrow().below(name));
         Ok(Box::new(child))
     }
 
@@ -111,8 +113,11 @@ impl Directory for NativeDirectory {
     }
 
     fn create_directory(&self, name: &str) -> Result<(), Fault> {
-        create_directory_for(&self.directory, name, self.new_owner.get())
-            .map_err(to_fault(Operation::Create))
+        let created = self
+            .creator
+            .borrow()
+            .create_directory(&self.directory, name);
+        created.map_err(to_fault(Operation::Create))
     }
 
     fn create_file(&self, name: &str, bytes: &[u8], readers: Readers) -> Result<(), Fault> {
@@ -220,49 +225,18 @@ impl Directory for NativeDirectory {
     }
 
     fn inherit_owner(&self) -> Option<Owner> {
-        self.new_owner.set(inheritable_owner(&self.directory));
-        self.new_owner.get()
+        let owner = owner::inheritable_owner(&self.directory);
+        self.creator.borrow_mut().owner = owner;
+        owner
     }
-}
 
-/// Creates the directory `name` in `directory`.
-pub fn create_directory(directory: &Dir, name: &str) -> io::Result<()> {
-    make_directory(directory, name)
-}
-
-/// Creates a directory as [`create_directory`] does, for `owner` if there is one.
-pub fn create_directory_for(directory: &Dir, name: &str, owner: Option<Owner>) -> io::Result<()> {
-    match owner {
-        // A temporary name would make a log directory foreign. The directory of the metadata log
-        // gets its owner with its first file instead.
-        Some(owner) if name != METADATA_PARTITION => {
-            owner::make_directory_for(directory, name, owner)
-        }
-        _ => make_directory(directory, name),
+    fn was_owner_refused(&self) -> bool {
+        self.creator.borrow().was_owner_refused()
     }
-}
 
-/// Creates the file `name` in `directory` and opens it for writing. The file must
-/// not exist. It has the permissions for its readers from the start.
-pub fn create_file(directory: &Dir, name: &str, readers: Readers) -> io::Result<File> {
-    let mut options = OpenOptions::new();
-    options.write(true).create_new(true);
-    options.mode(readers.mode()).follow(FollowSymlinks::No);
-    directory.open_with(name, &options)
-}
-
-/// Creates a file as [`create_file`] does, for `owner` if there is one.
-pub fn create_file_for(
-    directory: &Dir,
-    name: &str,
-    readers: Readers,
-    owner: Option<Owner>,
-) -> io::Result<File> {
-    let file = create_file(directory, name, readers)?;
-    if let Some(owner) = owner {
-        owner::give_file(directory, &file, owner)?;
+    fn share_credentials(&self) {
+        self.creator.borrow_mut().shares_credentials = true;
     }
-    Ok(file)
 }
 
 /// Opens the entry `name` of `directory` for reading, without following a

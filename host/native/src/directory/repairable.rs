@@ -15,6 +15,9 @@ use rustix::process::geteuid;
 use super::{NativeDirectory, move_exclusively, open_for_reading, open_regular, to_fault};
 use crate::lock::RecordLock;
 
+const GROUP_CLASS: u32 = 0o070;
+const OTHERS_CLASS: u32 = 0o007;
+
 impl Repairable for NativeDirectory {
     fn finish_program(&self) -> Option<FinishProgram> {
         Some(FinishProgram {
@@ -70,8 +73,12 @@ impl Repairable for NativeDirectory {
         let group = Gid::from_raw(owner.group);
         let name = name.unwrap_or(".");
         let flags = AtFlags::SYMLINK_NOFOLLOW;
-        chownat(&self.directory, name, Some(user), Some(group), flags)
-            .map_err(|errno| fault(Operation::Write, &errno.into()))
+        let changed = chownat(&self.directory, name, Some(user), Some(group), flags);
+        match self.creator.borrow().record_refusal(changed) {
+            Ok(true) => Ok(()),
+            Ok(false) => Err(Fault::new(Operation::Write, ErrorKind::PermissionDenied)),
+            Err(error) => Err(fault(Operation::Write, &error)),
+        }
     }
 
     fn set_readers(&self, name: &str, readers: Readers) -> Result<(), Fault> {
@@ -84,7 +91,19 @@ impl Repairable for NativeDirectory {
     }
 
     fn make_private(&self) -> Result<(), Fault> {
-        match make_private(&self.directory) {
+        self.restrict_to(self.writer_classes())
+    }
+
+    fn writer_classes(&self) -> u32 {
+        const WRITE: u32 = 0o222;
+        let status = self.directory.dir_metadata();
+        let mode = status.map_or(0, |status| status.mode());
+        let classes = [GROUP_CLASS, OTHERS_CLASS].into_iter();
+        classes.filter(|class| mode & class & WRITE != 0).sum()
+    }
+
+    fn restrict_to(&self, classes: u32) -> Result<(), Fault> {
+        match clear_mode_bits(&self.directory, (GROUP_CLASS | OTHERS_CLASS) & !classes) {
             Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(()),
             changed => changed.map_err(to_fault(Operation::Write)),
         }
@@ -105,15 +124,8 @@ impl Repairable for NativeDirectory {
     }
 }
 
-/// Clears the permission bits of the group and of others, each unless it has write permission.
-fn make_private(directory: &Dir) -> io::Result<()> {
-    const WRITE: u32 = 0o222;
-    let mut mode = directory.dir_metadata()?.mode();
-    for class in [0o070, 0o007] {
-        if mode & class & WRITE == 0 {
-            mode &= !class;
-        }
-    }
+fn clear_mode_bits(directory: &Dir, bits: u32) -> io::Result<()> {
+    let mode = directory.dir_metadata()?.mode() & !bits;
     directory
         .open(".")?
         .set_permissions(Permissions::from_mode(mode))

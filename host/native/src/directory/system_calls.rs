@@ -1,18 +1,11 @@
-//! Creates, renames and syncs directory entries, with the fallbacks that some systems need.
+//! Renames and syncs directory entries, with the fallbacks that some systems need.
 
 use std::io;
 
-use cap_std::fs::{Dir, DirBuilder, DirBuilderExt as _, File};
+use cap_std::fs::{Dir, File};
 use krabka_format_formatter::filesystem::{Durability, ErrorKind, Operation};
 use krabka_format_os::fault;
 use rustix::io::Errno;
-
-/// The permissions of a new directory, less the umask.
-const DIRECTORY_MODE: u32 = 0o755;
-
-pub(super) fn make_directory(parent: &Dir, name: &str) -> io::Result<()> {
-    parent.create_dir_with(name, DirBuilder::new().mode(DIRECTORY_MODE))
-}
 
 /// Renames the entry `from` of `directory` to `to`, and fails if `to` exists. Some
 /// systems and file systems cannot do this in one step. There, this function looks

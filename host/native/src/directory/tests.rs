@@ -257,8 +257,8 @@ fn new_entries_have_their_bytes_and_mode() {
     let mode = |name: &str| fs::metadata(scratch.at(name)).expect(name).mode() & 0o7777;
     // The umask of this process, taken from the modes of two entries that std created.
     let umask = 0o666 & !mode("file") | 0o777 & !mode("directory");
-    assert_eq!(mode("new"), 0o644 & !umask);
-    assert_eq!(mode("made"), 0o755 & !umask);
+    assert_eq!(mode("new"), 0o666 & !umask);
+    assert_eq!(mode("made"), 0o777 & !umask);
 }
 
 #[test]

@@ -17,30 +17,36 @@ pub(crate) struct Owners {
     pub(crate) new_by_directory: BTreeMap<Identity, Owner>,
     /// Lines of `USER GROUP:PATH`, for the log directories that get an owner.
     new_lines: String,
-    /// Lines of `OWNER:PATH`, for the log directories whose owner is not this process.
-    other_lines: String,
+    /// Lines of `VOLUME:PATH`. Empty if all log directories are formatted.
+    volume_lines: String,
 }
 
 impl Owners {
     pub(crate) fn find(prepared: &Prepared) -> Self {
         let mut owners = Self::default();
-        for path in prepared.request.log_directories() {
+        let paths = prepared.request.log_directories();
+        let mut has_new_directory = false;
+        for path in paths {
             // The guest reports a directory that cannot be opened.
             let Ok(opened) = NativeFilesystem.open(path) else {
                 continue;
             };
-            if let Some(owner) = opened.other_owner {
-                writeln!(owners.other_lines, "{owner}:{path}").ok();
-            }
             let directory = opened.directory;
-            let is_new = || !opened.missing.is_empty() || directory.lookup(FILE_NAME) == Ok(None);
+            if opened.missing.is_empty() && directory.lookup(FILE_NAME) != Ok(None) {
+                continue;
+            }
+            has_new_directory = true;
             if prepared.options.inherit_owner
-                && is_new()
                 && let Some(owner) = directory.inherit_owner()
                 && let Ok(identity) = directory.identity()
             {
                 owners.new_by_directory.insert(identity, owner);
                 writeln!(owners.new_lines, "{} {}:{path}", owner.user, owner.group).ok();
+            }
+        }
+        for path in paths.iter().filter(|_| has_new_directory) {
+            if let Some(volume) = NativeFilesystem.volume(path) {
+                writeln!(owners.volume_lines, "{}:{path}", volume.encode()).ok();
             }
         }
         owners
@@ -49,7 +55,10 @@ impl Owners {
     /// Returns the variables that `wasi-cli/format/src/guest/owners.rs` reads.
     pub(crate) fn variables(&self) -> BTreeMap<&'static str, Zeroizing<String>> {
         BTreeMap::from([
-            ("KRABKA_FORMAT_HOST_OWNERS", self.other_lines.clone().into()),
+            (
+                "KRABKA_FORMAT_HOST_VOLUMES",
+                self.volume_lines.clone().into(),
+            ),
             (
                 "KRABKA_FORMAT_HOST_NEW_OWNERS",
                 self.new_lines.clone().into(),

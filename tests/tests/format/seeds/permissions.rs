@@ -70,6 +70,7 @@ fn files_with_credentials_have_mode_0600(context: &Context) {
     for flag in [["--add-scram", &scram], ["--add-scram-file", &users]] {
         fs::remove_dir_all(context.dir().join("d")).ok();
         context.write("d/bootstrap.json", "");
+        set_mode(context, "d", 0o755);
         context.write("d/bootstrap.records.bin", "");
         context.write(&format!("d/{CHECKPOINT}"), "");
         for file in SEEDED_FILES {
@@ -80,7 +81,7 @@ fn files_with_credentials_have_mode_0600(context: &Context) {
         let run = context.invocation(&arguments).under(zero_umask).run();
         run.assert_code(0);
         assert_modes(context, &SEEDED_FILES, 0o600);
-        assert_modes(context, &["meta.properties"], 0o644);
+        assert_modes(context, &["meta.properties"], 0o666);
     }
 }
 

@@ -283,6 +283,10 @@ impl Directory for GuestDirectory {
         self.new_owner
     }
 
+    fn was_owner_refused(&self) -> bool {
+        self.probe_host("owner") == Some(Errno::OWNERDEAD)
+    }
+
     /// Asks the sandbox host for the free space, by opening the directory for writing. After the
     /// reply `HOST_WRITABLE`, `fstat` returns the free blocks as the size, and the free inodes as
     /// the link count. Other runtimes do not report free space.

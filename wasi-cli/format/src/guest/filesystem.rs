@@ -4,8 +4,8 @@ use std::fs::File;
 use std::os::fd::OwnedFd;
 
 use krabka_format_formatter::filesystem::{
-    ErrorKind, Fault, Filesystem, Identity, Opened, Operation, Owner, ReadFile, clean, join_all,
-    nearest,
+    ErrorKind, Fault, Filesystem, Identity, Opened, Operation, Owner, ReadFile, Volume, clean,
+    join_all, nearest,
 };
 use krabka_format_os::{HOST_WINDOWS_PATHS, InputFiles, OpenFile, fault, read_bounded};
 use rustix::fs::{AtFlags, FileType, Mode, OFlags, fstat, openat, statat};
@@ -125,12 +125,14 @@ impl Filesystem for PreopenedFilesystem {
     fn open(&self, path: &str) -> Result<Opened, Fault> {
         let path = &self.wasi_path(path, Operation::Open)?;
         let new_owner = owners::new_owner(path);
-        let mut opened = match self.open_as_spelled(path, new_owner)? {
-            Some(opened) => opened,
-            None => self.open_nearest_existing(path, new_owner)?,
-        };
-        opened.other_owner = owners::other_owner(path);
-        Ok(opened)
+        match self.open_as_spelled(path, new_owner)? {
+            Some(opened) => Ok(opened),
+            None => self.open_nearest_existing(path, new_owner),
+        }
+    }
+
+    fn volume(&self, path: &str) -> Option<Volume> {
+        owners::volume(path)
     }
 
     fn sets_modes(&self) -> bool {

@@ -1,10 +1,10 @@
 //! Reads the owners that the sandbox's host lists in environment variables. WASI has no owners.
 
-use krabka_format_formatter::filesystem::{Owner, VolumeOwner};
+use krabka_format_formatter::filesystem::{Owner, Volume};
 
-/// Returns the owner of a log directory, if that is not the host's user.
-pub(super) fn other_owner(path: &str) -> Option<VolumeOwner> {
-    VolumeOwner::parse(&listed("KRABKA_FORMAT_HOST_OWNERS", path)?)
+/// Returns the permissions of a log directory.
+pub(super) fn volume(path: &str) -> Option<Volume> {
+    Volume::decode(&listed("KRABKA_FORMAT_HOST_VOLUMES", path)?)
 }
 
 /// Returns the owner that the host gives to the new entries of a log directory.

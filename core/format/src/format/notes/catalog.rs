@@ -5,7 +5,8 @@ use alloc::vec::Vec;
 use super::declare::{Declaration, Severity};
 use super::{
     ClusterIdNote, Difference, ListNote, Note, RefusedValue, SeedNote, VoterNote, arguments,
-    cluster_id, differences, directories, on_plan, on_refusal, on_survey, seed, voters,
+    cluster_id, differences, directories, on_plan, on_refusal, on_survey, permissions, seed,
+    voters,
 };
 use crate::Code;
 
@@ -24,6 +25,7 @@ const DECLARED: &[&[Declaration]] = &[
     on_plan::DECLARED,
     on_refusal::DECLARED,
     on_survey::DECLARED,
+    permissions::DECLARED,
     seed::DECLARED,
     voters::DECLARED,
 ];

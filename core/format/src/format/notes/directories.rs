@@ -1,4 +1,4 @@
-//! Warns about log directories that suggest a wrong path, an unmounted disk or a wrong owner.
+//! Warns about log directories that suggest a wrong path or an unmounted disk.
 #![deny(clippy::wildcard_enum_match_arm)]
 
 use alloc::vec::Vec;
@@ -6,13 +6,12 @@ use alloc::vec::Vec;
 use super::Note;
 use super::declare::declare_notes;
 use crate::diagnostics::{MetadataLogState, NodeFacts};
-use crate::filesystem::{Readers, VolumeOwner, join};
+use crate::filesystem::join;
 use crate::format::options::RunOptions;
-use crate::format::plan::Plan;
 use crate::format::request::Request;
 use crate::ids::NodeId;
 use crate::layout::REMOTE_INDEX_CACHE;
-use crate::log_directories::{AllowedParents, KeptContent, Step, Survey, SurveyedDirectory};
+use crate::log_directories::{AllowedParents, KeptContent, Survey, SurveyedDirectory};
 use crate::partition_name::PartitionName;
 use crate::shown::Shown;
 
@@ -42,13 +41,6 @@ declare_notes! {
         "the SCRAM credentials of this format have no effect, since {path} already has a metadata \
          log. Use kafka-configs once the cluster runs.";
 
-    /// The new files cannot be given to the volume's owner, or root creates a directory or
-    /// credentials in a volume that a group shares, as with `fsGroup`.
-    #[note(Warning, OwnerMismatch)]
-    fn owner_mismatch(path: Shown<'_>, owner: VolumeOwner) =
-        "the volume of {path} belongs to {owner}, who cannot write the files of this format. Run the \
-         format as the node's user, or chown the new directories before the node starts.";
-
     /// One of the log directories cannot be read, so it is left out.
     #[note(Warning, NotLookedAt)]
     fn unreadable(path: Shown<'_>) =
@@ -61,7 +53,6 @@ pub(super) fn check(
     request: &Request,
     options: &RunOptions,
     survey: &Survey,
-    plan: &Plan,
     node: &NodeFacts,
 ) -> Vec<Note> {
     let mut warnings = check_new_disks_of_used_node(request, options, survey, node);
@@ -79,7 +70,6 @@ pub(super) fn check(
             warnings.push(credentials_beside_log(Shown(&directory.path)));
         }
     }
-    warnings.extend(check_owner(survey, plan));
     // The cause is always printed, and krabka's specification allows only that one line. So the
     // warning is added only for `--strict`.
     if options.strict {
@@ -147,45 +137,4 @@ fn check_subdirectory_names(directory: &SurveyedDirectory) -> Option<Note> {
         Shown(&subdirectory),
         Shown(&directory.path),
     ))
-}
-
-/// Warns if a volume's owner could not write the new files. Formatted directories count too: their
-/// owner is the node's user, even if an added disk still belongs to root.
-fn check_owner(survey: &Survey, plan: &Plan) -> Option<Note> {
-    survey.directories.iter().find_map(|directory| {
-        let (_, opened) = directory.opened.as_ref()?;
-        let owner = opened.other_owner?;
-        let is_locked_out = match owner {
-            VolumeOwner::User(user) => !gives_everything_to(user, survey),
-            VolumeOwner::Group(_) => plan.steps.iter().any(excludes_group),
-        };
-        is_locked_out.then(|| owner_mismatch(Shown(&directory.path), owner))
-    })
-}
-
-fn gives_everything_to(user: u32, survey: &Survey) -> bool {
-    let directories = survey.directories.iter();
-    directories
-        .filter(|directory| directory.is_new())
-        .all(|directory| directory.new_owner.is_some_and(|owner| owner.user == user))
-}
-
-/// Returns whether a step creates an entry that the members of its group cannot use. A node writes
-/// to directories, but only reads the files of a format.
-fn excludes_group(step: &Step) -> bool {
-    match step {
-        Step::CreateDirectory { .. } => true,
-        Step::WriteFile { readers, .. } => *readers == Readers::Owner,
-        // Only a restore copies files, into a directory that it creates.
-        Step::Announce(_)
-        | Step::CopyFile { .. }
-        | Step::Rename { .. }
-        | Step::Publish { .. }
-        | Step::RemoveFile { .. }
-        | Step::RemoveLeftover { .. }
-        | Step::RemoveDirectory { .. }
-        | Step::SyncDirectory { .. }
-        | Step::SyncParent { .. }
-        | Step::Lock { .. } => false,
-    }
 }

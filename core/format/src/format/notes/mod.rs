@@ -10,7 +10,8 @@
 //! | `on_plan` | the notes that also need the survey and the plan |
 //! | `on_refusal` | the facts that Kafka's refusals leave out |
 //! | `arguments`, `cluster_id`, `voters`, `seed`, `lists` | the checks of these values, and their texts |
-//! | `directories` | the warnings about paths, mounts and owners |
+//! | `directories` | the warnings about paths and mounts |
+//! | `permissions` | who can use the new files |
 //! | `differences` | the comparison of a request with a formatted directory |
 //! | `name_list` | a list of names in a message |
 
@@ -39,6 +40,7 @@ mod on_plan;
 mod on_refusal;
 mod on_request;
 mod on_survey;
+mod permissions;
 mod seed;
 mod voters;
 
@@ -62,6 +64,9 @@ pub use on_refusal::{note_on_later_krabka, note_on_refused_text, note_on_syntax}
 pub use on_request::notes_on_first_format;
 pub use on_request::notes_on_request;
 pub(super) use on_survey::{note_on_id_mismatch, notes_on_newer_versions};
+#[doc(hidden)]
+pub use permissions::foreign_link;
+pub(super) use permissions::{check_permissions, notes_on_new_owners};
 pub use seed::SeedNote;
 pub use voters::VoterNote;
 

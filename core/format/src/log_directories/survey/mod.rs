@@ -112,6 +112,8 @@ pub struct SurveyedDirectory {
     pub(crate) subdirectories: Subdirectories,
     /// The owner that the run gives to what it creates here, if that is not the process's own.
     pub(crate) new_owner: Option<filesystem::Owner>,
+    /// The permissions of `opened`. They are read only if the run formats some directory.
+    pub(crate) volume: Option<filesystem::Volume>,
     /// The opened directory, or its nearest existing ancestor. `None` if neither could be opened.
     #[doc(hidden)]
     pub opened: Option<(Identity, Opened)>,
@@ -300,6 +302,20 @@ impl Survey {
         }
     }
 
+    /// Reads the permissions of all directories before the run changes any, and lets the writers of
+    /// each new directory read its credentials. Does nothing if no directory is new.
+    pub(crate) fn prepare_permissions(&mut self, filesystem: &dyn Filesystem) {
+        if !self.directories.iter().any(SurveyedDirectory::is_new) {
+            return;
+        }
+        for directory in &mut self.directories {
+            if let Some((_, opened)) = &directory.opened {
+                directory.volume = filesystem.volume(&directory.path);
+                opened.directory.share_credentials();
+            }
+        }
+    }
+
     fn detect_temporary_files(&mut self) {
         if self.unfinished_publication().is_some() {
             self.directories
@@ -346,6 +362,14 @@ impl SurveyedDirectory {
             .missing
             .is_empty()
             .then_some(opened.directory.as_ref())
+    }
+
+    /// Returns the owner of what the run creates here, unless that is this process or the platform
+    /// has refused the change.
+    pub(crate) fn accepted_owner(&self) -> Option<filesystem::Owner> {
+        let (_, opened) = self.opened.as_ref()?;
+        self.new_owner
+            .filter(|_| !opened.directory.was_owner_refused())
     }
 
     /// Returns whether a run formats this directory.
@@ -595,6 +619,7 @@ fn classify(opened_path: OpenedPath, layout: Layout) -> SurveyedDirectory {
         kept: None,
         subdirectories: Subdirectories::default(),
         new_owner: None,
+        volume: None,
         opened: opened.ok(),
     }
 }

@@ -28,7 +28,7 @@ use crate::grant::{Grant, ITSELF, Operation, PARENT};
 use crate::limits::{Allowances, OpenHandle, PATH_LIMIT};
 use krabka_format_native::ambient;
 use krabka_format_native::directory::{
-    create_directory_for, create_file_for, open_for_sync, open_regular, rename_exclusively,
+    EntryCreator, open_for_sync, open_regular, rename_exclusively,
 };
 use krabka_format_native::lock::record_lock_holder;
 use krabka_format_native::room::{access_to, room};
@@ -51,8 +51,7 @@ pub(crate) struct GuestDirectory {
     created: Mutex<BTreeSet<(String, Identity)>>,
     /// The locks of this run on log directories.
     locks: Arc<DirectoryLocks>,
-    /// The owner of the entries that the guest creates, if that is not this process.
-    new_owner: Option<Owner>,
+    creator: EntryCreator,
 }
 
 impl GuestDirectory {
@@ -67,6 +66,8 @@ impl GuestDirectory {
         allowances: &Arc<Allowances>,
     ) -> Result<Self, Error> {
         let directory = Arc::new(directory);
+        let mut creator = EntryCreator::default();
+        creator.shares_credentials = true;
         Ok(Self {
             seal: Seal::from_grant(&directory, &grant).unwrap_or_default(),
             directory,
@@ -76,7 +77,7 @@ impl GuestDirectory {
             listing: Listing::default(),
             created: Mutex::default(),
             locks: Arc::default(),
-            new_owner: None,
+            creator,
         })
     }
 
@@ -88,7 +89,7 @@ impl GuestDirectory {
 
     /// Gives this owner to the entries that the guest creates through this handle, and below it.
     pub(crate) fn with_new_owner(mut self, owner: Option<Owner>) -> Self {
-        self.new_owner = owner;
+        self.creator.owner = owner;
         self
     }
 
@@ -103,7 +104,7 @@ impl GuestDirectory {
             listing: Listing::default(),
             created: Mutex::default(),
             locks: Arc::clone(&self.locks),
-            new_owner: self.new_owner,
+            creator: self.creator.clone(),
         })
     }
 
@@ -150,6 +151,7 @@ impl GuestDirectory {
             directory,
             grant,
             above,
+            creator: self.creator.below(name),
             ..duplicate
         })
     }
@@ -210,8 +212,8 @@ impl GuestDirectory {
         } else {
             Readers::Everybody
         };
-        let file =
-            create_file_for(&self.directory, name, readers, self.new_owner).map_err(error)?;
+        let file = self.creator.create_file(&self.directory, name, readers);
+        let file = file.map_err(error)?;
         let created = identity(&file.metadata().map_err(error)?);
         self.created().insert((name.to_owned(), created));
         Ok(GuestFile::new(file, true, handle).with_seal(&self.seal))
@@ -274,8 +276,12 @@ impl GuestDirectory {
     ///
     /// The guest uses this call as a query. For `NAME/.`, see [`Self::probe`]. For `.`, EBUSY means
     /// that another run holds the lock. With `QuerySpace`, EINPROGRESS means that entries can be
-    /// created, and any other error says why not.
+    /// created, and any other error says why not. For `owner/.`, EOWNERDEAD means that the system has
+    /// refused the owner of a new entry.
     fn refuse_to_write(&self, name: &str) -> Error {
+        if name == "owner/." && self.creator.was_owner_refused() {
+            return Errno::Ownerdead.into();
+        }
         if let Some(name) = name.strip_suffix("/.")
             && self.grant.allows(name, Operation::Probe)
         {
@@ -413,7 +419,8 @@ impl WasiDir for GuestDirectory {
 
     async fn create_dir(&self, path: &str) -> Result<(), Error> {
         self.require_change(path, Operation::CreateDirectory)?;
-        create_directory_for(&self.directory, path, self.new_owner).map_err(error)
+        let created = self.creator.create_directory(&self.directory, path);
+        created.map_err(error)
     }
 
     async fn readdir(&self, cursor: ReaddirCursor) -> Result<Box<Entities>, Error> {

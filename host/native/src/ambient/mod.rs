@@ -1,11 +1,14 @@
-//! Turns paths into handles. No other file of the native form may open a path.
+//! Turns paths into handles. No other module of the native form may open a path.
 //!
 //! All other code gets handles, and reaches nothing outside them. Everywhere
-//! else, `clippy.toml` refuses the functions that this file calls to open paths.
+//! else, `clippy.toml` refuses the functions that this module calls to open paths.
 #![expect(
     clippy::disallowed_methods,
-    reason = "this is the file that may open what a path names"
+    reason = "this is the module that may open what a path names"
 )]
+
+pub(crate) mod path_owners;
+pub(crate) mod process;
 
 use std::fs::{self, File, Metadata};
 use std::io;
@@ -19,6 +22,8 @@ use krabka_format_formatter::filesystem::{
 use krabka_format_os::{fault, read_bounded};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::fs::{OFlags, StatVfsMountFlags, fcntl_setfl, statvfs};
+
+pub use process::ignored_signals;
 
 /// The time that `check` waits for a writer to open a named pipe.
 const PIPE_WRITER_TIMEOUT_SECONDS: i64 = 2;
@@ -128,23 +133,6 @@ pub fn is_exposed(path: &str) -> io::Result<bool> {
         }
     }
     Ok(!statvfs(&path)?.f_flag.contains(StatVfsMountFlags::RDONLY))
-}
-
-/// Returns the set of signals that this process ignores, such as SIGHUP after `nohup`. The
-/// lowest bit is signal 1. Returns zero if the system does not show the set.
-pub fn ignored_signals() -> u64 {
-    process_status_set("SigIgn:").unwrap_or_default()
-}
-
-/// Returns the capabilities of this process as a set of bits, if the system shows them.
-pub(crate) fn effective_capabilities() -> Option<u64> {
-    process_status_set("CapEff:")
-}
-
-fn process_status_set(label: &str) -> Option<u64> {
-    let status = fs::read_to_string("/proc/self/status").ok()?;
-    let set = status.lines().find_map(|line| line.strip_prefix(label))?;
-    u64::from_str_radix(set.trim(), 16).ok()
 }
 
 /// Returns the kernel's list of file locks, if the kernel shows this list.

@@ -1,0 +1,221 @@
+//! Reads who may write a directory, and lets the same users read its credentials (INV-16).
+
+mod acl;
+
+use std::io;
+
+use cap_std::fs::{Dir, File, MetadataExt as _, Permissions, PermissionsExt as _};
+use krabka_format_formatter::filesystem::{Owner, Users, Volume, VolumeOwner};
+use rustix::fs::{Gid, fchown};
+use rustix::io::Errno;
+use rustix::process::geteuid;
+
+use crate::ambient::path_owners::PathOwners;
+use crate::ambient::process::{real_owner, umask};
+use crate::room::access_to;
+use acl::{ACCESS_ATTRIBUTE, Acl, DEFAULT_ATTRIBUTE, ENTER, READ, WRITE};
+
+const ROOT: u32 = 0;
+const SET_GROUP_ID: u32 = 0o2000;
+
+/// The permissions that creating an entry in a directory needs.
+const CREATE: u16 = WRITE | ENTER;
+
+/// What a node does with a file that holds credentials.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum NodeAccess {
+    Reads,
+    Appends,
+}
+
+/// The permissions of a directory.
+#[derive(Debug)]
+pub(crate) struct DirectoryPermissions {
+    owner: Owner,
+    /// The group as the system shows it, which a new file may inherit even if it is not mapped.
+    shown_group: u32,
+    access: Acl,
+    /// The most that a new entry allows: the default ACL, or else what the umask leaves.
+    inherited: Acl,
+    passes_group_on: bool,
+    has_acls: bool,
+}
+
+impl DirectoryPermissions {
+    /// Only the mode counts if the file system has no POSIX ACLs, or this user may not list the
+    /// directory.
+    pub(crate) fn read(directory: &Dir) -> io::Result<Self> {
+        let status = directory.dir_metadata()?;
+        let handle = directory.open(".").ok();
+        let read = |attribute| Acl::read(handle.as_ref()?, attribute).ok();
+        let access = read(ACCESS_ATTRIBUTE);
+        let inherited = read(DEFAULT_ATTRIBUTE).flatten();
+        Ok(Self {
+            owner: real_owner(status.uid(), status.gid()),
+            shown_group: status.gid(),
+            has_acls: access.is_some(),
+            access: access
+                .flatten()
+                .unwrap_or_else(|| Acl::from_mode(status.mode())),
+            inherited: inherited.unwrap_or_else(|| Acl::from_mode(!umask())),
+            passes_group_on: status.mode() & SET_GROUP_ID != 0,
+        })
+    }
+
+    /// Returns the owner for the entries that root creates here.
+    pub(crate) const fn owner_for_new_entries(&self, own_group: u32) -> Owner {
+        // A user outside the directory's group may be the node's. If new entries favour their group,
+        // that user may reach them through root's group, as after Kafka's tool.
+        let needs_own_group = allows(self.access.others, CREATE)
+            && self.inherited.owning_group != self.inherited.others
+            && !self.passes_group_on;
+        if needs_own_group {
+            Owner::new(self.owner.user, own_group)
+        } else {
+            self.owner
+        }
+    }
+
+    fn volume_owner(&self) -> Option<VolumeOwner> {
+        let is_writer = |(id, permissions): (&u32, &u16)| {
+            (*id != ROOT && allows(*permissions, CREATE)).then_some(*id)
+        };
+        let user = Some(self.owner.user).filter(|user| *user != ROOT);
+        let user = user.or_else(|| self.access.users.iter().find_map(is_writer));
+        let group = is_writer((&self.owner.group, &self.access.owning_group));
+        let group = group.or_else(|| self.access.groups.iter().find_map(is_writer));
+        let user = user.map(VolumeOwner::User);
+        user.or(group.map(VolumeOwner::Group))
+    }
+
+    /// Gives a new, private file the directory's group, if that group is what may write here. The
+    /// system refuses this to a user outside the group. The file's ACL then names the group.
+    pub(crate) fn pass_group_to(&self, file: &File) -> io::Result<()> {
+        let is_for_group =
+            allows(self.access.owning_group, CREATE) && !allows(self.access.others, CREATE);
+        if is_for_group && self.has_real_group() {
+            unless_refused(fchown(file, None, Some(Gid::from_raw(self.owner.group))))?;
+        }
+        Ok(())
+    }
+
+    const fn has_real_group(&self) -> bool {
+        self.shown_group == self.owner.group
+    }
+
+    /// Opens a new, private file to the users who may write this directory, and to nobody else.
+    /// `user` is the file's final owner. Without ACLs, the file gets the part that a mode can express.
+    pub(crate) fn share(&self, file: &File, user: u32, access: NodeAccess) -> io::Result<()> {
+        let owner = Owner::new(user, file.metadata()?.gid());
+        let acl = self.acl_for_writers(owner, access);
+        let is_private = acl.mask() | acl.others == 0;
+        if is_private || unless_refused(acl.write(file))? {
+            return Ok(());
+        }
+        let mode = Permissions::from_mode(acl.narrower_mode().into());
+        match file.set_permissions(mode) {
+            // A file system with fixed modes, such as SMB.
+            Err(error) if Errno::from_io_error(&error).is_some_and(is_refusal) => Ok(()),
+            changed => changed,
+        }
+    }
+
+    fn acl_for_writers(&self, file: Owner, access: NodeAccess) -> Acl {
+        let needed = match access {
+            NodeAccess::Reads => READ,
+            NodeAccess::Appends => READ | WRITE,
+        };
+        let grant = |permissions: u16| match permissions {
+            _ if allows(permissions, CREATE) => needed,
+            _ => 0,
+        };
+        let mut acl = self.access.clone();
+        // The directory's owner and group need entries of their own, unless the file has them too.
+        acl.users.insert(self.owner.user, acl.owner);
+        acl.users
+            .retain(|user, _| ![ROOT, file.user].contains(user));
+        if file.group != self.shown_group {
+            if self.has_real_group() {
+                *acl.groups.entry(self.owner.group).or_default() |= acl.owning_group;
+            }
+            acl.owning_group = acl.groups.remove(&file.group).unwrap_or(acl.others);
+        }
+        let named = acl.users.values_mut().chain(acl.groups.values_mut());
+        for permissions in named.chain([&mut acl.owning_group, &mut acl.others]) {
+            *permissions = grant(*permissions);
+        }
+        acl.owner = READ | WRITE;
+        acl.limit_group_class(self.inherited.mask());
+        acl.others &= self.inherited.others;
+        if acl.group_class().all(|entry| entry == acl.others) {
+            acl.users.clear();
+            acl.groups.clear();
+        }
+        acl
+    }
+}
+
+/// Describes the directory that `path` has led to.
+pub(crate) fn volume(directory: &Dir, path: &str) -> Option<Volume> {
+    let permissions = DirectoryPermissions::read(directory).ok()?;
+    let process_user = geteuid().as_raw();
+    let mut writers = users_besides_owner(&permissions.access, CREATE);
+    if allows(permissions.access.owner, CREATE) {
+        writers = writers.union(Users::of(permissions.owner.user));
+    }
+    // The system knows of permissions that neither a mode nor a POSIX ACL shows.
+    if access_to(directory, None).is_some_and(|access| access.may_write) {
+        writers = writers.union(Users::of(process_user));
+    }
+    let path_owners = (process_user == ROOT).then(|| PathOwners::of(path));
+    Some(Volume {
+        owner: permissions.volume_owner(),
+        writers,
+        new_directory_writers: users_besides_owner(&permissions.inherited, CREATE),
+        new_file_readers: users_besides_owner(&permissions.inherited, READ),
+        has_acls: permissions.has_acls,
+        process_user,
+        foreign_link_owner: path_owners.and_then(|owners| owners.foreign_link_owner),
+    })
+}
+
+fn users_besides_owner(acl: &Acl, needed: u16) -> Users {
+    if allows(acl.others, needed) {
+        return Users::Everybody;
+    }
+    let mut groups = acl.groups.values().chain([&acl.owning_group]);
+    if groups.any(|permissions| allows(*permissions, needed)) {
+        return Users::Several;
+    }
+    let users = acl.users.iter();
+    users
+        .filter(|(_, permissions)| allows(**permissions, needed))
+        .fold(Users::Root, |all, (user, _)| all.union(Users::of(*user)))
+}
+
+const fn allows(permissions: u16, needed: u16) -> bool {
+    permissions & needed == needed
+}
+
+/// Returns whether the system does not allow a change of owner or permissions, as opposed to
+/// failing at it. `EINVAL` stands for an id that a user namespace or an NFS server cannot map.
+pub(crate) fn is_refusal(errno: Errno) -> bool {
+    let refusals = [
+        Errno::PERM,
+        Errno::ACCESS,
+        Errno::INVAL,
+        Errno::NOTSUP,
+        Errno::OPNOTSUPP,
+        Errno::NOSYS,
+    ];
+    refusals.contains(&errno)
+}
+
+/// Returns whether a change of owner or permissions was made, or false if it was refused.
+pub(crate) fn unless_refused(result: Result<(), Errno>) -> io::Result<bool> {
+    match result {
+        Ok(()) => Ok(true),
+        Err(errno) if is_refusal(errno) => Ok(false),
+        Err(errno) => Err(errno.into()),
+    }
+}
