@@ -64,3 +64,4 @@ pub mod tools;
 pub mod tree;
 pub mod used_disks;
 pub mod verdict_exceptions;
+pub mod volumes;

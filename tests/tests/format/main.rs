@@ -20,6 +20,7 @@ mod regressions;
 mod report;
 mod reruns;
 mod seeds;
+mod shared_volumes;
 mod warnings;
 mod wrong_layout;
 
@@ -50,6 +51,7 @@ fn main() -> ExitCode {
         .group("report", &[], report::cases)
         .group("reruns", &Form::THIRD_PARTY, reruns::cases)
         .group("seeds", &Form::GUESTS, seeds::cases)
+        .group("shared_volumes", &[], shared_volumes::cases)
         .group("warnings", &Form::THIRD_PARTY, warnings::cases)
         .run()
 }

@@ -27,7 +27,7 @@ type Case = fn(&Context);
 pub(crate) fn cases(mut suite: Suite) -> Suite {
     let root = require_root("only root can change owners");
     let forms = [Form::Native, Form::Sandboxed];
-    let cases: [(&str, Case); 7] = [
+    let cases: [(&str, Case); 10] = [
         (
             "new_entries_get_the_owner_of_the_volume",
             new_entries_get_the_owner_of_the_volume,
@@ -38,10 +38,20 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
         ("a_dry_run_names_the_owner", a_dry_run_names_the_owner),
         ("a_denied_chown_is_a_warning", a_denied_chown_is_a_warning),
         ("warns_of_a_locked_out_node", warns_of_a_locked_out_node),
+        ("a_real_run_names_the_owner", a_real_run_names_the_owner),
+        ("warns_of_a_planted_link", warns_of_a_planted_link),
+        ("skips_a_planted_directory", skips_a_planted_directory),
     ];
     for (name, case) in cases {
         suite = suite.case_requiring(&root, &forms, "WASI has no owners", name, case);
     }
+    let suite = suite.case_requiring(
+        &root,
+        &[Form::Native],
+        "only the native binary writes a configuration for another user",
+        "no_password_goes_to_a_planted_directory",
+        no_password_goes_to_a_planted_directory,
+    );
     let name = "the_library_sets_owners_only_on_request";
     suite.case_requiring(
         &root,
@@ -143,6 +153,11 @@ fn no_link_is_followed(context: &Context) {
 fn a_dry_run_names_the_owner(context: &Context) {
     create_volume(context, "volume", "1000:2000", "755");
     let before = context.tree();
+    let change_time = || {
+        let volume = fs::metadata(context.path("volume")).unwrap();
+        (volume.ctime(), volume.ctime_nsec())
+    };
+    let changed_before = change_time();
     let line = format!("{KAFKA} --log-dir @/volume/data --strict --dry-run");
     run_line(context, &line)
         .assert_code(0)
@@ -153,6 +168,78 @@ fn a_dry_run_names_the_owner(context: &Context) {
     let expected = json!({"user": 1000, "group": 2000});
     assert_eq!(report["directories"][0]["owner"], expected);
     context.assert_unchanged(&before);
+    assert_eq!(change_time(), changed_before);
+}
+
+fn a_real_run_names_the_owner(context: &Context) {
+    create_volume(context, "volume", "1000:2000", "755");
+    let line = format!("{KAFKA} --log-dir @/volume/data --strict");
+    run_line(context, &line)
+        .assert_code(0)
+        .assert_stderr_contains("to user 1000 and group 2000");
+    run_line(context, &line).assert_code(0).assert_stderr("");
+}
+
+fn warns_of_a_planted_link(context: &Context) {
+    create_volume(context, "own", "1000:1000", "755");
+    create_volume(context, "victim", "2000:2000", "755");
+    let script = "ln -s own to-own; ln -s victim to-victim; chown -h 1000 to-own to-victim
+                  ln -s victim of-root; ln -s to-victim indirect";
+    shell(script, context.dir());
+    for path in ["to-own/a", "of-root/b"] {
+        assert_no_warning(context, &format!("{KAFKA} --log-dir @/{path}"));
+    }
+    for path in ["to-victim/c", "indirect/d"] {
+        assert_warns(
+            context,
+            &format!("{KAFKA} --log-dir @/{path}"),
+            "foreign-link",
+        );
+    }
+}
+
+/// Another user's directory under the temporary name would pass its mode on to the log directory.
+fn skips_a_planted_directory(context: &Context) {
+    let temporary = krabka_format_formatter::layout::temporary_directory_name("data");
+    for (volume, maker, is_reused) in [("a", "2000", false), ("b", "1000", true), ("c", "0", true)]
+    {
+        create_volume(context, volume, "1000:1000", "1777");
+        let planted = format!("{volume}/{temporary}");
+        create_volume(context, &planted, maker, "777");
+        let inode = |path: &str| fs::metadata(context.path(path)).unwrap().ino();
+        let planted_inode = inode(&planted);
+        assert_no_warning(context, &format!("{KAFKA} --log-dir @/{volume}/data"));
+        assert_eq!(inode(&format!("{volume}/data")) == planted_inode, is_reused);
+    }
+    let planted = context.dir().join("a").join(temporary);
+    assert_eq!(owner(&planted), "2000:0");
+}
+
+fn no_password_goes_to_a_planted_directory(context: &Context) {
+    create_volume(context, "tmp", "0:0", "1777");
+    for directory in ["tmp/planted", "tmp/planted/below", "prepared"] {
+        create_volume(context, directory, "1000:1000", "755");
+    }
+    shell(
+        "ln -s ../prepared tmp/link; chown -h 1000 tmp/link",
+        context.dir(),
+    );
+    context.write("plain", "node.id=1\n");
+    context.write("secret", "node.id=1\nssl.key.password=tulip-4471\n");
+    for (configuration, directory, expected, code) in [
+        ("secret", "tmp/planted", ROOT, "[owner-mismatch]"),
+        ("secret", "tmp/planted/below", ROOT, "[owner-mismatch]"),
+        ("secret", "tmp/link", ROOT, "[owner-mismatch]"),
+        ("secret", "prepared", "1000:1000", "[new-owner]"),
+        ("plain", "tmp/planted", "1000:1000", "[new-owner]"),
+    ] {
+        let output = format!("{directory}/server.properties");
+        let line = format!("kafka-storage properties -c {configuration} --output {output}");
+        run_line(context, &line)
+            .assert_code(0)
+            .assert_stderr_contains(code);
+        assert_eq!(owner(&context.dir().join(output)), expected, "{line}");
+    }
 }
 
 /// A container often runs as root without `CAP_CHOWN`.
@@ -184,6 +271,8 @@ fn warns_of_a_locked_out_node(context: &Context) {
     create_volume(context, "d1", "1000:1000", "755");
     assert_no_warning(context, &format!("{KAFKA} --log-dir @/d1"));
     let line = format!("{KAFKA} --log-dir @/d1,@/d2");
+    let wrong = format!("the new files of {}, but", context.path("d2"));
+    run_line(context, &format!("{line} --dry-run")).assert_stderr_contains(&wrong);
     assert_warns(context, &line, "owner-mismatch");
 }
 

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use krabka_format_tests::volumes::User;
 use serde_json::{Value, json};
 
 use super::java;
@@ -30,7 +31,7 @@ pub enum Phase {
 pub struct Host {
     release: Release,
     log: PathBuf,
-    user: Option<u32>,
+    user: Option<User>,
     jvm: Option<JsonProcess>,
     /// The destination of the class data sharing archive, if this JVM is to create it.
     archive: Option<PathBuf>,
@@ -48,8 +49,8 @@ impl Host {
         }
     }
 
-    /// Runs the nodes with this user id and group id, which needs root.
-    pub fn run_as(&mut self, user: u32) {
+    /// Runs the nodes as this user, with its primary group, which needs root.
+    pub fn run_as(&mut self, user: User) {
         self.kill();
         self.user = Some(user);
     }

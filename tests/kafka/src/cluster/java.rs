@@ -9,6 +9,8 @@ use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
+use krabka_format_tests::volumes::User;
+
 use crate::release::{FAST_START, Release, repository};
 
 /// Options for a small JVM on the loopback interface, whose log has times.
@@ -64,13 +66,13 @@ fn zip_classes(classes: &Path) -> PathBuf {
     zip
 }
 
-/// Like [`program`], with the user id and group id `user`. The classes are copied to `directory`,
+/// Like [`program`], as `user`. The classes are copied to `directory`,
 /// since that user may have no access to the project.
 pub(super) fn program_as_user(
     release: Release,
     directory: &Path,
     name: &str,
-    user: u32,
+    user: User,
 ) -> Command {
     let classes = compiled(release, name);
     let mut copy = Command::new("sh");
@@ -83,7 +85,7 @@ pub(super) fn program_as_user(
     assert!(copy_command.status().expect("sh starts").success());
     let mut command = Command::new("java");
     command.args(["-cp", "lib/*:lib"]).current_dir(directory);
-    command.args(FAST_START).uid(user).gid(user);
+    command.args(FAST_START).uid(user.id).gid(user.group);
     with_options(command, directory, name)
 }
 

@@ -10,6 +10,7 @@ use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::accidents::Operator;
 use krabka_format_tests::forms::binary;
 use krabka_format_tests::golden::shell;
+use krabka_format_tests::volumes::User;
 use tempfile::TempDir;
 
 use crate::disk::{Disk, Properties, client_port};
@@ -120,7 +121,7 @@ impl NodeRunner {
             // The user may have no access to the project.
             fs::copy(binary(), self.directory().join("krabka-format")).unwrap();
             shell(&format!("chown -R {USER} ."), self.directory());
-            self.host.run_as(USER);
+            self.host.run_as(User::alone(USER));
         }
     }
 

@@ -8,18 +8,16 @@ use std::env;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use krabka_format_kafka_tests::cluster::{Client, Host, Phase, Settings, until};
-use krabka_format_kafka_tests::release::Release;
+use krabka_format_kafka_tests::cluster::Settings;
 use krabka_format_tests::forms::{Form, binary, require_root};
 use krabka_format_tests::golden::shell;
 use krabka_format_tests::guide;
 use krabka_format_tests::suite::Context;
 use krabka_format_tests::tools::report_missing;
-use serde_json::json;
+use krabka_format_tests::volumes::User;
 
 use crate::login;
 
-const RELEASE: Release = Release::V4_3_1;
 const KAFKA_USER: u32 = 1000;
 const TOOL_SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scripts/pinned-tool");
 
@@ -92,24 +90,5 @@ fn the_task_formats_once_for_the_user_of_the_node() {
         assert!(output.contains(state), "{output}");
     }
 
-    let mut host = Host::new(RELEASE, &context.dir().join("home/node.log"));
-    host.run_as(KAFKA_USER);
-    host.start(settings.properties());
-    let phase = until("the end of the start", || {
-        Some(host.phase()).filter(|phase| *phase != Phase::Starting)
-    });
-    assert_eq!(phase, Phase::Ready, "{}", host.log());
-
-    let mut client = Client::start(RELEASE, context.dir());
-    let topic = json!({"topic": "first", "partitions": 1});
-    let stranger = login::client(&settings, "SCRAM-SHA-512", "admin", "wrong");
-    assert!(
-        client
-            .call(&stranger, "createTopic", topic.clone())
-            .is_err()
-    );
-    let admin = login::client(&settings, "SCRAM-SHA-512", "admin", "admin-secret");
-    client.succeed(&admin, "createTopic", topic);
-    let record = json!({"topic": "first", "values": ["a"]});
-    client.succeed(&admin, "produce", record);
+    login::assert_admin_logs_in(&settings, User::alone(KAFKA_USER), context.dir());
 }

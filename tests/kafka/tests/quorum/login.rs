@@ -1,6 +1,10 @@
 //! Settings for clients that log in with SCRAM, and for nodes that require such a login.
 
-use krabka_format_kafka_tests::cluster::Settings;
+use std::path::Path;
+
+use krabka_format_kafka_tests::cluster::{Client, Host, Phase, Settings, until};
+use krabka_format_kafka_tests::release::Release;
+use krabka_format_tests::volumes::User;
 use serde_json::{Value, json};
 
 /// Configures a broker to require a login. For each operation, a user other than `admin` also needs
@@ -42,6 +46,32 @@ pub(super) fn client(settings: &Settings, mechanism: &str, user: &str, password:
         "sasl.mechanism": mechanism,
         "sasl.jaas.config": jaas(user, password),
     })
+}
+
+/// Starts a node of Kafka 4.3.1 as `user`, who must own `home` in `directory`. Asserts that `admin`
+/// can produce, and only with the right password.
+pub(super) fn assert_admin_logs_in(settings: &Settings, user: User, directory: &Path) {
+    const RELEASE: Release = Release::V4_3_1;
+    let mut host = Host::new(RELEASE, &directory.join("home/node.log"));
+    host.run_as(user);
+    host.start(settings.properties());
+    let phase = until("the end of the start", || {
+        Some(host.phase()).filter(|phase| *phase != Phase::Starting)
+    });
+    assert_eq!(phase, Phase::Ready, "{}", host.log());
+
+    let mut session = Client::start(RELEASE, directory);
+    let topic = json!({"topic": "first", "partitions": 1});
+    let stranger = client(settings, "SCRAM-SHA-512", "admin", "wrong");
+    assert!(
+        session
+            .call(&stranger, "createTopic", topic.clone())
+            .is_err()
+    );
+    let admin = client(settings, "SCRAM-SHA-512", "admin", "admin-secret");
+    session.succeed(&admin, "createTopic", topic);
+    let record = json!({"topic": "first", "values": ["a"]});
+    session.succeed(&admin, "produce", record);
 }
 
 fn jaas(user: &str, password: &str) -> String {

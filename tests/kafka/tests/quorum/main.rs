@@ -14,6 +14,7 @@ mod manifests;
 mod offline;
 mod restore;
 mod seeds;
+mod shared_volumes;
 mod standalone;
 mod three_controllers;
 mod used_disks;

@@ -7,12 +7,13 @@ use krabka_format_tests::command_line::{CLUSTER, invocation};
 use krabka_format_tests::forms::{Unavailable, require_root};
 use krabka_format_tests::golden::shell;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::volumes::AclEntry;
 
 use super::strace;
 use crate::OWN_FORMS;
 
 /// Each state of the disk lasts until one of these calls.
-const CALLS: [&str; 4] = ["mkdirat", "fchown", "fsync", "renameat2"];
+const CALLS: [&str; 5] = ["mkdirat", "fchown", "fsetxattr", "fsync", "renameat2"];
 
 pub(crate) fn add(mut suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
     let needed = traced.clone().and(require_root("only root changes owners"));
@@ -31,7 +32,13 @@ pub(crate) fn add(mut suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
             },
         );
     }
-    suite
+    suite.case_requiring(
+        &needed,
+        &OWN_FORMS,
+        "WASI has no owners",
+        "a_chown_that_fails_after_its_trial_is_a_warning",
+        a_chown_that_fails_after_its_trial_is_a_warning,
+    )
 }
 
 /// Lists the entries of the volume, each with its owner and mode.
@@ -54,8 +61,10 @@ fn interrupt_each_call(context: &Context, layout: &str) {
     );
     let format = invocation(context, &line);
     let reset = || {
-        let script = "rm -rf volume; install -d -o 1000 -g 2000 -m 1770 volume";
-        shell(script, context.dir());
+        // With the ACL, the credentials get permissions of their own.
+        let acl = AclEntry::WritingUser(3000).command("volume");
+        let script = format!("rm -rf volume; install -d -o 1000 -g 2000 -m 1770 volume; {acl}");
+        shell(&script, context.dir());
     };
     reset();
     format.clone().run().assert_code(0);
@@ -66,12 +75,37 @@ fn interrupt_each_call(context: &Context, layout: &str) {
     for call in CALLS {
         reset();
         let calls = strace::calls(context, &format, call).len();
-        assert!(calls >= 2, "{calls} calls of {call}");
+        assert!(calls >= 1, "no call of {call}");
         for number in 1..=calls {
             reset();
             strace::inject(&format, call, "signal=KILL", number).assert_code(128 + 9);
             format.clone().run().assert_code(0);
             assert_eq!(list_volume(context), complete, "killed at {call} {number}");
         }
+    }
+}
+
+/// An NFS server that squashes root refuses each `chown`, and has no unnamed file for the trial.
+fn a_chown_that_fails_after_its_trial_is_a_warning(context: &Context) {
+    let fail_after_trial = "inject=fchown:error=EPERM:when=2+";
+    let strace = [
+        "strace",
+        "-f",
+        "-qq",
+        "-o",
+        "/dev/null",
+        "-e",
+        fail_after_trial,
+    ];
+    for (flags, exit) in [("", 0), ("--strict", 3)] {
+        let script = "rm -rf volume; install -d -o 1000 -g 2000 -m 755 volume";
+        shell(script, context.dir());
+        let line = format!("--kafka-version 4.3.1 --node-id 1 --log-dir @/volume/data {flags}");
+        let run = invocation(context, &line).under(strace).run();
+        run.assert_code(exit)
+            .assert_stderr_contains("[owner-mismatch]");
+        assert!(!run.stderr.contains("[new-owner]"), "{run}");
+        let is_formatted = context.dir().join("volume/data/meta.properties").exists();
+        assert_eq!(is_formatted, exit == 0, "{run}");
     }
 }

@@ -6,6 +6,7 @@
 
 mod command_line;
 mod interrupted;
+mod owners;
 mod stale_commands;
 mod steps;
 
@@ -21,6 +22,7 @@ fn main() -> ExitCode {
         .group("command_line", &Form::THIRD_PARTY, command_line::cases)
         .group("stale_commands", &Form::THIRD_PARTY, stale_commands::cases)
         .group("interrupted", &Form::THIRD_PARTY, interrupted::cases)
+        .group("owners", &[], owners::cases)
         .group("steps", &Form::THIRD_PARTY, steps::cases)
         .run()
 }

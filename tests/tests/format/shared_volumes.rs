@@ -1,0 +1,262 @@
+//! Formats volumes that several users may write, and lets the kernel judge the result (INV-16).
+
+use std::fs;
+use std::os::unix::fs::MetadataExt as _;
+use std::process::Output;
+
+use krabka_format_tests::forms::{Form, require_root};
+use krabka_format_tests::golden::{self, shell};
+use krabka_format_tests::random::Random;
+use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::volumes::{AclEntry, User, install_program};
+
+const CREDENTIAL: &str = "-S 'SCRAM-SHA-256=[name=a,password=example]'";
+
+/// The users who format, or who run the node.
+const USERS: [User; 5] = [
+    User::alone(1000),
+    User {
+        id: 1001,
+        group: 1001,
+        other_group: 1000,
+    },
+    User::in_group(1002, 1001),
+    User::alone(2000),
+    User::ARBITRARY,
+];
+
+type Case = fn(&Context);
+
+pub(crate) fn cases(suite: Suite) -> Suite {
+    let root = require_root("only root can act as other users");
+    let reason = "WASI has no owners";
+    let cases: [(&str, Case); 3] = [
+        ("works_wherever_the_modes_of_kafka_work", generated_volumes),
+        ("credentials_have_the_specified_modes", specified_modes),
+        ("the_overflow_id_is_no_owner", the_overflow_id_is_no_owner),
+    ];
+    let forms = [Form::Native, Form::Sandboxed];
+    let suite = cases.into_iter().fold(suite, |suite, (name, case)| {
+        suite.case_requiring(&root, &forms, reason, name, case)
+    });
+    let reason = "the rows run the native binary";
+    suite.case_requiring(&root, &[Form::Native], reason, "each_row_passes", rows)
+}
+
+fn rows(context: &Context) {
+    install_program(context.dir());
+    let table = golden::text("shared-volumes/cases.tsv");
+    for row in table.lines().skip(1) {
+        let [name, command, "pass", why, _basis] = row.split('\t').collect::<Vec<_>>()[..] else {
+            panic!("{row}");
+        };
+        let script = format!("umask 022; mkdir {name}; cd {name}; {command}");
+        let output = User::ROOT.run(&script, context.dir());
+        assert!(output.status.success(), "{name}: {why}: {output:?}");
+    }
+}
+
+fn program(context: &Context) -> &'static str {
+    match context.form() {
+        Form::Sandboxed => "krabka-format --codes --sandbox",
+        _ => "krabka-format --codes",
+    }
+}
+
+fn has_code(output: &Output, code: &str) -> bool {
+    String::from_utf8_lossy(&output.stderr).contains(&format!("[{code}]"))
+}
+
+/// A volume, and a format of it.
+#[derive(Debug)]
+struct Setup {
+    owner: &'static str,
+    mode: String,
+    acl: Option<AclEntry>,
+    formatter: User,
+    umask: &'static str,
+    /// The path of the log directory below the volume.
+    below: &'static str,
+    layout: &'static str,
+    is_voter: bool,
+    has_credentials: bool,
+}
+
+impl Setup {
+    fn generate(random: &mut Random) -> Self {
+        let acls = [
+            AclEntry::WritingUser(1000),
+            AclEntry::WritingGroup(1001),
+            AclEntry::ReadingUser(2000),
+        ];
+        let special_bits = random.pick(&["0", "0", "1", "2", "2", "3"]);
+        let mode = random.pick(&["700", "750", "755", "770", "775", "775", "777"]);
+        Self {
+            owner: random.pick(&[
+                "0:0",
+                "0:1000",
+                "1000:0",
+                "1000:1000",
+                "1001:1000",
+                "2000:1001",
+            ]),
+            mode: format!("{special_bits}{mode}"),
+            acl: acls.get(random.below(7)).copied(),
+            formatter: USERS.get(random.below(7)).copied().unwrap_or(User::ROOT),
+            umask: random.pick(&["000", "002", "002", "007", "022", "022", "027", "077"]),
+            below: random.pick(&["", "", "/data", "/a/data"]),
+            layout: random.pick(&["--kafka-version 4.3.1", "--krabka-version 1.0"]),
+            is_voter: random.below(2) == 0,
+            has_credentials: random.below(3) != 0,
+        }
+    }
+
+    /// Creates the volume twice, as `kafka` and `ours`.
+    fn create(&self, context: &Context) {
+        let Self { owner, mode, .. } = self;
+        let both = "kafka ours";
+        let acl = self
+            .acl
+            .map(|entry| entry.command(both))
+            .unwrap_or_default();
+        let script = format!(
+            "rm -rf {both}; mkdir {both}; chown {owner} {both}; chmod {mode} {both}; {acl}"
+        );
+        shell(&script, context.dir());
+    }
+
+    /// Creates entries as Kafka's tool does: it asks for 0777 and 0666, and changes no owner. Its
+    /// zero checkpoint, which is 0400 by accident, is left out.
+    fn format_like_kafka(&self, context: &Context) -> bool {
+        let Self { umask, below, .. } = self;
+        let mut script = format!("umask {umask}; mkdir -p kafka{below}; cd kafka{below}");
+        script.push_str("; : >meta.properties; : >bootstrap.checkpoint");
+        if self.is_voter {
+            script.push_str("; mkdir __cluster_metadata-0");
+        }
+        self.formatter.succeeds(&script, context.dir())
+    }
+
+    fn format(&self, context: &Context, flags: &str) -> Output {
+        let mut words = vec![program(context), self.layout, "--node-id 1", flags];
+        words.extend(self.is_voter.then_some("-s --controller-listener c1:9093"));
+        words.extend(self.has_credentials.then_some(CREDENTIAL));
+        let Self { umask, below, .. } = self;
+        let command = words.join(" ");
+        let script =
+            format!("umask {umask}; {command} -t AQIDBAUGBwgJCgsMDQ4PEA --log-dir ours{below}");
+        self.formatter.run(&script, context.dir())
+    }
+
+    /// A node writes each directory of its log directory, and reads each file.
+    fn works(&self, context: &Context, volume: &str, node: User) -> bool {
+        let script = format!(
+            "cd {volume}{}; test -r meta.properties
+             test -z \"$(find . -type d ! -writable -o ! -readable 2>&1)\"",
+            self.below
+        );
+        node.succeeds(&script, context.dir())
+    }
+
+    fn assert_only_writers_read_credentials(&self, context: &Context) {
+        let directory = format!("ours{}", self.below);
+        let files = if self.layout.contains("kafka") {
+            "bootstrap.checkpoint"
+        } else {
+            "bootstrap.json bootstrap.records.bin __cluster_metadata-0/00000000000000000000-0000000000.checkpoint"
+        };
+        let script = format!(
+            "cd {directory} || exit 0; test -w . && exit 0
+             for file in {files}; do test -r $file && exit 1; done; exit 0"
+        );
+        for user in USERS {
+            assert!(
+                user.succeeds(&script, context.dir()),
+                "{user:?} reads: {self:?}"
+            );
+        }
+    }
+}
+
+fn generated_volumes(context: &Context) {
+    install_program(context.dir());
+    let (seed, count) = match context.form() {
+        Form::Sandboxed => (2, 40),
+        _ => (1, 300),
+    };
+    let mut random = Random::new(seed);
+    let mut shared_results = 0;
+    for _ in 0..count {
+        let setup = loop {
+            let setup = Setup::generate(&mut random);
+            setup.create(context);
+            if setup.format_like_kafka(context) {
+                break setup;
+            }
+        };
+        let strict = setup.format(context, "--strict");
+        let is_refused = !strict.status.success();
+        if is_refused {
+            assert!(has_code(&strict, "owner-mismatch"), "{setup:?}: {strict:?}");
+            assert!(setup.format(context, "").status.success(), "{setup:?}");
+        }
+        for node in USERS {
+            if setup.works(context, "ours", node) {
+                assert!(!is_refused, "needlessly refused for {node:?}: {setup:?}");
+                shared_results += usize::from(node != setup.formatter);
+            } else {
+                assert!(!setup.works(context, "kafka", node), "{node:?}: {setup:?}");
+            }
+        }
+        if setup.has_credentials {
+            setup.assert_only_writers_read_credentials(context);
+        }
+    }
+    assert!(shared_results > count / 2, "only {shared_results}");
+}
+
+fn specified_modes(context: &Context) {
+    install_program(context.dir());
+    let member = USERS[1];
+    for (volume, formatter, umask, mode, group) in [
+        ("-o 1001 -g 1000 -m 755", member, "000", 0o600, 1001),
+        ("-o 0 -g 1000 -m 775", member, "022", 0o640, 1000),
+        ("-o 0 -g 1000 -m 2770", User::ROOT, "022", 0o640, 1000),
+        ("-o 0 -g 1000 -m 2770", member, "077", 0o600, 1000),
+        ("-o 0 -g 0 -m 777", User::ROOT, "022", 0o644, 0),
+    ] {
+        shell(&format!("rm -rf v; install -d {volume} v"), context.dir());
+        let command = program(context);
+        let script = format!(
+            "umask {umask}; {command} --kafka-version 4.3.1 --node-id 1 --log-dir v {CREDENTIAL}"
+        );
+        let output = formatter.run(&script, context.dir());
+        let file = fs::metadata(context.path("v/bootstrap.checkpoint")).unwrap();
+        assert_eq!((file.mode() & 0o777, file.gid()), (mode, group), "{volume}");
+        let is_noted = has_code(&output, "credentials-exposed");
+        assert_eq!(is_noted, mode == 0o644, "{volume}: {output:?}");
+    }
+}
+
+/// A rootless container maps the overflow id, so a `chown` to that id succeeds. Its user could not
+/// delete such files.
+fn the_overflow_id_is_no_owner(context: &Context) {
+    install_program(context.dir());
+    let command = program(context);
+    let script = format!(
+        "install -d -m 1777 v; mkfifo -m 666 ready mapped
+         setpriv --reuid=1000 --regid=1000 --clear-groups unshare -U sh -c 'echo >ready; read _ <mapped
+             exec {command} --kafka-version 4.3.1 --strict --node-id 1 --log-dir v/data' &
+         read _ <ready
+         for map in uid_map gid_map; do
+             printf '0 1000 1\\n1 100000 65536\\n' | dd iflag=fullblock status=none of=/proc/$!/$map
+         done
+         echo >mapped; wait $!"
+    );
+    let output = User::ROOT.run(&script, context.dir());
+    assert!(output.status.success(), "{output:?}");
+    for path in ["v/data", "v/data/meta.properties"] {
+        let entry = fs::metadata(context.path(path)).unwrap();
+        assert_eq!((entry.uid(), entry.gid()), (1000, 1000), "{path}");
+    }
+}
