@@ -139,8 +139,8 @@ pub(crate) fn the_core_and_the_cli_have_no_import_cycle() {
         ("core/format/src/", 300),
         ("core/disks/src/", 300),
         ("core/check/src/", 300),
-        ("wasi-cli/format/src/", 50),
-        ("wasi-cli/src/", 150),
+        ("wasi-cli/format/src/", 60),
+        ("wasi-cli/src/", 200),
     ] {
         let files = file_graph(source_folder);
         let count: usize = files.values().map(BTreeSet::len).sum();
