@@ -2,11 +2,13 @@
 
 use clap::error::ErrorKind;
 use clap::parser::ValueSource;
-use clap::{ArgMatches, Command, FromArgMatches as _, Subcommand};
+use clap::{Arg, ArgMatches, Command, FromArgMatches as _, Subcommand};
 use krabka_format_check::registry::RuleExplanation;
 use krabka_format_command::form::Inputs;
 use krabka_format_command::format::{self, GlobalFlags, ParsedFormat};
 use krabka_format_command::names;
+use krabka_format_command::secret_arguments::check_no_credential;
+use krabka_format_command::usage::tips::Program;
 use krabka_format_command::usage::{Usage, overview};
 use krabka_format_formatter::Code;
 
@@ -61,8 +63,10 @@ enum OtherCommand {
 
 /// Returns the commands that are handled before clap runs. clap only lists them in the help.
 fn help_only_commands() -> [Command; 2] {
+    let any = Arg::new("any").num_args(0..).allow_hyphen_values(true);
     [
         Command::new(names::KAFKA_STORAGE)
+            .arg(any.hide(true))
             .about("Run the drop-in replacement for kafka-storage.sh"),
         Command::new(names::HELP).about("Print a summary, or the help of a command"),
     ]
@@ -197,7 +201,7 @@ impl Typed {
         let matches = match matches(inputs) {
             Ok(matches) => matches,
             Err(usage) => {
-                let rerun = format::parse_without_invalid_values(inputs);
+                let rerun = format::parse_without_invalid_values(inputs, restore_from::with_flags);
                 let rerun = rerun.ok_or_else(|| styled(usage))?;
                 let global = rerun.global;
                 let invocation = Invocation::Format(Box::new(FormatInvocation::new(rerun)));
@@ -222,33 +226,41 @@ impl Typed {
 /// Every pod start runs a format, and building the subcommands would be a third of its work. If
 /// that first attempt fails, the full parser runs, because help and errors may name subcommands.
 fn matches(inputs: &Inputs) -> Result<ArgMatches, Usage> {
-    let parse_with = |command| format::matches(command, restore_from::with_flags, inputs);
+    let parse_with =
+        |command| format::matches(command, restore_from::with_flags, Program::Full, inputs);
     if !format::may_name_another_command(inputs)
         && let Ok(matches) = parse_with(format_command())
     {
         return Ok(matches);
     }
     let after_verb = |command| fitted_to_terminal(restore_from::with_flags(command));
-    format::matches(fitted_to_terminal(command()), after_verb, inputs)
+    format::matches(
+        fitted_to_terminal(command()),
+        after_verb,
+        Program::Full,
+        inputs,
+    )
 }
 
 fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage> {
     let Some((name, own_matches)) = matches.subcommand() else {
-        let mut invocation = FormatInvocation::new(ParsedFormat::new(matches, inputs)?);
+        let parsed = ParsedFormat::new(matches, restore_from::with_flags, inputs)?;
+        let mut invocation = FormatInvocation::new(parsed);
         restore_from::apply_flags(&mut invocation, matches, inputs)?;
         return Ok(Invocation::Format(Box::new(invocation)));
     };
     let usage = |error| Usage::from_clap(error, inputs);
-    if let Some(text) = misplaced_flag(matches, name) {
-        return Err(usage(command().error(ErrorKind::ArgumentConflict, text)));
-    }
     if help_only_commands()
         .iter()
         .any(|all| all.get_name() == name)
     {
-        let text = format!("write '{name}' first");
+        let text = format!("write '{name}' first, and the flags after it");
         return Err(usage(command().error(ErrorKind::ArgumentConflict, text)));
     }
+    if let Some(text) = misplaced_flag(matches, name) {
+        return Err(usage(command().error(ErrorKind::ArgumentConflict, text)));
+    }
+    check_no_credential(&inputs.typed_words()).map_err(Usage::new)?;
     let command = OtherCommand::from_arg_matches(matches).map_err(usage)?;
     other_invocation(command, own_matches, inputs)
 }
@@ -417,9 +429,12 @@ mod tests {
     }
 
     #[test]
-    fn visible_flags_are_suggested() {
+    fn visible_flags_and_commands_are_suggested() {
         for (line, flag) in [
             ("--standalon", "'--standalone'"),
+            ("fromat", "'format'"),
+            ("storage format", "'kafka-storage'"),
+            ("restore colect kit", "'collect'"),
             ("quorum --earlier", "'--earlier-restores'"),
             ("restore plan kit --earlier", "'--earlier-restores'"),
         ] {

@@ -24,8 +24,8 @@ impl Filesystem for NativeFilesystem {
         ))
     }
 
-    fn volume(&self, path: &str) -> Option<Volume> {
-        permissions::volume(&ambient::open(path).ok()?.directory, path)
+    fn volume(&self, _path: &str, found: &str) -> Option<Volume> {
+        permissions::volume(&ambient::open_directory(found).ok()?, found)
     }
 
     fn could_be_planted(&self, path: &str) -> bool {

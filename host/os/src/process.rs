@@ -17,6 +17,19 @@ use crate::read_file::OpenStream;
 /// The size of the first read buffer. The buffer doubles whenever it is full.
 const FIRST_READ_BYTES: usize = 8 << 10;
 
+/// 2027-01-01T00:00:00Z, shortly before this release. No real clock is earlier.
+const EARLIEST_TIME_MS: i64 = 1_798_761_600_000;
+
+/// The first bytes that wazero gives to every module, unless its host names a random source. They are
+/// those of Go's `math/rand` with the seed 42. The standard library may have taken some of them.
+#[cfg(target_os = "wasi")]
+const WAZERO_DEFAULT_STREAM: [u128; 4] = [
+    0x538c_7f96_b164_bf1b_97bb_9f4b_b472_e89f,
+    0x5b14_84f2_5209_c9d9_343e_92ba_09dd_9d52,
+    0xdfd7_9b4d_7642_9b61_7a0c_9f9f_0d3b_a55b,
+    0x0cc0_d614_4c88_8535_841a_cbe0_709b_0758,
+];
+
 /// A [`Platform`] with the given file system, and the clock, the entropy and the standard input of
 /// this process.
 #[derive(Debug, Clone, Copy, Default)]
@@ -47,6 +60,10 @@ impl<F: Filesystem> Platform for ThisProcess<F> {
             .duration_since(SystemTime::UNIX_EPOCH)
             .unwrap_or_default();
         i64::try_from(since_epoch.as_millis()).unwrap_or(i64::MAX)
+    }
+
+    fn is_clock_set(&self) -> bool {
+        self.now_ms() >= EARLIEST_TIME_MS
     }
 }
 
@@ -107,6 +124,13 @@ impl Entropy for SystemEntropy {
         };
         let drawn = getrandom::fill(&mut bytes);
         drawn.map_err(|error| EntropyError::Unavailable(unavailable(error)))?;
+        #[cfg(target_os = "wasi")]
+        if WAZERO_DEFAULT_STREAM.contains(&u128::from_be_bytes(bytes)) {
+            let reason = "the host gives every run the same ones. In wazero, add \
+                          WithRandSource(crypto/rand.Reader) and WithSysWalltime() to the module's \
+                          configuration";
+            return Err(EntropyError::Unavailable(reason.into()));
+        }
         Ok(bytes)
     }
 }

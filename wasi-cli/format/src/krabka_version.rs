@@ -28,7 +28,8 @@ impl Inputs {
 
     /// Returns the arguments after the name of the program, without the one that
     /// [`Self::with_krabka_version`] has added.
-    pub(crate) fn typed_words(&self) -> Vec<Cow<'_, str>> {
+    #[doc(hidden)]
+    pub fn typed_words(&self) -> Vec<Cow<'_, str>> {
         let words = self
             .arguments
             .iter()

@@ -21,5 +21,6 @@ mod krabka_version;
 pub mod names;
 pub mod render;
 pub mod secret_arguments;
+pub mod slips;
 pub mod streams;
 pub mod usage;

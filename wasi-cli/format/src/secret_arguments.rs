@@ -37,12 +37,21 @@ impl fmt::Display for HiddenArgument {
 
 /// Returns whether any of these arguments is a secret, or is a flag that takes one.
 pub fn may_contain_secret(arguments: &[impl AsRef<str>]) -> bool {
-    let mut words = arguments.iter().map(AsRef::as_ref);
-    while let Some(word) = words.next() {
+    first_secret(arguments).is_some()
+}
+
+/// Returns the position of the first such argument. No earlier one can be a piece of a secret.
+pub fn first_secret(arguments: &[impl AsRef<str>]) -> Option<usize> {
+    let mut words = (1..).zip(arguments.iter().map(AsRef::as_ref));
+    while let Some((position, word)) = words.next() {
         let (name, attached) = word
             .split_once('=')
             .map_or((word, None), |(name, value)| (name, Some(value)));
-        let mut value = || attached.or_else(|| words.next()).unwrap_or_default();
+        let mut value = || {
+            attached
+                .or_else(|| Some(words.next()?.1))
+                .unwrap_or_default()
+        };
         let is_secret = match name {
             // A value with an equals sign is probably a credential instead of a path.
             SCRAM_FILE_FLAG => value().contains('='),
@@ -50,10 +59,31 @@ pub fn may_contain_secret(arguments: &[impl AsRef<str>]) -> bool {
             _ => is_scram_flag(name) || mentions_password(word) || looks_like_a_credential(word),
         };
         if is_secret {
-            return true;
+            return Some(position);
         }
     }
-    false
+    None
+}
+
+/// Returns whether a word has the beginning of a SCRAM credential.
+pub fn is_credential(word: &str) -> bool {
+    word.contains("=[") && looks_like_a_credential(word)
+}
+
+/// Rejects a credential among the arguments of a command that takes none, and would print it as a
+/// path.
+///
+/// # Errors
+/// The message for the user, which has no part of the credential.
+pub fn check_no_credential(arguments: &[impl AsRef<str>]) -> Result<(), String> {
+    let mut words = arguments.iter().map(AsRef::as_ref);
+    match words.position(|word| is_credential(word) && mentions_password(word)) {
+        Some(index) => Err(format!(
+            "{} is a credential, which only a format takes",
+            HiddenArgument(index + 1)
+        )),
+        None => Ok(()),
+    }
 }
 
 /// Returns whether the `KEY=VALUE` of `--override` may have a secret.
@@ -86,7 +116,6 @@ fn is_scram_flag(name: &str) -> bool {
 /// # Errors
 /// The message for the user, which has no part of the credential.
 pub fn check_split_credential(arguments: &[impl AsRef<str>]) -> Result<(), String> {
-    let is_credential = |word: &str| word.contains("=[") && looks_like_a_credential(word);
     let mut last_credential = None;
     for (position, word) in (1..).zip(arguments) {
         let word = word.as_ref().trim_end();

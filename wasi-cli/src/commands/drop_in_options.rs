@@ -5,7 +5,7 @@ use krabka_format_command::form::Inputs;
 use krabka_format_command::format::{ParsedFormat, found_until};
 use krabka_format_command::usage::Usage;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::format::{NeededFor, RunOptions, Settings};
+use krabka_format_formatter::format::{NeededFor, RunOptions, Settings, note_on_product};
 
 use crate::kafka_arguments::{Arguments, Flag};
 
@@ -63,6 +63,16 @@ pub(crate) fn without_bootstrap(
     let mut invocation = ParsedFormat::from_settings(settings, inputs).map_err(refusal)?;
     invocation.options.dry_run = arguments.has(Flag::DryRun);
     invocation.options.strict = arguments.has(Flag::Strict);
+    for slip in arguments.slips() {
+        invocation
+            .add_swallowed(Some(slip), Usage::bare)
+            .map_err(refusal)?;
+    }
+    let version = arguments.get(Flag::KafkaVersion);
+    invocation
+        .options
+        .argument_notes
+        .extend(version.and_then(note_on_product));
     for set_option in [set_deadline, set_replaced_nodes, set_ignored] {
         let set = set_option(arguments, &mut invocation.options);
         invocation

@@ -31,6 +31,7 @@ use crate::render;
     after_help = AFTER_HELP,
     disable_version_flag = true,
     disable_help_subcommand = true,
+    arg_required_else_help = false,
 )]
 pub(crate) struct RestoreArguments {
     #[command(subcommand)]

@@ -10,6 +10,7 @@ use krabka_format_command::exit::Ended;
 use krabka_format_command::form::{Form, Inputs};
 use krabka_format_command::format::{self, ParsedFormat};
 use krabka_format_command::usage::Usage;
+use krabka_format_command::usage::tips::Program;
 use krabka_format_disks::restore::legacy::{
     self, FileProgress, Restore, Survivor, read_only_survivor,
 };
@@ -95,12 +96,13 @@ pub(crate) fn parse(inputs: &Inputs) -> Result<Option<FormatInvocation>, Usage> 
     let matches = format::matches(
         with_flags(format::format_only_command()),
         with_flags,
+        Program::Full,
         inputs,
     )?;
     if matches.subcommand().is_some() {
         return Ok(None);
     }
-    let mut invocation = FormatInvocation::new(ParsedFormat::new(&matches, inputs)?);
+    let mut invocation = FormatInvocation::new(ParsedFormat::new(&matches, with_flags, inputs)?);
     apply_flags(&mut invocation, &matches, inputs)?;
     Ok(Some(invocation))
 }

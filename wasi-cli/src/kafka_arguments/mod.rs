@@ -7,6 +7,7 @@ use std::cmp::Reverse;
 use krabka_format_check::properties::Refusal;
 use krabka_format_command::names;
 use krabka_format_command::secret_arguments::{HiddenArgument, is_secret_setting};
+use krabka_format_command::slips::{KnownFlag, KnownFlags, Swallowed};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::shown::{Shown, looks_like_a_credential};
 use zeroize::Zeroizing;
@@ -124,6 +125,21 @@ impl Command {
 
     pub(crate) const fn exists_in_kafka(self) -> bool {
         !matches!(self, Self::Doctor | Self::Check | Self::Properties)
+    }
+
+    /// Lists the command's flags for the checks of slips.
+    pub(crate) fn known_flags(self) -> KnownFlags {
+        let CommandFlags { required, optional } = Self::flags(Some(self));
+        let flags = required.iter().chain(optional).chain(&[Flag::Codes]);
+        let known = flags.map(|flag| {
+            let FlagNames { long, short, value } = flag.names();
+            KnownFlag {
+                long: long.into(),
+                short: short.chars().nth(1),
+                takes_value: !value.is_empty(),
+            }
+        });
+        KnownFlags(known.collect())
     }
 
     /// Returns the flags of a command, or those of the program itself for `None`.
@@ -260,6 +276,8 @@ pub(crate) struct Arguments {
     pub(crate) given: Vec<GivenFlag>,
     /// The files of `check`.
     pub(crate) files: Vec<String>,
+    /// The arguments that were read as short flags.
+    pub(crate) single_dash_words: Vec<Zeroizing<String>>,
 }
 
 impl Arguments {
@@ -288,6 +306,22 @@ impl Arguments {
 
     pub(crate) fn has(&self, flag: Flag) -> bool {
         self.get(flag).is_some()
+    }
+
+    /// Lists the flags that values have swallowed, and the long flags that were read as short ones.
+    pub(crate) fn slips(&self) -> Vec<Swallowed> {
+        let flags = self.command.known_flags();
+        let given = self.given.iter();
+        let swallowed =
+            given.filter_map(|given| flags.check_value(given.flag.names().long, &given.value));
+        let mut slips: Vec<Swallowed> = swallowed.collect();
+        // `-strict` is `-s -t rict`. Kafka's tool reads `-standalone` so too, which does no harm if
+        // the real cluster id follows.
+        let has_cluster_id = self.get(Flag::ClusterId) != Some("andalone");
+        let words = self.single_dash_words.iter();
+        let harmful = words.filter(|word| word.as_str() != "-standalone" || !has_cluster_id);
+        slips.extend(harmful.filter_map(|word| flags.describe_dashes(word).map(Swallowed::Error)));
+        slips
     }
 
     /// Replaces each value that may be a secret by its position. Kafka's messages repeat the values

@@ -7,7 +7,7 @@ use std::ffi::OsString;
 use krabka_format_command::form::MAX_INPUT_BYTES;
 use krabka_format_command::names;
 use krabka_format_command::secret_arguments::{
-    HiddenArgument, check_split_credential, may_contain_secret,
+    HiddenArgument, check_no_credential, check_split_credential, first_secret, may_contain_secret,
 };
 use krabka_format_formatter::shown::Shown;
 use zeroize::Zeroizing;
@@ -41,18 +41,35 @@ pub(crate) fn parse(words: &[OsString], files: &dyn InputFiles) -> Parsed {
             .map(|(position, text)| Word::new(text, position))
             .collect(),
         position: 0,
-        has_secret: may_contain_secret(&words),
+        first_secret: first_secret(&words),
         files,
         argument_file_count: 0,
         command: None,
         given: Vec::new(),
         operands: Vec::new(),
+        single_dash_words: Vec::new(),
         has_ended_flags: false,
     };
-    let parsed = parser
-        .parse()
-        .and_then(|parsed| check_split_credential(&words).map(|()| parsed));
+    let parsed = parser.parse();
+    let checked = match parser.command {
+        Some(Command::Check) => check_no_credential(&words),
+        _ => check_split_credential(&words),
+    };
+    let parsed = match (parsed, checked) {
+        (Err(text), Err(advice)) => Err(format!("{text}\nNote: {advice}.")),
+        (Err(text), Ok(())) => Err(with_slip(text, parser.command, &words)),
+        (Ok(parsed), checked) => checked.map(|()| parsed),
+    };
     parsed.unwrap_or_else(|text| Parsed::Refused(parser.command, text))
+}
+
+/// Adds a slip that may explain a usage error.
+fn with_slip(text: String, command: Option<Command>, words: &[&str]) -> String {
+    let flags = command.map(Command::known_flags);
+    match flags.and_then(|flags| words.iter().find_map(|word| flags.describe_slip(word))) {
+        Some(slip) => format!("{text}\nNote: {slip}."),
+        None => text,
+    }
 }
 
 /// An argument, or a line of an argument file.
@@ -73,13 +90,14 @@ struct Parser<'a> {
     words: VecDeque<Word>,
     /// The position of the word that was read last.
     position: usize,
-    /// True if the command line, or an argument file so far, may have a secret.
-    has_secret: bool,
+    /// The first position from which the command line, or an argument file, may have a secret.
+    first_secret: Option<usize>,
     files: &'a dyn InputFiles,
     argument_file_count: usize,
     command: Option<Command>,
     given: Vec<GivenFlag>,
     operands: Vec<String>,
+    single_dash_words: Vec<Zeroizing<String>>,
     has_ended_flags: bool,
 }
 
@@ -111,6 +129,7 @@ impl Parser<'_> {
             command: self.command.ok_or("too few arguments")?,
             given: std::mem::take(&mut self.given),
             files: std::mem::take(&mut self.operands),
+            single_dash_words: std::mem::take(&mut self.single_dash_words),
         };
         Ok(match required {
             Ok(()) => Parsed::Command(arguments),
@@ -184,7 +203,9 @@ impl Parser<'_> {
                 )
             })?;
             let lines: Vec<&str> = text.lines().flat_map(|line| line.split('\r')).collect();
-            self.has_secret |= may_contain_secret(&lines);
+            if may_contain_secret(&lines) {
+                self.first_secret = Some(self.first_secret.unwrap_or(position).min(position));
+            }
             for line in lines.into_iter().rev() {
                 self.words.push_front(Word::new(line, position));
             }
@@ -251,6 +272,7 @@ impl Parser<'_> {
                 }
             };
         }
+        self.single_dash_words.push(Zeroizing::new(word.into()));
         let mut letters = word.chars();
         letters.next();
         while let Some(letter) = letters.next() {
@@ -302,7 +324,10 @@ impl Parser<'_> {
 
     /// Returns a rejected part of the last word for a message, or its position if it may be a secret.
     fn shown(&self, text: &str) -> String {
-        if self.has_secret {
+        if self
+            .first_secret
+            .is_some_and(|first| first <= self.position)
+        {
             return HiddenArgument(self.position).to_string();
         }
         Shown(text).to_string()
@@ -326,7 +351,12 @@ impl Parser<'_> {
         match candidates[..] {
             [command] => Ok(command),
             [] => {
-                let all = Command::ALL.map(|candidate| format!("'{}'", candidate.name()));
+                // `repair` has a parser of its own.
+                let all = Command::ALL
+                    .map(Command::name)
+                    .into_iter()
+                    .chain([names::REPAIR]);
+                let all: Vec<String> = all.map(|name| format!("'{name}'")).collect();
                 Err(format!(
                     "invalid choice: '{}' (choose from {})",
                     self.shown(word),

@@ -6,12 +6,11 @@
 use krabka_format_check::properties::{
     Dialect, FormatCommand, Kafka, NodeConfig, ParsedConfig, Refusal, Review, Surroundings,
 };
-use krabka_format_command::exit::finish;
-use krabka_format_command::format::{Prepared, has_meta_properties, hint, prepare};
+use krabka_format_command::format::{Prepared, finish_success, has_meta_properties, hint, prepare};
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_disks::doctor::Reported;
 use krabka_format_formatter::format::{
-    Event, FormatError, Note, Plan, Remark, Report, Run, note_on_refusal,
+    Event, FormatError, Note, Plan, Remark, Report, Run, note_on_product, note_on_refusal,
 };
 use krabka_format_formatter::json::{encoded, with_exit_code};
 use krabka_format_formatter::{Code, ExitCode};
@@ -180,6 +179,7 @@ impl Configuration {
 /// node's service (INV-16), unless the variables are the node's configuration.
 fn format_surroundings(context: &CommandContext<'_>) -> Surroundings {
     let mut surroundings = load::surroundings(context);
+    surroundings.may_lack_mounts = true;
     surroundings
         .java_options
         .take_if(|_| !context.node.is_from_environment);
@@ -303,10 +303,24 @@ fn format(
             context.form,
             context.console,
         ));
+        if plan.formats_metadata() {
+            warnings.extend(config.notes_on_first_format(&prepared.request, &plan));
+        }
         notes.extend(warnings.into_iter().map(Note::Other));
+        notes.extend(note_on_installed_product(context));
     }
     run.review(&plan, notes, context.form)?;
     run.apply(&plan, &survey, context.form)
+}
+
+/// Returns the note on Confluent Server, unless `--kafka-version` has named the product.
+fn note_on_installed_product(context: &CommandContext<'_>) -> Option<Note> {
+    if context.node.kafka_version.is_some() {
+        return None;
+    }
+    let installed =
+        kafka_version::installed_version(context.inputs, context.variables, context.form);
+    note_on_product(&installed.or_else(|| (context.variables)("KAFKA_VERSION"))?)
 }
 
 /// Warns if the installed jars do not support the planned feature levels. `--kafka-version`
@@ -358,7 +372,7 @@ fn print_result(
         }
     }
     let Some(error) = error else {
-        return finish(ExitCode::Success, context.console);
+        return finish_success(&report, context.console);
     };
     let text = match (&error, &kafka.why_not_known) {
         // That text names the version, and where it was found.

@@ -119,6 +119,13 @@ pub(super) fn run_with(
     }
     let without_secrets = |mut refusal: Refusal| {
         refusal.text = arguments.hide_secrets(&refusal.text);
+        // A swallowed flag makes a value invalid, or a required flag absent, before it is reported.
+        for slip in arguments.slips() {
+            let text = slip.to_string();
+            if !refusal.text.contains(&text) {
+                refusal.text = format!("{}\nNote: {text}", refusal.text);
+            }
+        }
         refusal
     };
     context

@@ -157,7 +157,9 @@ impl Checked {
         for node in nodes {
             let config_findings = node.config_findings.iter();
             findings.extend(config_findings.map(|found| node.config_finding(found)));
-            for note in notes_on_request(&node.request) {
+            let options = node.options.iter();
+            let argument_notes = options.flat_map(|options| options.argument_notes.clone());
+            for note in argument_notes.chain(notes_on_request(&node.request)) {
                 let refusal = node.strict_refusal(&note);
                 findings.push(refusal.unwrap_or_else(|| note_to_finding(node.line, note)));
             }

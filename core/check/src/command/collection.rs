@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use core::mem;
 
 use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, Fault, clean};
 use krabka_format_formatter::shown::Shown;
 use zeroize::Zeroizing;
@@ -20,7 +21,7 @@ use crate::discovery::file_kind::{FileKind, has_compose_name, has_yaml_name};
 use crate::discovery::input::{Input, InputResult};
 use crate::discovery::keywords::{ShortHash, contains_text, searchable};
 use crate::discovery::patterns::Patterns;
-use crate::discovery::request::{Inputs, MAX_FILE_BYTES, Request};
+use crate::discovery::request::{Inputs, MAX_CONFIG_BYTES, MAX_FILE_BYTES, Request};
 use crate::discovery::unsupported::{Unsupported, single_finding_result};
 use crate::discovery::walk::{Chart, DirectoryWalk, DiscoveredFiles, unreadable_note};
 
@@ -285,6 +286,12 @@ impl Collector<'_> {
             FileKind::Compose => self.collection.compose.push(input),
             FileKind::Manifest => self.collection.manifests.add(&input),
             FileKind::Unsupported(kind) => self.add_unchecked(&kind.note(&input.path)),
+            FileKind::Properties if input.bytes.len() > MAX_CONFIG_BYTES => {
+                let limit = MAX_CONFIG_BYTES >> 20;
+                let text = format!("{} is longer than {limit} MiB", Shown(&input.path));
+                let finding = ConfigFinding::unreadable(&input.path, Code::Usage, &text);
+                self.add_unread_properties(&input.path, finding);
+            }
             FileKind::Properties => {
                 let unreadable = None;
                 self.collection
@@ -316,13 +323,17 @@ impl Collector<'_> {
         } else {
             fault.at(path).to_string()
         };
+        self.add_unread_properties(path, ConfigFinding::unreadable(path, code, &text));
+    }
+
+    fn add_unread_properties(&mut self, path: &str, finding: ConfigFinding) {
         let input = Input {
             path: path.into(),
             bytes: Zeroizing::default(),
             is_explicit: true,
             position: self.seen.len(),
         };
-        let unreadable = Some(ConfigFinding::unreadable(path, code, &text));
+        let unreadable = Some(finding);
         self.collection
             .properties
             .push(PropertiesFile { input, unreadable });

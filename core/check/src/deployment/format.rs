@@ -85,6 +85,15 @@ declare_rules! {
         help: "Keep the image's entrypoint, and pass only arguments.",
     }
 
+    fn only_formats() {
+        name: "formatter/only-formats",
+        code: FormatMismatch,
+        severity: Error,
+        message: "the krabka-format-init image only formats: it has no other command, and no \
+                  --restore-from.",
+        help: "Pass the flags of a format, or use the krabka-format image.",
+    }
+
     pub(crate) fn runtime_unknown() {
         name: "formatter/runtime-unknown",
         code: NotChecked,
@@ -222,6 +231,9 @@ pub trait FormatParser {
     /// in the result is ignored.
     fn parse(&self, arguments: &[String]) -> Option<Result<CheckedNode, Finding>>;
 
+    /// Describes the flag that one argument has swallowed, whatever the rest of its text is.
+    fn joined_flag(&self, argument: &str, is_drop_in: bool) -> Option<String>;
+
     /// Parses the arguments of `kafka-storage`. `config` reads the file passed to `--config`.
     ///
     /// Returns `None` for another subcommand, or if the result depends on the running container.
@@ -261,8 +273,30 @@ impl FormatterImage {
         })
     }
 
-    /// Reports an entrypoint that is neither in this image nor on a mount.
+    /// Reports a program or a command that this image lacks.
     pub(crate) fn check_entrypoint(self, process: &ContainerProcess) -> Option<ConfigProblem> {
+        self.check_program(process)
+            .or_else(|| self.check_command(process))
+    }
+
+    fn check_command(self, process: &ContainerProcess) -> Option<ConfigProblem> {
+        let words = process
+            .words
+            .iter()
+            .skip(process.overrides_entrypoint.into());
+        let mut arguments = words.map(|word| word.text.as_str());
+        let restores = arguments
+            .clone()
+            .any(|word| word.split('=').next() == Some("--restore-from"));
+        let first = arguments.find(|word| !matches!(*word, "--sandbox" | "--codes"));
+        let is_other_command = first.is_some_and(|word| {
+            word != "format" && word.starts_with(|first: char| first.is_ascii_lowercase())
+        });
+        (self == Self::Init && (is_other_command || restores)).then(only_formats)
+    }
+
+    /// Reports an entrypoint that is neither in this image nor on a mount.
+    fn check_program(self, process: &ContainerProcess) -> Option<ConfigProblem> {
         let program = process
             .words
             .first()
@@ -342,6 +376,13 @@ impl FormatContainer {
             if let Some(known) = word.known() {
                 arguments.push(known.into());
                 continue;
+            }
+            // Any other word may be a whole script.
+            let is_flag_or_value = word.text.starts_with("--")
+                || arguments.last().is_some_and(|last| last.starts_with("--"));
+            if is_flag_or_value && let Some(text) = formatter.joined_flag(&word.text, is_drop_in) {
+                let problem = ConfigProblem::from_error(Code::Usage, &text);
+                return Err(ConfigFinding::new(place, problem));
             }
             let flag = word.text.split('=').next().unwrap_or_default();
             let before = arguments.pop_if(|last| placeholder_for(last).is_some());

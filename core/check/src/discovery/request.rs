@@ -15,6 +15,9 @@ use crate::report::result::Checked;
 /// The maximum size of a file, and of standard input.
 pub const MAX_FILE_BYTES: usize = 64 << 20;
 
+/// The size of the largest `server.properties` that a format reads.
+pub(crate) const MAX_CONFIG_BYTES: usize = 1 << 20;
+
 /// What to check, and what counts as a success.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]

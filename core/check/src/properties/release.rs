@@ -75,7 +75,7 @@ pub(crate) fn newer_kafka_advice() -> String {
 pub fn parse_version(version: &str, source: &str) -> Result<Dialect, Refusal> {
     let latest = KafkaRelease::LATEST.name();
     let refusal = |advice: &str| Refusal::from(version_unknown(source, version, latest, &advice));
-    match ParsedVersion::parse(version) {
+    match ParsedVersion::parse_whole(version) {
         ParsedVersion::Known { version, build } => Ok(Dialect::of_build(version, build)),
         ParsedVersion::Newer => {
             Err(refusal(&newer_kafka_advice()).about_newer_kafka(refusal("").text))

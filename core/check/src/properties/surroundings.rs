@@ -35,6 +35,8 @@ pub struct Surroundings {
     pub machine: Option<String>,
     /// True if the check runs where the node does, so that the files that it names can be read.
     pub reads_files: bool,
+    /// True if the node may have mounts that this process lacks, as for a format's own container.
+    pub may_lack_mounts: bool,
     /// False if more keys may come from a source that was not read. No rule may then conclude
     /// anything from a missing key.
     pub is_complete: bool,
@@ -80,6 +82,7 @@ impl Default for Surroundings {
             volumes: None,
             machine: None,
             reads_files: false,
+            may_lack_mounts: false,
             is_complete: true,
             container: None,
         }

@@ -10,7 +10,7 @@ use krabka_format_formatter::format::{Plan, Remark};
 use super::examination::{Effect, Entry};
 use super::preview::Preview;
 use super::{OpenLinked, Question, examine};
-use crate::config_finding::ConfigFinding;
+use crate::config_finding::{ConfigFinding, Severity};
 use crate::metadata_log::Output;
 
 /// What a format has reported before `doctor` runs.
@@ -52,8 +52,15 @@ fn warning(entry: &Entry, reported: Reported<'_>) -> Option<Remark> {
             earlier.is_format_warning() && earlier.original_problem() == finding.original_problem()
         });
         // Only the node's environment, which the format cannot see, decides whether these work.
-        let may_fail = matches!(finding.code(), Code::LoginNotSeen | Code::ListenerUnusable);
-        return (is_new && (finding.is_format_warning() || may_fail)).then(|| finding.remark());
+        let may_fail = matches!(
+            finding.code(),
+            Code::LoginNotSeen | Code::ListenerUnusable | Code::StoreNotSeen
+        );
+        // More brokers may follow. Until then, consumer groups do not work.
+        let lacks_brokers =
+            finding.code() == Code::TooFewBrokers && finding.severity() == Severity::StrictNote;
+        let is_reported = finding.is_format_warning() || may_fail || lacks_brokers;
+        return (is_new && is_reported).then(|| finding.remark());
     }
     let is_prediction = !matches!(entry.consequence, Effect::Note | Effect::Unknown);
     let mut warnings = reported.remarks.iter().filter(|remark| remark.warning);

@@ -156,8 +156,14 @@ pub(super) const OPERATING_SYSTEM: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::NoEntropy],
-            meaning: "The system provides no random bytes.",
-            help: "Provide `/dev/urandom`.",
+            meaning: "The system provides no random bytes, or the same ones in every run.",
+            help: "Provide `/dev/urandom`. In wazero, set `WithRandSource`.",
+        },
+        ExplainedCodes {
+            codes: &[Code::ClockNotSet],
+            meaning: "The clock is earlier than this release, so it cannot tell whether \
+                      `--found-until` has passed.",
+            help: "Set the clock. In wazero, set `WithSysWalltime`.",
         },
         ExplainedCodes {
             codes: &[Code::Injected],

@@ -276,6 +276,28 @@ pub(super) const NOTES: Section = Section {
                    log directory.",
         },
         ExplainedCodes {
+            codes: &[Code::PrincipalSpelling],
+            meaning: "The principal of an ACL is an X.500 name that Kafka spells differently.",
+            help: "Write the attribute types in capitals, with no space around `,` and `=`, unless \
+                   `ssl.principal.mapping.rules` produces this spelling.",
+        },
+        ExplainedCodes {
+            codes: &[Code::LoginNotRequired],
+            meaning: "The format creates a SCRAM user, but no listener of this broker asks for a login.",
+            help: "Give the clients' listener the protocol `SASL_SSL` or `SASL_PLAINTEXT`.",
+        },
+        ExplainedCodes {
+            codes: &[Code::StoreNotSeen],
+            meaning: "The whole directory of a key store or a trust store is absent where the format \
+                      runs.",
+            help: "Nothing, if it is mounted only for the node. Otherwise, correct the path.",
+        },
+        ExplainedCodes {
+            codes: &[Code::UnknownProduct],
+            meaning: "The node is Confluent Server, which has metadata of its own. It is not tested.",
+            help: "Use that product's own tools.",
+        },
+        ExplainedCodes {
             codes: &[Code::CredentialsExposed],
             meaning: "Everybody may write the metadata log directory, so everybody may read the \
                       credentials in it.",

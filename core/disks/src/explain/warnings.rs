@@ -75,6 +75,23 @@ pub(super) const WARNINGS: Section = Section {
                    user. Or `chown -R` it afterwards.",
         },
         ExplainedCodes {
+            codes: &[Code::JoinedArgument],
+            meaning: "A value includes white space and then a flag, which therefore has no effect.",
+            help: "Pass the flag as an argument of its own. In a YAML list, each item needs its dash.",
+        },
+        ExplainedCodes {
+            codes: &[Code::CredentialUnusable],
+            meaning: "No client can log in with a credential: Kafka rejects the user's name, or the \
+                      salted password is not for this mechanism.",
+            help: "Use an ASCII name. Give the password, or a salted password of the hash's length.",
+        },
+        ExplainedCodes {
+            codes: &[Code::RelativePreopen],
+            meaning: "The WASI runtime has preopened only `.`, so an absolute log directory is \
+                      written below that directory.",
+            help: "Preopen the absolute directory, as with `--dir /data`.",
+        },
+        ExplainedCodes {
             codes: &[Code::ForeignLink],
             meaning: "Root follows a symbolic link that belongs to a user and leads into a \
                       directory of someone else. That user may have planted it.",

@@ -13,7 +13,7 @@ use super::disks::Disks;
 /// Warns about each log directory that root reaches through a symbolic link of another user.
 pub(super) fn on_links(disks: &Disks, filesystem: &dyn Filesystem) -> Vec<Remark> {
     let warning = |path: &str| {
-        let user = filesystem.volume(path)?.foreign_link_owner?;
+        let user = filesystem.volume(path, path)?.foreign_link_owner?;
         Some(foreign_link(Shown(path), user).remark())
     };
     let folders = disks.folders();

@@ -510,6 +510,15 @@ codes! {
     OtherOwner "other-owner" Note;
     ForeignLink "foreign-link" Note;
     CredentialsExposed "credentials-exposed" Note;
+    // Slips in an argument, or in a WASI host
+    JoinedArgument "joined-argument" Note;
+    CredentialUnusable "credential-unusable" Note;
+    PrincipalSpelling "principal-spelling" Note;
+    LoginNotRequired "login-not-required" Note;
+    UnknownProduct "unknown-product" Note;
+    RelativePreopen "relative-preopen" Note;
+    StoreNotSeen "store-not-seen" Note;
+    ClockNotSet "clock-not-set" no_retry("until the clock is set");
 }
 
 impl Code {

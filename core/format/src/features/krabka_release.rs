@@ -4,6 +4,8 @@ use core::str::FromStr;
 
 use derive_more::Display;
 
+use super::is_one_version;
+
 /// A version of krabka's broker, such as `1.1.6` or `v1.2`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Display)]
 #[display("{major}.{minor}.{patch}")]
@@ -35,6 +37,9 @@ impl FromStr for KrabkaRelease {
     /// Parses a version or an image tag, and ignores a suffix after `-` or `+`. A missing number
     /// counts as 0: assuming a newer version could select a level that stops the node.
     fn from_str(text: &str) -> Result<Self, InvalidKrabkaRelease> {
+        if !is_one_version(text) {
+            return Err(InvalidKrabkaRelease);
+        }
         let text = text.strip_prefix('v').unwrap_or(text);
         let numbers = text.split(['-', '+']).next().unwrap_or_default();
         let mut numbers = numbers.splitn(3, '.');
@@ -68,7 +73,17 @@ mod tests {
 
     #[test]
     fn refuses_malformed_versions() {
-        for text in ["", "v", "latest", "1.", "1.x", "1.1.6.1", "-1", " 1.1.6"] {
+        for text in [
+            "",
+            "v",
+            "latest",
+            "1.",
+            "1.x",
+            "1.1.6.1",
+            "-1",
+            " 1.1.6",
+            "1.2-rc1 -g",
+        ] {
             assert!(text.parse::<KrabkaRelease>().is_err(), "{text}");
         }
     }

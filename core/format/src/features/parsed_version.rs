@@ -55,6 +55,15 @@ impl ParsedVersion {
         Self::parse_as(text, numbering)
     }
 
+    /// Like [`Self::parse`], for a text that has to be one version and nothing else.
+    pub fn parse_whole(text: &str) -> Self {
+        if is_one_version(text) {
+            Self::parse(text)
+        } else {
+            Self::Invalid
+        }
+    }
+
     /// Parses a version whose numbering is known, as that of an image tag is.
     pub fn parse_as(text: &str, numbering: Numbering) -> Self {
         let text = without_tag_prefix(text);
@@ -89,6 +98,21 @@ impl ParsedVersion {
     }
 }
 
+/// Returns whether all that follows the numbers of a version is the suffix of a build or an image,
+/// as in `7.9.0-1-ubi8` or `4.3.1@sha256:…`. A second version, or a joined argument, is not.
+pub(crate) fn is_one_version(text: &str) -> bool {
+    let text = text.trim_end();
+    let tag = text.split_once("@sha256:").map_or(text, |(tag, _)| tag);
+    let digest = text.get(tag.len()..).unwrap_or_default();
+    let is_tag_character = |byte: u8| byte.is_ascii_alphanumeric() || b"._-+".contains(&byte);
+    let suffix = tag.split_once('-').map_or("", |(_, suffix)| suffix);
+    let first_part = suffix.split('-').next().unwrap_or_default();
+    let mut numbers = without_tag_prefix(first_part).split('.');
+    let is_range = first_part.contains('.') && numbers.all(|part| part.parse::<u16>().is_ok());
+    let mut digest = digest.bytes().skip("@sha256:".len());
+    tag.bytes().all(is_tag_character) && digest.all(|byte| byte.is_ascii_hexdigit()) && !is_range
+}
+
 /// Removes the `v` of a version that is spelled like a tag, as in `v4.3.1`.
 fn without_tag_prefix(version: &str) -> &str {
     version.strip_prefix('v').unwrap_or(version)
@@ -96,8 +120,44 @@ fn without_tag_prefix(version: &str) -> &str {
 
 #[cfg(test)]
 mod tests {
+    use alloc::format;
+
     use super::ParsedVersion::{Invalid, Known, Newer, TooOld};
     use super::*;
+
+    #[test]
+    fn a_whole_version_may_have_a_suffix_but_no_second_version() {
+        for text in [
+            "4.3.1\n",
+            "4.3.x",
+            "4.3.1-rc1",
+            "4.1.0-debian-12-r3",
+            "3.9.0.redhat-00001",
+            "7.9.0-1-ubi8",
+            "4.3.1+build_7",
+            "4.3.1@sha256:09af",
+        ] {
+            assert!(
+                matches!(ParsedVersion::parse_whole(text), Known { .. }),
+                "{text}"
+            );
+        }
+        for rest in [
+            " --dry-run",
+            ",3.9.1",
+            " 3.9.1",
+            "/3.9.1",
+            "-4.4.0",
+            "-v4.4",
+            "@sha256:0 -g",
+        ] {
+            assert_eq!(
+                ParsedVersion::parse_whole(&format!("4.3.1{rest}")),
+                Invalid,
+                "{rest}"
+            );
+        }
+    }
 
     #[test]
     fn classifies_a_version_by_the_kafka_that_it_contains() {

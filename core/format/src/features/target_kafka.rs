@@ -53,7 +53,7 @@ impl FromStr for TargetKafka {
     type Err = InvalidKafkaVersion;
 
     fn from_str(text: &str) -> Result<Self, InvalidKafkaVersion> {
-        let known = match ParsedVersion::parse(text) {
+        let known = match ParsedVersion::parse_whole(text) {
             ParsedVersion::Known { version, .. } => Some(version),
             ParsedVersion::Newer => None,
             ParsedVersion::TooOld => return Err(InvalidKafkaVersion::TooOld),

@@ -69,10 +69,16 @@ pub trait Filesystem {
         true
     }
 
-    /// Returns the permissions of the directory that [`open`](Self::open) finds for `path`, or
-    /// `None` if the platform hides them.
+    /// Returns whether `path` is absolute, but leads into the WASI runtime's preopened `.`.
     #[doc(hidden)]
-    fn volume(&self, _path: &str) -> Option<Volume> {
+    fn is_below_relative_preopen(&self, _path: &str) -> bool {
+        false
+    }
+
+    /// Returns the permissions of the directory that [`open`](Self::open) has found for `path`, or
+    /// `None` if the platform hides them. `found` is the path of that directory.
+    #[doc(hidden)]
+    fn volume(&self, _path: &str, _found: &str) -> Option<Volume> {
         None
     }
 

@@ -10,6 +10,7 @@ use super::options::RunOptions;
 use super::plan::Plan;
 use super::platform::Platform;
 use super::request::{Quorum, Request};
+use crate::log_directories::{Survey, SurveyedDirectory};
 
 impl Request {
     /// Returns the request to use instead of this one, if it has initial voters and the deadline
@@ -23,17 +24,45 @@ impl Request {
         platform: &dyn Platform,
     ) -> Option<Self> {
         let until_ms = options.found_until_ms?;
-        let has_initial_voters = matches!(
-            self.quorum,
-            Quorum::Standalone(_) | Quorum::InitialControllers(_)
-        );
-        (has_initial_voters && platform.now_ms() > until_ms).then(|| Self {
+        (self.has_initial_voters() && platform.now_ms() > until_ms).then(|| Self {
             quorum: Quorum::NoInitialControllers,
             directory_id: None,
             unrecorded_endpoint: None,
             is_past_deadline: true,
             ..self.clone()
         })
+    }
+
+    const fn has_initial_voters(&self) -> bool {
+        matches!(
+            self.quorum,
+            Quorum::Standalone(_) | Quorum::InitialControllers(_)
+        )
+    }
+
+    /// Refuses a run whose result depends on the deadline, if the clock is behind. The deadline may
+    /// then have passed, although the clock says otherwise.
+    pub(super) fn require_clock(
+        &self,
+        survey: &Survey,
+        options: &RunOptions,
+        platform: &dyn Platform,
+    ) -> Result<(), FormatError> {
+        let Some(until_ms) = options.found_until_ms else {
+            return Ok(());
+        };
+        let mut directories = survey.directories.iter();
+        let metadata = survey.directories.first();
+        let may_bootstrap =
+            self.has_initial_voters() && metadata.is_some_and(SurveyedDirectory::is_new);
+        let replaced = options.replaced_nodes.as_ref();
+        let may_be_refused = replaced.is_some_and(|nodes| !nodes.contains(&self.node_id))
+            && directories.any(SurveyedDirectory::is_new);
+        let is_undecided = !platform.is_clock_set() && platform.now_ms() <= until_ms;
+        if is_undecided && (may_bootstrap || may_be_refused) {
+            return Err(FormatError::ClockNotSet);
+        }
+        Ok(())
     }
 
     /// Refuses to format a directory after the deadline, if `--replaced-nodes` is given and lacks

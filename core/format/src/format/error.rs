@@ -184,6 +184,12 @@ pub enum FormatError {
         /// The id of the node.
         node_id: NodeId,
     },
+    /// The deadline for bootstrapping cannot be judged, since the clock is behind.
+    #[error(
+        "--found-until needs the real time, but the clock is earlier than this release of \
+         krabka-format. Set the clock. In wazero, add WithSysWalltime() to the module's configuration."
+    )]
+    ClockNotSet,
     /// A data directory holds a metadata log, but the run would format another directory as the
     /// metadata log directory.
     #[error(transparent)]
@@ -348,6 +354,7 @@ impl FormatError {
             | Self::ZeroCheckpoint(_)
             | Self::BootstrapRecords(_) => Code::RecordTooLong,
             Self::Entropy(_) => Code::NoEntropy,
+            Self::ClockNotSet => Code::ClockNotSet,
             Self::Step(error) => error.code(),
             Self::Restore(error) => error.code,
             Self::Strict { .. } => Code::StrictRefusal,

@@ -55,7 +55,9 @@ pub use notes::{
     notes_on_first_format,
 };
 #[doc(hidden)]
-pub use notes::{foreign_link, note_on_sample_id, notes_on_supplied_log};
+pub use notes::{
+    foreign_link, joined_argument, note_on_product, note_on_sample_id, notes_on_supplied_log,
+};
 pub use options::RunOptions;
 pub use plan::{IdSource, Plan, PlannedDirectory, PlannedFile, plan};
 #[doc(hidden)]

@@ -35,6 +35,9 @@ pub struct RunOptions {
     /// True if a run as root gives what it creates to the user and group of the nearest existing
     /// directory, so that the node's user can use it. The command line always sets this.
     pub inherit_owner: bool,
+    /// The notes on the typed arguments. Only a run that formats a directory reports them.
+    #[doc(hidden)]
+    pub argument_notes: Vec<Note>,
 }
 
 impl RunOptions {

@@ -12,6 +12,12 @@ pub trait Platform: Entropy {
 
     /// Returns the time, in milliseconds since the epoch.
     fn now_ms(&self) -> i64;
+
+    /// Returns false if [`now_ms`](Self::now_ms) is known to be earlier than the real time.
+    #[doc(hidden)]
+    fn is_clock_set(&self) -> bool {
+        true
+    }
 }
 
 /// An event of a run, reported when it happens.

@@ -156,6 +156,7 @@ impl<'a> Run<'a> {
         survey: &Survey,
         platform: &mut dyn Platform,
     ) -> Result<Plan, FormatError> {
+        self.request.require_clock(survey, self.options, platform)?;
         let credentials = self.request.seed().credentials.len();
         let metadata = survey.directories.first();
         if credentials > 0 && metadata.is_some_and(SurveyedDirectory::is_new) {
@@ -204,9 +205,12 @@ impl<'a> Run<'a> {
     pub fn review(
         &mut self,
         plan: &Plan,
-        notes: Vec<Note>,
+        mut notes: Vec<Note>,
         platform: &dyn Platform,
     ) -> Result<(), FormatError> {
+        if !plan.directories.is_empty() {
+            notes.splice(..0, self.options.argument_notes.iter().cloned());
+        }
         self.request
             .require_replaced_node(plan, self.options, platform)?;
         let earlier = self.report.notes.iter().filter(|note| note.warning);

@@ -3,6 +3,7 @@
 use derive_more::Display;
 
 use super::uuid::Uuid;
+use crate::pasted::is_typographic_dash;
 use crate::shown::noun;
 
 /// The number of characters of an id.
@@ -66,19 +67,13 @@ impl Mistake {
 /// Finds the valid id in a text that pasting has spoiled: after a label such as `CLUSTER_ID=`, or
 /// with a typographic dash. A word processor makes one dash of either one or two hyphens.
 pub(crate) fn id_in_pasted_text(text: &str) -> Option<Uuid> {
-    let is_dash = |character| {
-        matches!(
-            character,
-            '\u{2010}'..='\u{2015}' | '\u{2212}' | '\u{fe58}' | '\u{fe63}' | '\u{ff0d}'
-        )
-    };
     let value = text.rsplit(['=', ':', ' ']).find(|part| !part.is_empty())?;
     // Without a label and a dash, the text is only another spelling, which Kafka keeps.
-    if text.trim_end_matches('=') == value && !value.contains(is_dash) {
+    if text.trim_end_matches('=') == value && !value.contains(is_typographic_dash) {
         return None;
     }
     let mut spellings = ["-", "--"].into_iter();
-    spellings.find_map(|hyphens| parse_leniently(&value.replace(is_dash, hyphens)))
+    spellings.find_map(|hyphens| parse_leniently(&value.replace(is_typographic_dash, hyphens)))
 }
 
 /// Returns whether a text looks like the name of a cluster, such as `production-cluster-1`. Nearly

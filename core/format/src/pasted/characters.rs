@@ -22,6 +22,9 @@ impl fmt::Display for NamedCharacter {
             '"' => "a double quote",
             '\'' => "a single quote",
             '`' => "a backtick",
+            '\u{2013}' => "an en dash",
+            '\u{2014}' => "an em dash",
+            other if is_typographic_dash(other) => "a typographic dash",
             other if is_quote(other) => "a typographic quote",
             other if other.is_control() => "a control character",
             other if other.is_whitespace() => "a Unicode space",
@@ -29,6 +32,14 @@ impl fmt::Display for NamedCharacter {
         };
         write!(f, "{name} (U+{:04X})", u32::from(self.0))
     }
+}
+
+/// Returns whether a character is a dash that a word processor puts in place of hyphens.
+pub const fn is_typographic_dash(character: char) -> bool {
+    matches!(
+        character,
+        '\u{2010}'..='\u{2015}' | '\u{2212}' | '\u{fe58}' | '\u{fe63}' | '\u{ff0d}'
+    )
 }
 
 /// Returns whether a character is a quotation mark, or is often used as one.

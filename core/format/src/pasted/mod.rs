@@ -14,8 +14,8 @@ use alloc::borrow::Cow;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-pub use characters::NamedCharacter;
 use characters::is_quote;
+pub use characters::{NamedCharacter, is_typographic_dash};
 use randomness::is_typed_quotation;
 
 /// The texts that jq, Python, JavaScript and Go templates print for a missing value.

@@ -261,7 +261,7 @@ pub fn identity(directory: &Dir) -> io::Result<Identity> {
 
 /// Opens a directory, and checks that this user may enter it. Opening alone does not check
 /// that.
-fn open_directory(path: &str) -> io::Result<Dir> {
+pub(crate) fn open_directory(path: &str) -> io::Result<Dir> {
     let directory = Dir::open_ambient_dir(path, ambient_authority())?;
     directory.symlink_metadata(".")?;
     Ok(directory)

@@ -1,6 +1,7 @@
 //! Reads the properties of this process that Linux shows in `/proc`.
 
 use std::fs;
+use std::io::Read as _;
 use std::sync::LazyLock;
 
 use krabka_format_formatter::filesystem::Owner;
@@ -35,7 +36,10 @@ pub(crate) fn umask() -> u32 {
 }
 
 fn status_number(label: &str, radix: u32) -> Option<u64> {
-    let status = fs::read_to_string("/proc/self/status").ok()?;
+    // The file shows no size, so an empty buffer would take many small reads.
+    let mut status = String::with_capacity(4 << 10);
+    let mut file = fs::File::open("/proc/self/status").ok()?;
+    file.read_to_string(&mut status).ok()?;
     let number = status.lines().find_map(|line| line.strip_prefix(label))?;
     u64::from_str_radix(number.trim(), radix).ok()
 }

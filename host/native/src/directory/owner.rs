@@ -24,17 +24,20 @@ pub(super) fn inheritable_owner(directory: &Dir) -> Option<Owner> {
         return None;
     }
     let own_ids = Owner::new(geteuid().as_raw(), getegid().as_raw());
+    let status = directory.dir_metadata().ok()?;
+    if Owner::new(status.uid(), status.gid()) == own_ids {
+        return None;
+    }
     let permissions = DirectoryPermissions::read(directory).ok()?;
     let owner = permissions.owner_for_new_entries(own_ids.group);
-    let is_possible = || has_capabilities(directory) && !refuses_owner(directory, owner);
+    let is_possible = || has_capabilities(status.mode()) && !refuses_owner(directory, owner);
     (owner != own_ids && is_possible()).then_some(owner)
 }
 
 /// Returns whether root can give entries away, and then still fill, read and rename them. A
 /// container may lack any of these capabilities.
-fn has_capabilities(directory: &Dir) -> bool {
-    let status = directory.dir_metadata();
-    let needed = match status.map_or(0, |status| status.mode() & STICKY) {
+fn has_capabilities(directory_mode: u32) -> bool {
+    let needed = match directory_mode & STICKY {
         0 => CAP_CHOWN | CAP_DAC_OVERRIDE,
         _ => CAP_CHOWN | CAP_DAC_OVERRIDE | CAP_FOWNER,
     };

@@ -146,12 +146,13 @@ mod attributes {
     const MAX_BYTES: usize = 1 << 16;
 
     pub(super) fn get(entry: &File, name: &str) -> Result<Option<Vec<u8>>, Errno> {
-        let mut value = Vec::with_capacity(MAX_BYTES);
-        match fgetxattr(entry, name, spare_capacity(&mut value)) {
-            Ok(_) => Ok(Some(value)),
-            Err(Errno::NODATA) => Ok(None),
-            Err(errno) => Err(errno),
+        // Most entries have no list, and need no buffer.
+        if fgetxattr(entry, name, &mut [0_u8; 0]) == Err(Errno::NODATA) {
+            return Ok(None);
         }
+        let mut value = Vec::with_capacity(MAX_BYTES);
+        fgetxattr(entry, name, spare_capacity(&mut value))?;
+        Ok(Some(value))
     }
 
     pub(super) fn set(entry: &File, name: &str, value: &[u8]) -> Result<(), Errno> {

@@ -24,13 +24,14 @@ pub(crate) struct Owners {
 impl Owners {
     pub(crate) fn find(prepared: &Prepared) -> Self {
         let mut owners = Self::default();
-        let paths = prepared.request.log_directories();
+        let mut found = Vec::new();
         let mut has_new_directory = false;
-        for path in paths {
+        for path in prepared.request.log_directories() {
             // The guest reports a directory that cannot be opened.
             let Ok(opened) = NativeFilesystem.open(path) else {
                 continue;
             };
+            found.push((path, opened.path));
             let directory = opened.directory;
             if opened.missing.is_empty() && directory.lookup(FILE_NAME) != Ok(None) {
                 continue;
@@ -44,8 +45,8 @@ impl Owners {
                 writeln!(owners.new_lines, "{} {}:{path}", owner.user, owner.group).ok();
             }
         }
-        for path in paths.iter().filter(|_| has_new_directory) {
-            if let Some(volume) = NativeFilesystem.volume(path) {
+        for (path, nearest) in found.iter().filter(|_| has_new_directory) {
+            if let Some(volume) = NativeFilesystem.volume(path, nearest) {
                 writeln!(owners.volume_lines, "{}:{path}", volume.encode()).ok();
             }
         }

@@ -16,7 +16,10 @@ use super::secret::SecretText;
 use super::{found_until, help};
 use crate::form::Inputs;
 use crate::names;
-use crate::usage::{Usage, tips};
+use crate::secret_arguments::check_split_credential;
+use crate::slips::KnownFlags;
+use crate::usage::Usage;
+use crate::usage::tips::{self, Program};
 
 /// The width of the help if no terminal shows it.
 pub const PIPE_HELP_WIDTH: usize = 80;
@@ -284,6 +287,7 @@ pub fn format_only_command() -> Command {
 pub fn matches(
     command: Command,
     more_flags: fn(Command) -> Command,
+    program: Program,
     inputs: &Inputs,
 ) -> Result<ArgMatches, Usage> {
     let command = match without_verb(&inputs.arguments) {
@@ -294,8 +298,54 @@ pub fn matches(
     let matches = command.try_get_matches_from_mut(format_words(inputs));
     matches.map_err(|mut error| {
         tips::remove_hidden_suggestion(&mut error, &mut command);
-        Usage::from_clap(error, inputs)
+        let slip = || describe_slip(&KnownFlags::of(&command), inputs);
+        let slip = (!may_name_another_command(inputs)).then(slip).flatten();
+        match slip {
+            Some(text) if error.use_stderr() => Usage::new(text),
+            _ => {
+                let advice = tips::for_error(&error, inputs, program);
+                let advice = advice.or_else(|| fixed_reason(&error, inputs));
+                Usage::with_advice(error, advice, inputs)
+            }
+        }
     })
+}
+
+/// Describes the first slip among the arguments that are certainly no piece of a split credential.
+fn describe_slip(flags: &KnownFlags, inputs: &Inputs) -> Option<String> {
+    let words = inputs.typed_words();
+    check_split_credential(&words).ok()?;
+    words.iter().find_map(|word| flags.describe_slip(word))
+}
+
+/// Returns why a value is invalid, if the value is hidden and the reason never repeats it.
+fn fixed_reason(error: &clap::Error, inputs: &Inputs) -> Option<String> {
+    const FLAGS: [&str; 4] = [
+        "found_until",
+        "replaced_nodes",
+        "kafka_version",
+        "krabka_version",
+    ];
+    let flag = tips::context_text(error, FLAG_ID)?;
+    let is_hidden = inputs.must_hide(tips::context_text(error, ContextKind::InvalidValue));
+    let reason = std::error::Error::source(error).filter(|_| is_hidden && FLAGS.contains(&flag))?;
+    Some(reason.to_string())
+}
+
+/// Removes from the help what the program for init containers lacks. Its flags still parse.
+pub(crate) fn for_init(command: Command) -> Command {
+    let voters = "Bootstrap a dynamic quorum with these controllers, each as \
+                  `ID@HOST:PORT:DIRECTORY_ID`; repeatable or comma-separated";
+    let (without_drop_in, _) = help::AFTER_LONG_HELP.rsplit_once('\n').unwrap_or_default();
+    command
+        .override_usage(help::USAGE.lines().next().unwrap_or_default())
+        .after_long_help(without_drop_in)
+        .mut_args(|flag| match flag.get_id().as_str() {
+            "sandbox" => flag.hide(true),
+            "codes" => flag.help("Append its code to each note, warning and error"),
+            "initial_controllers" => flag.help(voters),
+            _ => flag,
+        })
 }
 
 /// Adapts the parser to the broker that the arguments name: Kafka takes any text as a cluster id.

@@ -10,6 +10,8 @@ mod prepare;
 mod rerun;
 mod secret;
 
+use std::convert::identity;
+
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::features::FeatureError;
 use krabka_format_formatter::format::{
@@ -22,6 +24,8 @@ use crate::exit::{Ended, finish, finish_with_format_error, print_usage};
 use crate::form::{Form, Inputs, MAX_INPUT_BYTES};
 use crate::render;
 use crate::usage::Usage;
+use crate::usage::tips::Program;
+use arguments::for_init;
 
 pub use arguments::{
     GlobalFlags, PIPE_HELP_WIDTH, command, format_only_command, matches, may_name_another_command,
@@ -36,13 +40,22 @@ pub use rerun::parse_without_invalid_values;
 /// # Errors
 /// The help, the version or a usage error.
 pub fn parse(inputs: &Inputs) -> Result<Option<ParsedFormat>, Usage> {
-    let matches = match matches(format_only_command(), std::convert::identity, inputs) {
+    let matches = match matches(
+        for_init(format_only_command()),
+        for_init,
+        Program::Init,
+        inputs,
+    ) {
         Ok(matches) => matches,
-        Err(usage) => return parse_without_invalid_values(inputs).map(Some).ok_or(usage),
+        Err(usage) => {
+            return parse_without_invalid_values(inputs, identity)
+                .map(Some)
+                .ok_or(usage);
+        }
     };
     let formats = matches.subcommand().is_none();
     formats
-        .then(|| ParsedFormat::new(&matches, inputs))
+        .then(|| ParsedFormat::new(&matches, identity, inputs))
         .transpose()
 }
 
@@ -95,16 +108,21 @@ pub fn succeed(report: Report, is_json: bool, console: &mut dyn Console) -> Ende
     } else {
         console.print_all(&render::end(&report));
     }
-    let exit_code = match console.stdout() {
+    Ended {
+        exit_code: finish_success(&report, console),
+        report: Some(report),
+    }
+}
+
+/// Returns the exit code of a successful run. If standard output has failed, says that a retry is not
+/// needed.
+pub fn finish_success(report: &Report, console: &mut dyn Console) -> ExitCode {
+    match console.stdout() {
         Stdout::Failed(kind) if !report.dry_run => {
             console.print_all(&render::stdout_error_with_advice(&kind, true));
             ExitCode::Write
         }
         _ => finish(ExitCode::Success, console),
-    };
-    Ended {
-        exit_code,
-        report: Some(report),
     }
 }
 

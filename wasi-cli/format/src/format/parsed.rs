@@ -6,11 +6,11 @@
 use std::ffi::OsStr;
 use std::mem;
 
-use clap::{ArgMatches, FromArgMatches as _};
+use clap::{ArgMatches, Command, FromArgMatches as _};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::features::KafkaRelease;
 use krabka_format_formatter::format::{
-    FormatError, NeededFor, QuorumSettings, RunOptions, Settings,
+    FormatError, NeededFor, QuorumSettings, RunOptions, Settings, note_on_product,
 };
 use krabka_format_formatter::ids::NegativeNodeId;
 use krabka_format_formatter::java::properties::LAST_SECOND;
@@ -23,6 +23,7 @@ use super::secret::SecretText;
 use super::{found_until, kafka_version};
 use crate::form::Inputs;
 use crate::secret_arguments::check_split_credential;
+use crate::slips::{KnownFlags, Swallowed, may_have_slip};
 use crate::usage::Usage;
 
 /// The command line of a format, with each value parsed by itself.
@@ -123,11 +124,15 @@ impl ParsedFormat {
         is_quiet(self.quiet, self.json, &self.options)
     }
 
-    /// Converts the matches of [`command`](super::command).
+    /// Converts the matches of [`command`](super::command), to which `more_flags` may have added.
     ///
     /// # Errors
     /// The first invalid value that is not deferred.
-    pub fn new(matches: &ArgMatches, inputs: &Inputs) -> Result<Self, Usage> {
+    pub fn new(
+        matches: &ArgMatches,
+        more_flags: fn(Command) -> Command,
+        inputs: &Inputs,
+    ) -> Result<Self, Usage> {
         check_split_credential(&inputs.typed_words()).map_err(Usage::new)?;
         let mut arguments = Arguments::from_arg_matches(matches)
             .map_err(|error| Usage::from_clap(error, inputs))?;
@@ -138,9 +143,56 @@ impl ParsedFormat {
         parsed.scram = mem::take(&mut arguments.add_scram);
         parsed.scram_file = arguments.add_scram_file.take();
         parsed.acls = mem::take(&mut arguments.add_acl);
+        if inputs.typed_words().iter().any(|word| may_have_slip(word)) {
+            parsed.check_slips(&more_flags(super::command()), matches, inputs)?;
+        }
+        let version = raw_values(matches, "kafka_version").next();
+        parsed
+            .options
+            .argument_notes
+            .extend(version.and_then(note_on_product));
         parsed.set_options(&arguments)?;
         parsed.apply_kafka_version()?;
         Ok(parsed)
+    }
+
+    fn check_slips(
+        &mut self,
+        command: &Command,
+        matches: &ArgMatches,
+        inputs: &Inputs,
+    ) -> Result<(), Usage> {
+        let flags = KnownFlags::of(command);
+        for flag in command.get_arguments() {
+            let name = format!("--{}", flag.get_long().unwrap_or_default());
+            for value in raw_values(matches, flag.get_id().as_str()) {
+                self.add_swallowed(flags.check_value(&name, value), Usage::new)?;
+            }
+        }
+        // clap reads `-strict` as `-s -t rict`.
+        let words = inputs.typed_words();
+        let mut short = words.iter().filter(|word| word.starts_with('-'));
+        let slip = short.find_map(|word| flags.describe_dashes(word));
+        self.add_swallowed(slip.map(Swallowed::Error), Usage::new)
+    }
+
+    /// Records the warning about a swallowed flag, or defers its error.
+    ///
+    /// # Errors
+    /// The result of `usage`, without `--ignore-formatted`.
+    pub fn add_swallowed(
+        &mut self,
+        swallowed: Option<Swallowed>,
+        usage: fn(String) -> Usage,
+    ) -> Result<(), Usage> {
+        match swallowed {
+            Some(Swallowed::Warning(note)) => self.options.argument_notes.push(note),
+            Some(Swallowed::Error(text)) => {
+                self.defer(Err::<(), _>(usage(text)), NeededFor::AnyDirectory)?;
+            }
+            None => {}
+        }
+        Ok(())
     }
 
     /// Applies the version before the other checks, so that its errors are errors of usage.
@@ -185,6 +237,12 @@ impl ParsedFormat {
 /// Returns whether `--quiet` has an effect. JSON and the plan of a dry run are the requested output.
 pub const fn is_quiet(has_quiet_flag: bool, is_json: bool, options: &RunOptions) -> bool {
     has_quiet_flag && !is_json && !options.dry_run
+}
+
+/// Returns the values of a flag as they were typed.
+fn raw_values<'a>(matches: &'a ArgMatches, id: &str) -> impl Iterator<Item = &'a str> + use<'a> {
+    let values = matches.try_get_raw(id).ok().flatten();
+    values.into_iter().flatten().filter_map(OsStr::to_str)
 }
 
 fn settings(arguments: &Arguments, inputs: &Inputs) -> Result<Settings, Usage> {

@@ -3,13 +3,16 @@
 //! Such a value becomes an error if the run needs it, and a note otherwise. Unknown flags and
 //! missing values are always errors.
 
-use clap::value_parser;
+use clap::error::ContextKind;
+use clap::{Command, value_parser};
 use krabka_format_formatter::format::NeededFor;
 
 use super::arguments::{self, FLAG_ID, for_target};
 use super::parsed::{InvalidArgument, ParsedFormat};
 use crate::form::Inputs;
+use crate::slips::KnownFlags;
 use crate::usage::Usage;
+use crate::usage::tips::context_text;
 
 /// Returns the kind of run that needs the flag's value, or `None` if every run needs it.
 /// Each flag here has a `WithFlagId` parser.
@@ -27,7 +30,10 @@ fn needed_for(flag_id: &str, inputs: &Inputs) -> Option<NeededFor> {
 
 /// Retries a format with `--ignore-formatted` that clap has rejected, without the invalid values.
 /// Returns `None` if the command line has any other error.
-pub fn parse_without_invalid_values(inputs: &Inputs) -> Option<ParsedFormat> {
+pub fn parse_without_invalid_values(
+    inputs: &Inputs,
+    more_flags: fn(Command) -> Command,
+) -> Option<ParsedFormat> {
     let words = arguments::format_words(inputs);
     let mut command = for_target(arguments::command(), inputs);
     let mut invalid_ids = Vec::new();
@@ -39,9 +45,19 @@ pub fn parse_without_invalid_values(inputs: &Inputs) -> Option<ParsedFormat> {
             Err(error) => error,
         };
         let id = error.get(FLAG_ID)?.to_string();
-        invalid_arguments.push(InvalidArgument {
-            needed_for: needed_for(&id, inputs)?,
-            usage: Usage::from_clap(error, inputs),
+        let needed_for = needed_for(&id, inputs)?;
+        let value = context_text(&error, ContextKind::InvalidValue).unwrap_or_default();
+        // The swallowed flag may be `--dry-run`, so no directory may be formatted without it.
+        let flag = format!("--{}", id.replace('_', "-"));
+        invalid_arguments.push(match KnownFlags::of(&command).check_value(&flag, value) {
+            Some(swallowed) => InvalidArgument {
+                needed_for: NeededFor::AnyDirectory,
+                usage: Usage::new(swallowed.to_string()),
+            },
+            None => InvalidArgument {
+                needed_for,
+                usage: Usage::from_clap(error, inputs),
+            },
         });
         command = command.mut_arg(&id, |flag| flag.value_parser(value_parser!(String)));
         invalid_ids.push(id);
@@ -49,7 +65,7 @@ pub fn parse_without_invalid_values(inputs: &Inputs) -> Option<ParsedFormat> {
     for id in &invalid_ids {
         matches.try_clear_id(id).ok()?;
     }
-    let mut parsed = ParsedFormat::new(&matches, inputs).ok()?;
+    let mut parsed = ParsedFormat::new(&matches, more_flags, inputs).ok()?;
     parsed.invalid_arguments.splice(..0, invalid_arguments);
     parsed.settings.ignore_formatted.then_some(parsed)
 }

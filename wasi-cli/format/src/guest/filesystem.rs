@@ -131,7 +131,12 @@ impl Filesystem for PreopenedFilesystem {
         }
     }
 
-    fn volume(&self, path: &str) -> Option<Volume> {
+    fn is_below_relative_preopen(&self, path: &str) -> bool {
+        let located = self.locate(path).filter(|_| path.starts_with('/'));
+        located.is_some_and(|(preopen, _)| matches!(preopen.name.as_str(), "." | "./"))
+    }
+
+    fn volume(&self, path: &str, _found: &str) -> Option<Volume> {
         owners::volume(path)
     }
 

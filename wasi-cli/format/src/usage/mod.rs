@@ -16,7 +16,7 @@ use krabka_format_formatter::shown::{NOT_SHOWN, Refused, Shown};
 use crate::form::Inputs;
 use crate::names;
 use crate::secret_arguments::{self, HiddenArgument};
-use tips::context_text;
+use tips::{Program, context_text};
 
 /// Help, the version or a usage error: text that is printed instead of running a command.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -46,6 +46,26 @@ impl Inputs {
     /// Returns whether any argument may be a secret, or a part of one.
     pub(crate) fn may_contain_secret(&self) -> bool {
         secret_arguments::may_contain_secret(&self.typed_words())
+    }
+
+    /// Returns whether a text that clap has rejected may be a secret, or a piece of one.
+    pub(crate) fn must_hide(&self, rejected: Option<&str>) -> bool {
+        let words = self.typed_words();
+        // `check` masks every word that it does not know, before it parses a command line.
+        if rejected == Some(HIDDEN) {
+            return true;
+        }
+        let Some(first_secret) = secret_arguments::first_secret(&words) else {
+            return false;
+        };
+        // clap takes a short flag out of the middle of a word, so only a whole word is certain.
+        let (earlier, later) = words.split_at(first_secret - 1);
+        let is_earlier = |text: &str| {
+            let is_whole =
+                |word: &Cow<'_, str>| word == text || word.split('=').any(|part| part == text);
+            earlier.iter().any(is_whole) && !later.iter().any(|word| word.contains(text))
+        };
+        !rejected.is_some_and(is_earlier)
     }
 
     /// Finds the position of the argument from which clap has taken a rejected text. That is the
@@ -88,18 +108,28 @@ impl Usage {
 
     /// Converts clap's error: redacts possible secrets, escapes user input, and adds a tip.
     #[doc(hidden)]
-    pub fn from_clap(mut error: clap::Error, inputs: &Inputs) -> Self {
+    pub fn from_clap(error: clap::Error, inputs: &Inputs) -> Self {
+        let advice = tips::for_error(&error, inputs, Program::Full);
+        Self::with_advice(error, advice, inputs)
+    }
+
+    /// Like [`Self::from_clap`], with this tip in place of clap's own.
+    pub(crate) fn with_advice(
+        mut error: clap::Error,
+        advice: Option<String>,
+        inputs: &Inputs,
+    ) -> Self {
         let exit_code = match error.kind() {
             ErrorKind::DisplayHelp | ErrorKind::DisplayVersion => ExitCode::Success,
             _ => ExitCode::Usage,
         };
-        let advice = tips::for_error(&error, inputs);
         let invisible = invisible_character(&error);
-        // `check` masks every word that it does not know, before it parses a command line.
-        let is_masked = context_text(&error, ContextKind::InvalidSubcommand) == Some(HIDDEN)
-            || context_text(&error, ContextKind::InvalidArg) == Some(HIDDEN);
-        if exit_code == ExitCode::Usage && (is_masked || inputs.may_contain_secret()) {
+        if exit_code == ExitCode::Usage && inputs.must_hide(rejected_text(&error)) {
             error = redact_user_input(&error, inputs);
+        }
+        if !inputs.is_command(names::RESTORE) {
+            // `tips` suggests commands. clap's measure finds one for almost any word.
+            error.remove(ContextKind::SuggestedSubcommand);
         }
         escape_user_input(&mut error);
         if let Some(advice) = advice {
@@ -160,6 +190,14 @@ impl Usage {
     }
 }
 
+/// Returns the typed text that an error repeats.
+fn rejected_text(error: &clap::Error) -> Option<&str> {
+    let unknown_flag = context_text(error, ContextKind::InvalidArg);
+    context_text(error, ContextKind::InvalidValue)
+        .or_else(|| context_text(error, ContextKind::InvalidSubcommand))
+        .or(unknown_flag.filter(|_| error.kind() == ErrorKind::UnknownArgument))
+}
+
 /// Finds an invisible character in the rejected argument, so that the message can name it.
 fn invisible_character(error: &clap::Error) -> Option<NamedCharacter> {
     let kinds = [
@@ -183,8 +221,13 @@ fn redact_user_input(error: &clap::Error, inputs: &Inputs) -> clap::Error {
         match value {
             // An empty text is clap's sign for a missing value.
             ContextValue::String(typed) if is_user_input && !typed.is_empty() => {
-                let hidden = inputs.position_of(typed).map(HiddenArgument);
-                ContextValue::String(hidden.map_or(NOT_SHOWN.into(), |hidden| hidden.to_string()))
+                ContextValue::String(match inputs.position_of(typed) {
+                    Some(position) if inputs.may_contain_secret() => {
+                        HiddenArgument(position).to_string()
+                    }
+                    Some(position) => format!("argument {position}"),
+                    None => NOT_SHOWN.into(),
+                })
             }
             _ => value.clone(),
         }

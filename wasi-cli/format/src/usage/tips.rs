@@ -7,11 +7,19 @@ use krabka_format_formatter::shown::Shown;
 
 use crate::form::Inputs;
 use crate::names;
+use crate::secret_arguments::check_split_credential;
 
-/// Flags that krabka-format does not have, and what to type instead.
-const FLAG_TIPS: [(&str, &str); 17] = [
+/// Flags that a format does not have, and what to type instead.
+const FORMAT_TIPS: [(&str, &str); 5] = [
     ("--config", CONFIG),
     ("-c", CONFIG),
+    ("--voters", VOTERS),
+    ("--controller.quorum.voters", VOTERS),
+    ("--controller-quorum-voters", VOTERS),
+];
+
+/// Other flags and commands that krabka-format does not have, and what to type instead.
+const OTHER_COMMAND_TIPS: [(&str, &str); 21] = [
     (
         "--files",
         "pass the files without a flag, separated by spaces: dump FILE FILE",
@@ -31,13 +39,6 @@ const FLAG_TIPS: [(&str, &str); 17] = [
         "leave it out: batches of up to 8 MiB are read, 32 MiB in logs of topics, and 512 MiB in \
          snapshots",
     ),
-    ("--voters", VOTERS),
-    ("--controller.quorum.voters", VOTERS),
-    ("--controller-quorum-voters", VOTERS),
-];
-
-/// Commands that krabka-format does not have, and what to type instead.
-const COMMAND_TIPS: [(&str, &str); 9] = [
     ("topics", TOPICS),
     ("list", TOPICS),
     (
@@ -101,19 +102,53 @@ const VERB_FIRST: &str = "write 'format' before the flags, or leave it out";
 
 const AFTER_DOUBLE_DASH: &str = "leave out '--': no flag is read after it";
 
+/// The program that prints a tip.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Program {
+    /// The native binary, or the `.wasm` with all commands.
+    Full,
+    /// The `.wasm` that only formats.
+    Init,
+}
+
 /// Returns the tip that replaces clap's own suggestions, if there is one.
-pub(crate) fn for_error(error: &clap::Error, inputs: &Inputs) -> Option<String> {
-    let tip = for_invalid_argument(error, &inputs.arguments)
-        .or_else(|| for_missing_argument(error, inputs))?;
+pub(crate) fn for_error(error: &clap::Error, inputs: &Inputs, program: Program) -> Option<String> {
+    if let Err(advice) = check_split_credential(&inputs.typed_words()) {
+        return Some(advice);
+    }
+    let fixed = for_invalid_argument(error, &inputs.arguments, program);
+    let Some(tip) = fixed.or_else(|| for_missing_argument(error, inputs)) else {
+        // The steps of `restore` are not commands.
+        let is_step = inputs.command() == Some(names::RESTORE);
+        return similar_command(error, program).filter(|_| !is_step);
+    };
     let is_format =
         (inputs.command()).is_some_and(|word| word == names::FORMAT || word.starts_with('-'));
-    if tip == CONFIG && is_format {
+    if tip == CONFIG && is_format && program == Program::Full {
         let command = kafka_storage_command(inputs);
         return Some(format!(
             "{tip}\n\n  To format from that file, run:\n    {command}"
         ));
     }
     Some(tip.into())
+}
+
+/// Suggests the command that a word mistypes, begins, or ends.
+fn similar_command(error: &clap::Error, program: Program) -> Option<String> {
+    let word = context_text(error, ContextKind::InvalidSubcommand)?;
+    let word = word.trim_end_matches(".sh");
+    let others: &[&str] = match program {
+        Program::Full => &names::SUBCOMMANDS,
+        Program::Init => &[],
+    };
+    let distance = |name: &&str| strsim::osa_distance(word, name);
+    let is_similar = |name: &&str| {
+        let is_part = word.len() > 2 && (name.starts_with(word) || name.ends_with(word));
+        is_part || distance(name) <= name.len().div_ceil(5)
+    };
+    let names = [names::FORMAT].into_iter().chain(others.iter().copied());
+    let name = names.filter(is_similar).min_by_key(distance)?;
+    Some(format!("a similar command exists: '{name}'"))
 }
 
 /// Removes clap's "a similar argument exists" if it names a hidden flag of the top-level `command`.
@@ -186,16 +221,22 @@ pub fn shell_quoted<'a>(words: impl Iterator<Item = &'a OsString>) -> String {
     quoted.collect::<Vec<String>>().join(" ")
 }
 
-fn for_invalid_argument(error: &clap::Error, arguments: &[OsString]) -> Option<&'static str> {
+fn for_invalid_argument(
+    error: &clap::Error,
+    arguments: &[OsString],
+    program: Program,
+) -> Option<&'static str> {
     match error.kind() {
         ErrorKind::UnknownArgument if wrongly_suggests_krabka(error) => Some(WHICH_KAFKA),
-        ErrorKind::UnknownArgument => {
-            for_unknown_word(context_text(error, ContextKind::InvalidArg)?, arguments)
-        }
+        ErrorKind::UnknownArgument => for_unknown_word(
+            context_text(error, ContextKind::InvalidArg)?,
+            arguments,
+            program,
+        ),
         ErrorKind::InvalidSubcommand => {
             match context_text(error, ContextKind::InvalidSubcommand)? {
                 names::FORMAT => Some(VERB_FIRST),
-                unknown => for_unknown_word(unknown, arguments),
+                unknown => for_unknown_word(unknown, arguments, program),
             }
         }
         ErrorKind::ValueValidation => {
@@ -221,12 +262,20 @@ pub(crate) fn context_text(error: &clap::Error, kind: ContextKind) -> Option<&st
     }
 }
 
-fn for_unknown_word(unknown: &str, arguments: &[OsString]) -> Option<&'static str> {
+fn for_unknown_word(
+    unknown: &str,
+    arguments: &[OsString],
+    program: Program,
+) -> Option<&'static str> {
     let mut after = arguments.iter().skip_while(|argument| *argument != "--");
     if unknown.starts_with('-') && after.any(|argument| argument == unknown) {
         return Some(AFTER_DOUBLE_DASH);
     }
-    let mut tips = FLAG_TIPS.iter().chain(&COMMAND_TIPS);
+    let for_other_commands = match program {
+        Program::Full => &OTHER_COMMAND_TIPS[..],
+        Program::Init => &[],
+    };
+    let mut tips = FORMAT_TIPS.iter().chain(for_other_commands);
     tips.find(|(word, _)| *word == unknown)
         .map(|(_, advice)| *advice)
 }

@@ -7,6 +7,9 @@ use krabka_format_check::discovery::program_name;
 use krabka_format_check::report::Finding;
 use krabka_format_check::source_mask::{HiddenWords, masked_arguments};
 use krabka_format_command::form::Inputs;
+use krabka_format_command::format;
+use krabka_format_command::secret_arguments::check_split_credential;
+use krabka_format_command::slips::KnownFlags;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::pasted::invisible_character;
 use zeroize::Zeroizing;
@@ -19,24 +22,24 @@ type CheckResult = Result<CheckedNode, Box<Finding>>;
 /// Checks one format command, without reading its credentials file.
 pub(super) fn check(words: &[String], line: usize) -> CheckResult {
     parse(words, line).map_err(|mut refusal| {
-        refusal.message = joined_flag_message(words)
+        refusal.message = slip_message(words)
             .or_else(|| invisible_character_message(words))
             .unwrap_or_else(|| masked_message(&refusal, words));
         refusal
     })
 }
 
-/// Reports `--flag value` in a single argument. No shell splits the `args` of a manifest.
-fn joined_flag_message(words: &[String]) -> Option<String> {
-    let splits = words
-        .iter()
-        .filter_map(|word| word.trim_end().split_once(' '));
-    let flag = splits
-        .map(|(first, _)| first)
-        .find(|first| is_long_flag(first))?;
-    Some(format!(
-        "{flag} and the text after it are one argument. Write {flag}=VALUE, or separate arguments."
-    ))
+/// Lists the flags of a format.
+pub(super) fn known_flags() -> KnownFlags {
+    KnownFlags::of(&restore_from::with_flags(format::command()))
+}
+
+/// Reports a slip that masking would hide, such as two arguments in one.
+fn slip_message(words: &[String]) -> Option<String> {
+    check_split_credential(words).ok()?;
+    let flags = known_flags();
+    let text = words.iter().find_map(|word| flags.describe_slip(word))?;
+    Some(format!("{text}."))
 }
 
 /// Reports an invisible character if removing it makes the command valid. The message omits the

@@ -21,6 +21,7 @@ use super::flag_file;
 use super::format_command;
 use crate::commands::configuration::CommandContext;
 use crate::commands::sandbox_inputs::WITHHELD_VARIABLES;
+use crate::kafka_arguments::Command;
 use crate::render::SourceFiles;
 
 pub(super) struct CheckInputs<'a, 'c> {
@@ -138,6 +139,15 @@ impl FormatParser for CheckInputs<'_, '_> {
             return None;
         }
         Some(format_command::check(&words, 1).map_err(|finding| *finding))
+    }
+
+    fn joined_flag(&self, argument: &str, is_drop_in: bool) -> Option<String> {
+        let flags = if is_drop_in {
+            Command::Format.known_flags()
+        } else {
+            format_command::known_flags()
+        };
+        Some(format!("{}.", flags.describe_joined(argument)?))
     }
 
     fn parse_drop_in(

@@ -46,6 +46,15 @@ declare_rules! {
         advice: "Correct the path of the store, and let the node's user read it.",
     }
 
+    fn store_directory_absent(key: &str, path: &str) {
+        name: "security/store-directory-absent",
+        code: StoreNotSeen,
+        severity: Note,
+        message: "{key} is {path}, whose directory does not exist here. The node does not start \
+                  without that file.",
+        advice: "Nothing, if the directory is mounted only for the node. Otherwise, correct the path.",
+    }
+
     fn no_key_for_nodes(listener: &str) {
         name: "security/no-key-for-nodes",
         code: TlsKeyMissing,
@@ -157,7 +166,7 @@ pub(super) fn check(
                 findings.add(listener.finding(key, problem));
             }
             Some(path) if surroundings.reads_files => {
-                findings.extend(check_readable(listener, key, path));
+                findings.extend(check_readable(listener, key, path, surroundings));
             }
             Some(path) => {
                 findings.mark_unchecked("whether the named files exist");
@@ -232,7 +241,19 @@ fn check_has_private_key(listener: &ListenerSettings<'_>) -> Option<ConfigFindin
     Some(listener.finding(KEY_STORE, problem))
 }
 
-fn check_readable(listener: &ListenerSettings<'_>, key: &str, path: &str) -> Option<ConfigFinding> {
+fn is_directory_absent(listener: &ListenerSettings<'_>, path: &str) -> bool {
+    let directory = path.rsplit_once('/').map(|(directory, _)| directory);
+    let directory = directory.filter(|directory| !directory.is_empty());
+    let result = directory.map(|directory| read(listener.file, directory));
+    matches!(result, Some(Err(fault)) if fault.kind == ErrorKind::NotFound)
+}
+
+fn check_readable(
+    listener: &ListenerSettings<'_>,
+    key: &str,
+    path: &str,
+    surroundings: &Surroundings,
+) -> Option<ConfigFinding> {
     let fault = read(listener.file, path).map(Zeroizing::new).err()?;
     if fault.kind == ErrorKind::FileTooLarge {
         return None;
@@ -241,11 +262,12 @@ fn check_readable(listener: &ListenerSettings<'_>, key: &str, path: &str) -> Opt
         return Some(listener.finding(key, store_not_granted(&listener.effective_key(key))));
     }
     // A private key that was pasted instead of a path must not be printed.
-    let path = if path.contains("-----BEGIN") {
-        NOT_SHOWN
-    } else {
-        path
-    };
+    let is_pasted_key = path.contains("-----BEGIN");
+    if surroundings.may_lack_mounts && !is_pasted_key && is_directory_absent(listener, path) {
+        let problem = store_directory_absent(&listener.effective_key(key), path);
+        return Some(listener.finding(key, problem));
+    }
+    let path = if is_pasted_key { NOT_SHOWN } else { path };
     let problem = store_unreadable(
         &listener.name,
         &listener.effective_key(key),

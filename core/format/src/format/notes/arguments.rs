@@ -7,7 +7,8 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use super::declare::declare_notes;
-use super::{Note, seed};
+use super::{Note, logins, seed};
+use crate::features::is_one_version;
 use crate::format::options::RunOptions;
 use crate::format::request::{Quorum, Request};
 use crate::ids::{DirectoryId, Uuid, id_in_pasted_text};
@@ -36,6 +37,23 @@ declare_notes! {
         "{subject} '{value}' {artifact}, and is used exactly as given. Correct the file or the \
          variable that supplies it.";
 
+    /// A path or a name includes white space and then a flag of the command.
+    #[note(Warning, JoinedArgument)]
+    pub fn joined_argument(problem: &str) = "{problem}";
+
+    /// `--release-version` has more than one version, of which only the first counts.
+    #[note(Warning, ListAsOneValue)]
+    fn several_releases(text: Refused<'_>) =
+        "--release-version '{text}' is more than one version, and only the first counts. Pass the \
+         lowest version that the nodes run.";
+
+    /// The version is one of Confluent Server.
+    #[note(Note, UnknownProduct)]
+    fn confluent_server() =
+        "this version is Confluent Server, whose own tool writes confluent.metadata.version. This \
+         format writes Apache Kafka's metadata.version, and it is not known whether that server \
+         starts on it.";
+
     /// A node in `--replaced-nodes` becomes an initial controller again, so it votes with an empty
     /// log.
     #[note(Warning, ReplacedVoter)]
@@ -49,6 +67,12 @@ declare_notes! {
     fn replaced_nodes_without_deadline() =
         "without --found-until, --replaced-nodes guards only a node that still has a used disk. A \
          node whose disks are all empty, like this one, is formatted as a new node.";
+}
+
+/// Returns a note if the text of a Kafka version names Confluent Server.
+pub fn note_on_product(version: &str) -> Option<Note> {
+    let mut parts = version.trim_end().split('-');
+    parts.any(|part| part == "ce").then(confluent_server)
 }
 
 /// Checks the cluster id. Kafka stores any text, and afterwards refuses the id that was meant.
@@ -90,8 +114,12 @@ pub(super) fn check_bootstrap_values(
     if request.layout == Layout::Krabka && request.feature_settings.krabka.is_none() {
         warnings.push(Note::FormattedFor(Layout::Krabka));
     }
+    let release = request.feature_settings.release.as_deref();
+    let several = release.filter(|text| !is_one_version(text));
+    warnings.extend(several.map(|text| several_releases(Refused(text))));
     warnings.extend(check_listener_name(request));
     warnings.extend(check_credentials(request));
+    warnings.extend(logins::check_credentials(request));
     warnings.extend(check_acls(request));
     warnings.extend(seed::check_ignored_users(request, options, has_scram_file));
     warnings

@@ -5,8 +5,8 @@ use alloc::vec::Vec;
 use super::declare::{Declaration, Severity};
 use super::{
     ClusterIdNote, Difference, ListNote, Note, RefusedValue, SeedNote, VoterNote, arguments,
-    cluster_id, differences, directories, on_plan, on_refusal, on_survey, permissions, seed,
-    voters,
+    cluster_id, differences, directories, logins, on_plan, on_refusal, on_survey, permissions,
+    seed, voters,
 };
 use crate::Code;
 
@@ -22,6 +22,7 @@ const DECLARED: &[&[Declaration]] = &[
     cluster_id::DECLARED,
     differences::DECLARED,
     directories::DECLARED,
+    logins::DECLARED,
     on_plan::DECLARED,
     on_refusal::DECLARED,
     on_survey::DECLARED,

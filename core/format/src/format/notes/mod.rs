@@ -9,7 +9,7 @@
 //! | `on_survey` | the notes about the stored `meta.properties` |
 //! | `on_plan` | the notes that also need the survey and the plan |
 //! | `on_refusal` | the facts that Kafka's refusals leave out |
-//! | `arguments`, `cluster_id`, `voters`, `seed`, `lists` | the checks of these values, and their texts |
+//! | `arguments`, `cluster_id`, `voters`, `seed`, `logins`, `lists` | the checks of these values, and their texts |
 //! | `directories` | the warnings about paths and mounts |
 //! | `permissions` | who can use the new files |
 //! | `differences` | the comparison of a request with a formatted directory |
@@ -35,6 +35,7 @@ mod declare;
 mod differences;
 mod directories;
 mod lists;
+mod logins;
 mod name_list;
 mod on_plan;
 mod on_refusal;
@@ -44,6 +45,8 @@ mod permissions;
 mod seed;
 mod voters;
 
+#[doc(hidden)]
+pub use arguments::{joined_argument, note_on_product};
 #[doc(hidden)]
 pub use catalog::{DeclaredWarning, declared_warnings};
 pub use cluster_id::ClusterIdNote;

@@ -37,6 +37,12 @@ declare_notes! {
         "Kafka {release} does not start with {feature}={level}. All nodes need a later Kafka: name \
          it with --kafka-version.";
 
+    /// A WASI runtime has preopened only `.` for an absolute log directory.
+    #[note(Warning, RelativePreopen)]
+    fn relative_preopen(path: Shown<'_>) =
+        "the runtime has preopened only '.' for {path}, so the files go to .{path}. Preopen the \
+         absolute directory instead, or use a relative log directory.";
+
     /// A node that only joins is formatted for an older Kafka than it runs.
     #[note(Note, NewerFormat)]
     fn joiner_of_newer_kafka(version: &str) =
@@ -75,6 +81,9 @@ pub(crate) fn review_plan(
         request, survey, plan, &node, passwords,
     ));
     notes.extend(check_file_modes(plan, filesystem));
+    let paths = plan.directories.iter().map(|planned| planned.path.as_str());
+    let relocated = paths.filter(|path| filesystem.is_below_relative_preopen(path));
+    notes.extend(relocated.map(|path| relative_preopen(Shown(path))));
     notes
 }
 

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::{ClusterIdNote, Note, arguments, cluster_id, lists, seed, voters};
+use super::{ClusterIdNote, Note, arguments, cluster_id, lists, logins, seed, voters};
 use crate::format::options::RunOptions;
 use crate::format::request::Request;
 
@@ -14,6 +14,7 @@ pub fn notes_on_request(request: &Request) -> Vec<Note> {
     notes.extend(voters::check(request));
     notes.extend(check_controller_listener(request));
     notes.extend(seed::check(request));
+    notes.extend(logins::check_principals(request));
     notes.extend(lists::check(request));
     notes
 }

@@ -60,11 +60,10 @@ struct Outcome<'a> {
 
 impl<'a> Outcome<'a> {
     /// Returns `None` if the permissions are unknown, or the node will not use the directory.
-    fn of(directory: &'a SurveyedDirectory, plan: &'a Plan) -> Option<Self> {
+    fn of(directory: &'a SurveyedDirectory, planned: Option<&'a [PlannedFile]>) -> Option<Self> {
         let (_, opened) = directory.opened.as_ref()?;
-        let mut planned = plan.directories.iter();
-        let new_files = match planned.find(|planned| planned.path == directory.path) {
-            Some(planned) => planned.files.as_slice(),
+        let new_files = match planned {
+            Some(files) => files,
             None if matches!(directory.state, State::Formatted(_)) => &[],
             None => return None,
         };
@@ -148,9 +147,14 @@ impl<'a> Outcome<'a> {
 /// Checks the permissions that a plan leaves. A second call, after the files are written, also finds
 /// the result of a refused `chown`.
 pub(crate) fn check_permissions(survey: &Survey, plan: &Plan) -> Vec<Note> {
+    // The plan has its directories in the order of the survey.
+    let mut planned = plan.directories.iter().peekable();
     let directories = survey.directories.iter();
     let outcomes: Vec<Outcome<'_>> = directories
-        .filter_map(|directory| Outcome::of(directory, plan))
+        .filter_map(|directory| {
+            let planned = planned.next_if(|planned| planned.path == directory.path);
+            Outcome::of(directory, planned.map(|planned| planned.files.as_slice()))
+        })
         .collect();
     let new = || outcomes.iter().filter(|outcome| outcome.is_new());
     let mut notes: Vec<Note> = new().filter_map(Outcome::check_link).collect();

@@ -310,7 +310,7 @@ impl Survey {
         }
         for directory in &mut self.directories {
             if let Some((_, opened)) = &directory.opened {
-                directory.volume = filesystem.volume(&directory.path);
+                directory.volume = filesystem.volume(&directory.path, &opened.path);
                 opened.directory.share_credentials();
             }
         }

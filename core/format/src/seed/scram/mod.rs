@@ -249,6 +249,14 @@ impl ScramSpecification {
         }
     }
 
+    /// Returns the length of the salted password, if one was given instead of a password.
+    pub(crate) fn salted_password_length(&self) -> Option<usize> {
+        match &self.secret {
+            Secret::Password(..) => None,
+            Secret::SaltedPassword(salted, _) => Some(salted.len()),
+        }
+    }
+
     /// Returns whether a client can log in with this password.
     #[doc(hidden)]
     pub fn accepts_password(&self, password: &str) -> bool {
