@@ -58,6 +58,7 @@ pub const FIXED_MS: i64 = 1_704_164_645_678;
 pub struct SimulatedPlatform {
     disk: SimulatedFilesystem,
     now_ms: i64,
+    is_clock_set: bool,
     source: EntropySource,
     drawn: Vec<[u8; 16]>,
     inputs: BTreeMap<String, Vec<u8>>,
@@ -103,6 +104,7 @@ impl SimulatedPlatform {
         Self {
             disk: disk.clone(),
             now_ms: FIXED_MS,
+            is_clock_set: true,
             source: EntropySource::Seeded(Random::new(1)),
             drawn: Vec::new(),
             inputs: BTreeMap::new(),
@@ -115,6 +117,13 @@ impl SimulatedPlatform {
     #[must_use]
     pub fn at(mut self, now_ms: i64) -> Self {
         self.now_ms = now_ms;
+        self
+    }
+
+    /// Makes the platform know that its clock is behind.
+    #[must_use]
+    pub const fn with_unset_clock(mut self) -> Self {
+        self.is_clock_set = false;
         self
     }
 
@@ -239,6 +248,10 @@ impl Platform for SimulatedPlatform {
 
     fn now_ms(&self) -> i64 {
         self.now_ms
+    }
+
+    fn is_clock_set(&self) -> bool {
+        self.is_clock_set
     }
 }
 

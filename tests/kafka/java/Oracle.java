@@ -32,6 +32,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.TimeZone;
+import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.CallbackHandler;
+import javax.security.auth.callback.NameCallback;
+import javax.security.auth.callback.PasswordCallback;
+import javax.security.auth.x500.X500Principal;
 import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -52,6 +57,11 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.security.scram.ScramCredential;
+import org.apache.kafka.common.security.scram.ScramCredentialCallback;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
+import org.apache.kafka.common.security.scram.internals.ScramSaslServer;
 import org.apache.kafka.metadata.authorizer.StandardAcl;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.raft.DynamicVoters;
@@ -104,6 +114,8 @@ public final class Oracle {
             case "release": return release(request);
             case "voters": return voters(request);
             case "scram": return scram(request.get("text").asText());
+            case "scram-login": return JSON.getNodeFactory().booleanNode(Logins.succeeds(request));
+            case "x500": return JSON.getNodeFactory().textNode(new X500Principal(request.get("name").asText()).getName());
             case "acl-matches": return JSON.getNodeFactory().booleanNode(Acls.matchesAnyRequest(request));
             case "negative-node-id": return negativeNodeId(request.get("node_id").asInt());
             case "boot": return boot(request.get("config").asText());
@@ -434,6 +446,34 @@ public final class Oracle {
     }
 
     // Common
+
+    /** Runs Kafka's SCRAM client against its SCRAM server, which has one stored credential. */
+    private static final class Logins {
+        static boolean succeeds(JsonNode request) throws Exception {
+            String user = request.get("user").asText();
+            ScramMechanism mechanism = ScramMechanism.forMechanismName(request.get("mechanism").asText());
+            ScramCredential stored = new ScramCredential(bytes(request.get("salt")),
+                bytes(request.get("stored_key")), bytes(request.get("server_key")), request.get("iterations").asInt());
+            CallbackHandler ofClient = callbacks -> {
+                for (Callback callback : callbacks) {
+                    if (callback instanceof NameCallback name) name.setName(user);
+                    if (callback instanceof PasswordCallback password) password.setPassword(request.get("password").asText().toCharArray());
+                }
+            };
+            CallbackHandler ofServer = callbacks -> {
+                boolean isUser = user.equals(((NameCallback) callbacks[0]).getDefaultName());
+                ((ScramCredentialCallback) callbacks[1]).scramCredential(isUser ? stored : null);
+            };
+            ScramSaslClient client = new ScramSaslClient(mechanism, ofClient);
+            ScramSaslServer server = new ScramSaslServer(mechanism, Map.of(), ofServer);
+            byte[] challenge = new byte[0];
+            while (!server.isComplete()) {
+                challenge = server.evaluateResponse(client.evaluateChallenge(challenge));
+            }
+            client.evaluateChallenge(challenge);
+            return client.isComplete();
+        }
+    }
 
     private static byte[] bytes(JsonNode base64) {
         return Base64.getDecoder().decode(base64.asText());

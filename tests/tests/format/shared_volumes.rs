@@ -158,6 +158,14 @@ impl Setup {
         node.succeeds(&script, context.dir())
     }
 
+    /// Kafka's tool leaves root's group on what root creates. That lets in a member of this group who
+    /// may not write the volume, and so is not the node's user.
+    fn is_mistaken_for_node(&self, context: &Context, user: User) -> bool {
+        self.formatter == User::ROOT
+            && user.group == 0
+            && !user.succeeds("test -w ours", context.dir())
+    }
+
     fn assert_only_writers_read_credentials(&self, context: &Context) {
         let directory = format!("ours{}", self.below);
         let files = if self.layout.contains("kafka") {
@@ -204,7 +212,7 @@ fn generated_volumes(context: &Context) {
             if setup.works(context, "ours", node) {
                 assert!(!is_refused, "needlessly refused for {node:?}: {setup:?}");
                 shared_results += usize::from(node != setup.formatter);
-            } else {
+            } else if !setup.is_mistaken_for_node(context, node) {
                 assert!(!setup.works(context, "kafka", node), "{node:?}: {setup:?}");
             }
         }

@@ -3,7 +3,7 @@
 
 use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{CLUSTER, invocation};
-use krabka_format_tests::forms::Run;
+use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
@@ -27,8 +27,52 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             each_warning_must_be_ignored_by_its_code,
             finishes_an_interrupted_format_without_a_warning,
             warnings_are_predicted_by_check,
+            a_swallowed_flag_refuses_no_restart_but_adds_no_disk,
         ]
     )
+    .case_in(
+        &Form::THIRD_PARTY,
+        "only there does a user preopen directories",
+        "warns_about_an_absolute_path_below_the_preopened_dot",
+        warns_about_an_absolute_path_below_the_preopened_dot,
+    )
+}
+
+fn a_swallowed_flag_refuses_no_restart_but_adds_no_disk(context: &Context) {
+    let run = |version: &str, directories: &[&str]| {
+        let paths: Vec<String> = directories.iter().map(|name| context.path(name)).collect();
+        let log_dir = format!("--log-dir={}", paths.join(","));
+        context.run(&[
+            "--kafka-version",
+            version,
+            &log_dir,
+            "--node-id=1",
+            "-g",
+            "--strict",
+        ])
+    };
+    run("4.3.1", &["my disk"]).assert_code(0);
+    let formatted = context.tree();
+    run("4.3.1 --dry-run", &["my disk"]).assert_code(0);
+    run("4.3.1 --dry-run", &["my disk", "added"])
+        .assert_code(2)
+        .assert_stderr_contains("includes --dry-run");
+    context.assert_unchanged(&formatted);
+}
+
+fn warns_about_an_absolute_path_below_the_preopened_dot(context: &Context) {
+    for (path, exit) in [("/data/node", 3), ("data/node", 0)] {
+        let run = invocation(context, &format!("{KAFKA} --strict --log-dir {path}"))
+            .nothing_preopened()
+            .preopened(context.dir(), ".")
+            .run();
+        run.assert_code(exit);
+        assert_eq!(
+            run.stderr.contains("[relative-preopen]"),
+            exit != 0,
+            "{run}"
+        );
+    }
 }
 
 /// Runs a command line in an environment that names no version of krabka.

@@ -19,6 +19,7 @@ mod faults;
 mod features;
 mod ids;
 mod locks;
+mod logins;
 mod properties;
 mod queries;
 mod scram;

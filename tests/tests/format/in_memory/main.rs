@@ -13,4 +13,5 @@ mod refused;
 mod runs;
 mod second_crash;
 mod skipped_syncs;
+mod slips;
 mod swapped_steps;
