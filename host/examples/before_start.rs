@@ -1,5 +1,5 @@
 //! What a supervisor does before each start of a node: it formats new disks, and starts no node that
-//! would fail or lose records.
+//! would fail or lose records. The node is krabka, with a static quorum.
 //!
 //! ```text
 //! cargo run --example before_start -- CLUSTER_ID NODE_ID LOG_DIR...

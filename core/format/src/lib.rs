@@ -4,8 +4,7 @@
 //! The crate is `no_std` + `alloc`. It has no I/O, clock or entropy of its own: the caller passes
 //! them in, and the same inputs give the same bytes as the program `krabka-format`.
 //!
-//! This example formats a Kafka node with a SCRAM user in memory, lists its files, and checks it as
-//! a broker does:
+//! This example formats the only controller of a Kafka cluster in memory, with a SCRAM user:
 //!
 //! ```
 #![doc = include_str!("../doc/example.rs")]

@@ -1,4 +1,5 @@
-//! What a broker does at each start: it formats its new log directories, and runs the boot checks.
+//! What a krabka broker with a static quorum does at each start: it formats its new log directories,
+//! and runs the boot checks.
 //!
 //! The only dependencies are `krabka-format-formatter` and `krabka-format-native`, so the broker
 //! compiles no argument parser, YAML parser or WebAssembly runtime.

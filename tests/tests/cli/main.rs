@@ -9,9 +9,11 @@ mod config_access;
 mod examples;
 mod features;
 mod guides;
+mod init_advice;
 mod initial_controllers;
 mod json_results;
 mod readme;
+mod rust_examples;
 mod same_in_all_forms;
 mod scripts;
 mod smoke;
@@ -40,6 +42,7 @@ fn main() -> ExitCode {
         .group("scripts", &Form::THIRD_PARTY, scripts::cases)
         .group("smoke", &[], smoke::cases)
         .group("guides", &Form::THIRD_PARTY, guides::cases)
+        .group("init_advice", &[], init_advice::cases)
         .group("readme", &Form::THIRD_PARTY, readme::cases)
         .group("terminal", &Form::THIRD_PARTY, terminal::cases)
         .group("wasi", &[], wasi::cases)

@@ -1,16 +1,19 @@
 //! Tests that the README's commands, except builds, print the output that the README shows.
 
-use std::error::Error;
 use std::process::Command;
 
-use krabka_format::{NodeId, RunOptions, Settings, format};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::guide;
 use krabka_format_tests::suite::{Context, Suite};
 
 use crate::examples::blocks;
+use crate::rust_examples;
 
 const README: &str = include_str!("../../../README.md");
+
+const CONTROLLER: &str = "process.roles=controller\nnode.id=1\nlisteners=CONTROLLER://c1:9093\n\
+                          controller.listener.names=CONTROLLER\n\
+                          controller.quorum.bootstrap.servers=c1:9093\n";
 
 /// The init component exists only after its build, so the native binary gets its arguments.
 const WASMTIME: &str = r#"wasmtime() { shift 6; krabka-format "$@"; }"#;
@@ -29,7 +32,10 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             guide::run_guide(context, README, WASMTIME);
         })
         .case_in(native, "a library", "readme_has_working_rust", |context| {
-            rust_example(context.path("node")).unwrap();
+            rust_examples::with_settings(&context.path("node"), 9093).unwrap();
+            let log_dirs = format!("log.dirs={}\n", context.path("other"));
+            context.write("config", CONTROLLER.to_owned() + &log_dirs);
+            rust_examples::with_configuration(&context.path("config"));
         })
 }
 
@@ -59,18 +65,4 @@ fn readme_shows_what_make_run_does(context: &Context) {
     first.assert_code(0).assert_stderr("");
     assert_eq!(without_id(&first.stdout), without_id(output));
     context.run(&arguments).assert_code(0).assert_stderr("");
-}
-
-fn rust_example(log_dir: String) -> Result<(), Box<dyn Error>> {
-    let settings = Settings::new([log_dir], NodeId::new(1)?).with_kafka_version("4.3.1".parse()?);
-    let report = format(&settings.check()?, &RunOptions::default())?;
-    assert!(report.changed);
-
-    // Each line of the example is a line of this file.
-    let (_, rest) = README.split_once("```rust\n").unwrap();
-    let (example, _) = rest.split_once("```").unwrap();
-    for line in example.lines() {
-        assert!(include_str!("readme.rs").contains(line), "{line}");
-    }
-    Ok(())
 }

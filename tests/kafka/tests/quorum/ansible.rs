@@ -16,6 +16,7 @@ use krabka_format_tests::suite::Context;
 use krabka_format_tests::tools::report_missing;
 use krabka_format_tests::volumes::User;
 
+use crate::format_guide::free_address;
 use crate::login;
 
 const KAFKA_USER: u32 = 1000;
@@ -28,6 +29,26 @@ fn documented_task(context: &Context) -> String {
     let block = section.split("```").nth(1).expect("a code block");
     let task = block.strip_prefix("yaml\n").expect("YAML");
     task.replace("/etc/kafka", &context.path("etc"))
+}
+
+/// Returns the guide's single node with the keys for a login, on the test's own ports.
+fn documented_settings(context: &Context) -> Settings {
+    let mut settings = Settings::combined(1, context.dir());
+    let page = guide::read("format")
+        .replace("localhost:9092", &settings.client_address())
+        .replace("localhost:9093", &settings.controller_address())
+        .replace("localhost:9094", &free_address());
+    for key in settings.properties().clone().keys() {
+        settings.unset(key);
+    }
+    for heading in ["A single node", "Format with Ansible"] {
+        let lines = guide::section(&page, heading).lines().map(str::trim);
+        let pairs = lines.filter_map(|line| line.split_once('='));
+        for (key, value) in pairs.filter(|(key, _)| !key.contains(' ')) {
+            settings.set(key, value);
+        }
+    }
+    settings
 }
 
 #[track_caller]
@@ -67,9 +88,8 @@ fn the_task_formats_once_for_the_user_of_the_node() {
         &format!("chmod 755 .; install -d -o {KAFKA_USER} -g {KAFKA_USER} -m 750 home volume"),
         context.dir(),
     );
-    let mut settings = Settings::combined(1, context.dir());
+    let mut settings = documented_settings(&context);
     settings.log_directories(&[&context.path("volume/data")]);
-    login::require(&mut settings);
     settings.write();
     context.write(
         "etc/users.scram",

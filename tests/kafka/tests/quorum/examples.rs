@@ -2,11 +2,24 @@
 
 use std::process::Command;
 
+use krabka_format_formatter::memory::MemoryFilesystem;
 use krabka_format_kafka_tests::cluster::{Client, Node, Settings};
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::forms::{Form, binary};
 use krabka_format_tests::suite::Context;
 use serde_json::json;
+
+#[path = "../../../tests/cli/rust_examples.rs"]
+mod rust_examples;
+
+#[expect(dead_code, reason = "the example's `main` has a fixed port")]
+mod in_memory_example {
+    include!("../../../../core/format/doc/example.rs");
+
+    pub(super) fn run(disk: &MemoryFilesystem, port: u16) {
+        format_node(disk, port).unwrap();
+    }
+}
 
 const README: &str = include_str!("../../../../README.md");
 const CLUSTER_ID: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
@@ -109,6 +122,33 @@ fn assert_bootstraps(example: &str, release: Release) {
 fn each_example_for_an_initial_controller_bootstraps_a_cluster() {
     for example in all_examples().iter().filter(|example| !joins(example)) {
         assert_bootstraps(example, Release::V4_3_1);
+    }
+}
+
+#[test]
+fn each_rust_example_bootstraps_a_cluster() {
+    let examples: [fn(&Context, &Settings, u16); 3] = [
+        |context, _, port| rust_examples::with_settings(&context.path("node"), port).unwrap(),
+        |_, settings, _| rust_examples::with_configuration(settings.write().to_str().unwrap()),
+        |context, _, port| {
+            let disk = MemoryFilesystem::new();
+            in_memory_example::run(&disk, port);
+            for file in disk.files() {
+                context.write(&file.path.replacen("/data", "node", 1), file.bytes.unwrap());
+            }
+        },
+    ];
+    for example in examples {
+        let context = Context::new(Form::Native);
+        let settings = stock_settings(&context);
+        let address = settings.controller_address();
+        let (_, port) = address.rsplit_once(':').unwrap();
+        example(&context, &settings, port.parse().unwrap());
+        let _node = Node::start(Release::V4_3_1, &settings).ready_with_retries();
+        assert_serves(
+            &mut Client::start(Release::V4_3_1, context.dir()),
+            &settings,
+        );
     }
 }
 

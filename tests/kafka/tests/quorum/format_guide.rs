@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 
 const RELEASE: Release = Release::V4_3_1;
 
-fn free_address() -> String {
+pub(super) fn free_address() -> String {
     format!("127.0.0.1:{}", ports::free())
 }
 
