@@ -39,8 +39,17 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     let suite = cases.into_iter().fold(suite, |suite, (name, case)| {
         suite.case_requiring(&root, &forms, reason, name, case)
     });
-    let reason = "the rows run the native binary";
-    suite.case_requiring(&root, &[Form::Native], reason, "each_row_passes", rows)
+    let native = &[Form::Native];
+    let name = "a_restore_shares_its_log_only_with_writers";
+    suite
+        .case_requiring(
+            &root,
+            native,
+            "the rows name the binary",
+            "each_row_passes",
+            rows,
+        )
+        .case_requiring(&root, native, "only this form restores", name, restore)
 }
 
 fn rows(context: &Context) {
@@ -244,6 +253,30 @@ fn specified_modes(context: &Context) {
         let is_noted = has_code(&output, "credentials-exposed");
         assert_eq!(is_noted, mode == 0o644, "{volume}: {output:?}");
     }
+}
+
+/// The metadata log and the kit have credentials, so a umask for groups must not open them.
+fn restore(context: &Context) {
+    install_program(context.dir());
+    golden::unpack("restores/stale-restart-4.1.1.tar.gz", context.dir());
+    let script = "umask 002; krabka-format restore collect kit n3; krabka-format restore plan kit
+        install -d -o 1001 -g 1000 -m 755 private; install -d -o 1001 -g 1000 -m 2775 shared
+        krabka-format --codes restore apply kit --node-id 1 private
+        krabka-format --codes restore apply kit --node-id 2 shared";
+    let output = User::ROOT.run(script, context.dir());
+    assert!(
+        output.status.success() && has_code(&output, "new-owner"),
+        "{output:?}"
+    );
+    let member = User::alone(1000);
+    for (log_directory, may_use) in [("private", false), ("shared", true)] {
+        let segment = format!("{log_directory}/__cluster_metadata-0/00000000000000000000.log");
+        for access in ["-r", "-w"] {
+            let is_allowed = member.succeeds(&format!("test {access} {segment}"), context.dir());
+            assert_eq!(is_allowed, may_use, "{access} {segment}");
+        }
+    }
+    assert!(!User::ARBITRARY.succeeds("test -x kit", context.dir()));
 }
 
 /// A rootless container maps the overflow id, so a `chown` to that id succeeds. Its user could not

@@ -3,6 +3,7 @@
 
 use krabka_format_command::render::Screen;
 use krabka_format_disks::restore::Answer;
+use krabka_format_formatter::Code;
 use krabka_format_formatter::format::Failure;
 use krabka_format_formatter::shown::Shown;
 
@@ -30,6 +31,11 @@ pub(crate) fn restore_result(answer: &Answer, layout: RestoreLayout) -> Vec<Line
     };
     let mut lines: Vec<Line> = answer.summary.iter().map(paragraph).collect();
     for note in answer.shown_notes() {
+        // What root says about owners goes to standard error, as in a format.
+        if note.warning || note.code == Code::NewOwner {
+            lines.push(super::remark(note));
+            continue;
+        }
         let line = Line::stdout_note(note.code, &Shown(&note.message).to_string());
         lines.push(wrapped_message(line, "note: ".len(), layout));
     }
