@@ -13,8 +13,9 @@ use crate::OWN_FORMS;
 
 /// The calls that get no injected error. Most of them are about files. The module `fail` tests
 /// those that open, lock, change or sync something. Three other calls can't fail in a way that
-/// matters: `brk`, `exit_group` and `futex`.
-const SKIPPED_CALLS: [&str; 21] = [
+/// matters: `brk`, `exit_group` and `futex`. `getegid` and `geteuid` cannot fail at all, so an injected
+/// error would only be another id.
+const SKIPPED_CALLS: [&str; 23] = [
     "brk",
     "close",
     "exit_group",
@@ -23,6 +24,8 @@ const SKIPPED_CALLS: [&str; 21] = [
     "fsync",
     "futex",
     "getdents64",
+    "getegid",
+    "geteuid",
     "mkdirat",
     "newfstatat",
     "openat",
