@@ -50,6 +50,9 @@ fn each_row_has_its_expected_result() {
 fn expected_of_slip(name: &str) -> (i64, &'static str) {
     match name {
         "version-swallows-dry-run" => (2, "includes --dry-run"),
+        "log-dir-swallows-short-flag" => (3, "--log-dir includes --cluster-id"),
+        "cluster-id-swallows-abbreviation" => (1, "includes --ignore-formatted"),
+        "credential-swallows-bracket" => (3, "--add-scram includes --log-dir"),
         "version-list" => (2, "it must be a version"),
         "cluster-id-swallows-credential" => (1, "Warning: the value of --cluster-id includes"),
         "log-dir-swallows-flag" => (3, "Warning: the value of --log-dir includes --dry-run"),

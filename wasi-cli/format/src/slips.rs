@@ -34,6 +34,8 @@ pub struct KnownFlag {
     pub short: Option<char>,
     /// False for a switch.
     pub takes_value: bool,
+    /// Whether the parser accepts a prefix of the long name.
+    pub may_be_abbreviated: bool,
 }
 
 /// The flags of one command.
@@ -57,45 +59,56 @@ impl KnownFlags {
                 long: format!("--{}", flag.get_long()?),
                 short: flag.get_short(),
                 takes_value: flag.get_action().takes_values(),
+                may_be_abbreviated: false,
             })
         });
         Self(flags.collect())
     }
 
-    /// Finds the flag that a word names: `--name`, `--name=…`, or the first of some short flags.
+    /// Finds the flag that the parser would read if the word were an argument of its own.
     fn named_by(&self, word: &str) -> Option<&KnownFlag> {
-        let name = word.split('=').next()?;
-        let short = |letter: char| self.0.iter().find(|flag| flag.short == Some(letter));
-        let mut letters = name.strip_prefix('-')?.chars();
-        if letters.clone().all(|letter| short(letter).is_some()) {
-            return short(letters.next()?);
+        if word.starts_with("--") {
+            self.long_flag(word.split('=').next()?)
+        } else {
+            self.first_short_flag(word.strip_prefix('-')?)
         }
-        self.0.iter().find(|flag| flag.long == name)
+    }
+
+    fn long_flag(&self, name: &str) -> Option<&KnownFlag> {
+        let is_abbreviated = |flag: &&KnownFlag| {
+            flag.may_be_abbreviated && name != "--" && flag.long.starts_with(name)
+        };
+        let exact = self.0.iter().find(|flag| flag.long == name);
+        exact.or_else(|| self.0.iter().find(is_abbreviated))
+    }
+
+    /// Reads switches, of which the last may instead be a flag with its value, as in `-gr4.3`.
+    fn first_short_flag(&self, letters: &str) -> Option<&KnownFlag> {
+        let short = |letter: char| self.0.iter().find(|flag| flag.short == Some(letter));
+        // In a path, `-temp` is a word, and not `-t emp`.
+        let is_plain_word = letters.bytes().all(|byte| byte.is_ascii_lowercase());
+        for letter in letters.chars().take_while(|letter| *letter != '=') {
+            if short(letter)?.takes_value && !is_plain_word {
+                break;
+            }
+        }
+        short(letters.chars().next()?)
     }
 
     /// Finds a flag that follows white space in `text`. The password of a complete credential may
     /// be any passphrase.
     fn swallowed_by(&self, text: &str) -> Option<&KnownFlag> {
-        let after_credential = text
-            .split_once(']')
-            .filter(|(first, _)| is_credential(first));
-        let first_word = text.split(char::is_whitespace).next().unwrap_or_default();
-        let text = match after_credential {
-            Some((_, rest)) if first_word.contains("=[") => rest,
-            _ => text,
-        };
+        let text = after_credential(text).unwrap_or(text);
         let mut words = text.split(char::is_whitespace).skip(1);
         words.find_map(|word| self.named_by(word))
     }
 
     /// Checks the value of the flag with this long name.
     pub fn check_value(&self, flag: &str, value: &str) -> Option<Swallowed> {
-        // The grammar of a credential refuses whatever follows it, and knows its quotes.
-        if flag == "--add-scram" && value.trim_end().ends_with(']') {
-            return None;
-        }
         let text = joined_message(&format!("the value of {flag}"), self.swallowed_by(value)?);
-        Some(if FREE_TEXT_FLAGS.contains(&flag) {
+        // Kafka reads a password up to the last bracket.
+        let is_password = flag == "--add-scram" && value.trim_end().ends_with(']');
+        Some(if is_password || FREE_TEXT_FLAGS.contains(&flag) {
             Swallowed::Warning(joined_argument(&format!("{text}.")))
         } else {
             Swallowed::Error(text)
@@ -154,6 +167,31 @@ impl KnownFlags {
     }
 }
 
+/// Returns what follows a credential at the start of `text`. The credential ends at the first
+/// bracket that ends a word, outside a quoted value.
+fn after_credential(text: &str) -> Option<&str> {
+    if !is_credential(text) || !text.split_whitespace().next()?.contains("=[") {
+        return None;
+    }
+    let mut characters = text.trim_end().chars();
+    let mut is_quoted = false;
+    let mut is_value_start = false;
+    loop {
+        let character = characters.next()?;
+        let rest = characters.as_str();
+        match character {
+            ']' if rest.is_empty() => return Some(rest),
+            ']' if !is_quoted && rest.starts_with(char::is_whitespace) => return Some(rest),
+            '"' => is_quoted = !is_quoted && is_value_start,
+            '\\' if is_quoted && rest.starts_with(['"', '\\']) => {
+                characters.next();
+            }
+            _ => {}
+        }
+        is_value_start = character == '=' || is_value_start && character.is_whitespace();
+    }
+}
+
 fn joined_message(subject: &str, swallowed: &KnownFlag) -> String {
     format!(
         "{subject} includes {}, so that flag has no effect. Pass it as a separate argument: in a \
@@ -179,7 +217,7 @@ mod tests {
 
     #[test]
     fn a_flag_after_white_space_is_swallowed() {
-        for value in ["d --dry-run", "d\n--node-id=1", "d\t-g", "a b -sg c"] {
+        for value in ["d --dry-run", "d\n--node-id=1", "d\t-g", "a b -sg c", "d -tId7", "d -gt=x"] {
             let checked = flags().check_value("--log-dir", value);
             assert!(matches!(checked, Some(Swallowed::Warning(_))), "{value}");
             let checked = flags().check_value("--release-version", value);
@@ -200,8 +238,26 @@ mod tests {
         ] {
             assert!(flags().check_value("--log-dir", value).is_none(), "{value}");
         }
-        let credential = "SCRAM-SHA-256=[name=a,password=be --strict or -g]";
-        assert!(flags().check_value("--add-scram", credential).is_none());
-        assert_eq!(flags().describe_joined(credential), None);
+        for password in [
+            "be --strict or -g",
+            "a]b --strict c",
+            r#""a] --strict b""#,
+            r#" "a\"] -g b""#,
+        ] {
+            let credential = format!("SCRAM-SHA-256=[name=a,password={password}]");
+            assert!(flags().check_value("--add-scram", &credential).is_none());
+            assert_eq!(flags().describe_joined(&credential), None);
+        }
+    }
+
+    #[test]
+    fn a_flag_after_a_credential_is_swallowed() {
+        for password in ["x", "a b", "a]b", r#"a"b"#, r#""a] b=""#] {
+            let joined = format!("SCRAM-SHA-256=[name=a,password={password}] --log-dir=/d");
+            let checked = flags().check_value("--add-scram", &joined);
+            assert!(matches!(checked, Some(Swallowed::Error(_))), "{password}");
+            let checked = flags().check_value("--add-scram", &format!("{joined}[1]"));
+            assert!(matches!(checked, Some(Swallowed::Warning(_))), "{password}");
+        }
     }
 }

@@ -137,6 +137,7 @@ impl Command {
                 long: long.into(),
                 short: short.chars().nth(1),
                 takes_value: !value.is_empty(),
+                may_be_abbreviated: flag.may_be_abbreviated(),
             }
         });
         KnownFlags(known.collect())
@@ -204,6 +205,12 @@ impl Command {
 }
 
 impl Flag {
+    /// Only flags with a short form can be abbreviated. That includes all of Kafka's flags, so the
+    /// added ones do not make its abbreviations ambiguous.
+    fn may_be_abbreviated(self) -> bool {
+        !self.names().short.is_empty()
+    }
+
     pub(crate) const fn names(self) -> FlagNames {
         let (long, short, value) = match self {
             Self::Help => ("--help", "-h", ""),

@@ -252,10 +252,8 @@ impl Parser<'_> {
             return self.add_flag(flag, value);
         }
         if word.starts_with("--") {
-            // Only flags with a short form can be abbreviated. That includes all of Kafka's flags,
-            // so the added ones do not make its abbreviations ambiguous.
             let is_match =
-                |flag: &Flag| flag.names().long.starts_with(name) && !flag.names().short.is_empty();
+                |flag: &Flag| flag.names().long.starts_with(name) && flag.may_be_abbreviated();
             let candidates: Vec<Flag> = flags().filter(is_match).collect();
             return match candidates[..] {
                 [] => Err(self.unrecognized(word)),

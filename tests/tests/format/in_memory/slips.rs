@@ -128,21 +128,28 @@ fn meaning(words: &[String]) -> Option<Meaning> {
     })
 }
 
-/// Writes some values with their flags, as `--flag=value`.
+/// Spells some flags in another way: short, abbreviated, or in one argument with their value.
 fn respell(words: &[String], random: &mut Random) -> Vec<String> {
+    let is_drop_in = words[0] == "kafka-storage";
     let mut spelled: Vec<String> = Vec::new();
+    let mut follows_flag = false;
     for word in words {
-        match spelled.last_mut() {
-            Some(flag)
-                if flag.starts_with("--")
-                    && !flag.contains('=')
-                    && !word.starts_with('-')
-                    && random.below(2) == 0 =>
-            {
-                *flag = format!("{flag}={word}");
+        let is_flag = word.starts_with('-');
+        match word.as_str() {
+            _ if random.below(2) == 0 => spelled.push(word.clone()),
+            "--cluster-id" => spelled.push("-t".into()),
+            "--ignore-formatted" if is_drop_in => spelled.push("--ignore-form".into()),
+            "--standalone" if is_drop_in => spelled.push("--stand".into()),
+            value if follows_flag && !is_flag => {
+                let flag = spelled.last_mut().unwrap();
+                if flag.starts_with("--") {
+                    flag.push('=');
+                }
+                flag.push_str(value);
             }
             _ => spelled.push(word.clone()),
         }
+        follows_flag = is_flag && !word.contains('=');
     }
     spelled
 }

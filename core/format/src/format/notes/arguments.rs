@@ -41,11 +41,11 @@ declare_notes! {
     #[note(Warning, JoinedArgument)]
     pub fn joined_argument(problem: &str) = "{problem}";
 
-    /// `--release-version` has more than one version, of which only the first counts.
+    /// `--release-version` has text after its version, such as a second version.
     #[note(Warning, ListAsOneValue)]
     fn several_releases(text: Refused<'_>) =
-        "--release-version '{text}' is more than one version, and only the first counts. Pass the \
-         lowest version that the nodes run.";
+        "--release-version '{text}' has text after its version, which has no effect. Pass only \
+         the lowest version that the nodes run.";
 
     /// The version is one of Confluent Server.
     #[note(Note, UnknownProduct)]
