@@ -217,7 +217,14 @@ mod tests {
 
     #[test]
     fn a_flag_after_white_space_is_swallowed() {
-        for value in ["d --dry-run", "d\n--node-id=1", "d\t-g", "a b -sg c", "d -tId7", "d -gt=x"] {
+        for value in [
+            "d --dry-run",
+            "d\n--node-id=1",
+            "d\t-g",
+            "a b -sg c",
+            "d -tId7",
+            "d -gt=x",
+        ] {
             let checked = flags().check_value("--log-dir", value);
             assert!(matches!(checked, Some(Swallowed::Warning(_))), "{value}");
             let checked = flags().check_value("--release-version", value);

@@ -18,7 +18,9 @@
 //! | `found_files`, `owner` | the files with records, and whose they are |
 //! | `nested` | a log directory below the given one |
 //! | `comparison`, `whole_directory`, `segments`, `recovery` | whether the records come back, and how |
-//! | `findings` | the findings, and what they replace |
+//! | `findings` | which repair is offered, and which remedies of other rules it replaces |
+//! | `plain_repairs` | the entries that the offered repairs change |
+//! | `unmatched` | entries that belong to no log of the node, or were not read |
 //! | `aside` | the folders into which repairs move entries |
 //! | `copies` | which of two directories of a log is current |
 //! | `guard` | the check that every remedy passes |
@@ -44,10 +46,12 @@ mod losses;
 mod nested;
 mod old_records;
 mod owner;
+mod plain_repairs;
 pub(crate) mod problems;
 mod recovery;
 pub(crate) mod remedies;
 mod segments;
+mod unmatched;
 mod whole_directory;
 
 use alloc::collections::BTreeSet;
@@ -67,6 +71,7 @@ use crate::startup::misplaced_records::remedies::Obstacle;
 use findings::FindingsBuilder;
 use found_files::{FoundFile, FoundFiles};
 use logs::{LiveLogs, METADATA};
+use unmatched::Unmatched;
 
 pub(super) use copies::{compare_recency, has_all_records};
 pub(crate) use guard::Guarded;
@@ -141,14 +146,12 @@ pub(crate) fn check(
     findings: Vec<Finding>,
 ) -> Vec<Guarded> {
     let logs = &LiveLogs::new(startup, search, &findings);
-    let mut builder = FindingsBuilder::new(logs, findings);
     roots.add_by_name(logs);
     let mut tree = Tree::default();
     for root in &roots.0 {
         search.add_subtree(&mut tree, root);
     }
-    check_tree(logs, &tree, &mut builder);
-    let mut findings = builder.finish();
+    let mut findings = check_tree(logs, &tree, findings);
     aside::check_folders(logs, &mut findings);
     // Reset the read budget. Otherwise a large stray directory could leave the guard unable to
     // approve the move of a small file.
@@ -156,7 +159,14 @@ pub(crate) fn check(
     guard::check_all(logs, findings)
 }
 
-fn check_tree<'a>(logs: &LiveLogs<'a>, tree: &Tree, builder: &mut FindingsBuilder<'a, '_>) {
+/// Returns `other_findings`, merged with the findings about the searched entries.
+fn check_tree(logs: &LiveLogs<'_>, tree: &Tree, other_findings: Vec<Finding>) -> Vec<Finding> {
+    let uncertain_consequence = findings::uncertain_consequence(&other_findings);
+    let mut builder = FindingsBuilder::new(logs, uncertain_consequence);
+    let unmatched = Unmatched {
+        logs,
+        uncertain_consequence,
+    };
     let mut found = FoundFiles::default();
     let mut log_directories = Vec::new();
     for directory in &tree.directories {
@@ -177,7 +187,7 @@ fn check_tree<'a>(logs: &LiveLogs<'a>, tree: &Tree, builder: &mut FindingsBuilde
             // A dedicated metadata log directory may have the node's other ones in it.
             log_directories.push(target.clone());
         } else if let Some(owner) = nested::other_node(logs, directory) {
-            builder.add_other_node(target, &owner);
+            builder.extend(unmatched.other_node(target, &owner));
             log_directories.push(target.clone());
         } else if nested::is_real_log_directory(logs, directory) {
             builder.add_nested_directory(target);
@@ -211,8 +221,9 @@ fn check_tree<'a>(logs: &LiveLogs<'a>, tree: &Tree, builder: &mut FindingsBuilde
             }
         }
     }
-    builder.add_unowned(&found.unowned);
+    builder.extend(unmatched.unowned(&found.unowned, &other_findings));
     for unread in tree.unread.iter().chain(&found.unreadable.unread) {
-        builder.add_unread(unread);
+        builder.extend(unmatched.unread(unread));
     }
+    builder.finish(other_findings)
 }
