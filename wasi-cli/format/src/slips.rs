@@ -151,8 +151,9 @@ impl KnownFlags {
         let is_dash = |character: char| character == '-' || is_typographic_dash(character);
         let typed = argument.split('=').next()?;
         let name = typed.trim_start_matches(is_dash);
-        let mut flags = self.0.iter().map(|flag| flag.long.as_str());
-        let flag = flags.find(|flag| flag.strip_prefix("--") == Some(name))?;
+        // `-st` is two short flags, although it begins like `--standalone`.
+        let flag = self.long_flag(&format!("--{name}"));
+        let flag = &flag.filter(|_| name.len() > 2)?.long;
         match typed
             .chars()
             .find(|character| is_typographic_dash(*character))

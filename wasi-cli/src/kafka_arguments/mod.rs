@@ -324,9 +324,11 @@ impl Arguments {
         let mut slips: Vec<Swallowed> = swallowed.collect();
         // `-strict` is `-s -t rict`. Kafka's tool reads `-standalone` so too, which does no harm if
         // the real cluster id follows.
-        let has_cluster_id = self.get(Flag::ClusterId) != Some("andalone");
+        let is_harmless = |word: &str| {
+            "-standalone".starts_with(word) && self.get(Flag::ClusterId) != word.strip_prefix("-st")
+        };
         let words = self.single_dash_words.iter();
-        let harmful = words.filter(|word| word.as_str() != "-standalone" || !has_cluster_id);
+        let harmful = words.filter(|word| !is_harmless(word));
         slips.extend(harmful.filter_map(|word| flags.describe_dashes(word).map(Swallowed::Error)));
         slips
     }
