@@ -349,7 +349,7 @@ pub(super) const DOCTOR_FINDINGS: Section = Section {
         ExplainedCodes {
             codes: &[Code::PartitionMissing, Code::DiskMissing],
             meaning: "A replica, or its whole log directory, is missing.",
-            help: "Check the mounts. If the data is permanently lost, [keep the node \
+            help: "Check the mounts and `log.dirs`. If the data is permanently lost, [keep the node \
                    down](../guide/restore.md#a-lost-or-damaged-disk) until other brokers lead its \
                    partitions.",
         },

@@ -9,12 +9,13 @@
 //! | `partition`, `segment`, `indexes`, `transactions` | the files of a partition |
 //! | `walk` | steps through a segment as Kafka does |
 //! | `loaded_log`, `records` | the metadata log, loaded as Kafka would load it |
-//! | `history`, `topic_history`, `required_versions` | facts collected during that load |
+//! | `history`, `topic_history`, `directory_history`, `required_versions` | facts collected during that load |
 //! | `replicas` | the comparison of several nodes' metadata logs |
 //! | `summary`, `holdings`, `assignments`, `survivor` | values that are sent to other machines |
 //! | `search` | records in files of any name |
 
 mod assignments;
+mod directory_history;
 mod disk;
 mod folder;
 mod history;
@@ -38,6 +39,7 @@ mod transactions;
 mod walk;
 
 pub(crate) use assignments::{Assignments, ReplicaLists};
+pub(crate) use directory_history::ReplicaId;
 pub(crate) use disk::{CheckpointedOffsets, Disk, InvalidCheckpoint, ShutdownMark};
 pub(crate) use folder::{AccessProblems, NodeFiles};
 pub use folder::{OpenLinked, node_user};

@@ -14,6 +14,7 @@ use krabka_format_formatter::records::kafka::message::Reader;
 use krabka_format_formatter::records::kafka::schema::Frame;
 use krabka_format_formatter::records::{ControlRecord, crc32c_append};
 
+use super::directory_history::DirectoryHistory;
 use super::folder::Folder;
 use super::history::{History, LogEnd};
 use super::required_versions::{RequiredLevel, RequiredVersions};
@@ -153,6 +154,7 @@ pub(crate) struct LogReplay {
     /// The first file with a record from a newer Kafka version. Its other records were read.
     pub(crate) newer_file: Option<UnknownFile>,
     pub(crate) topics: TopicHistory,
+    pub(crate) directories: DirectoryHistory,
     pub(crate) history: History,
     pub(crate) required_versions: RequiredVersions,
     /// The offset after the last batch that Kafka keeps.
@@ -447,6 +449,13 @@ impl Sink for LogReplay {
             && let (Some(name), Some(id)) = (topic.get::<String>("name"), topic.get("topicId"))
         {
             self.topics.create(name, *id);
+        }
+        if matches_schema
+            && self.segment_base.is_some()
+            && let (Some(api_key), Some(value)) = (api_key, record.value)
+        {
+            let image = self.replay.image().ok().filter(|_| is_loaded);
+            self.directories.add(api_key, value, image);
         }
         self.replay.add(batch, record, is_readable);
         while let Some(rejected) = self.replay.rejected.pop_front() {

@@ -102,8 +102,8 @@ pub(crate) fn drop_future(future: Target) -> Remedy {
 
 pub(crate) fn pass_all_disks() -> Remedy {
     Remedy::new(
-        "Pass all log directories of the node to doctor. If a disk is not mounted, mount it \
-         before starting the node.",
+        "Pass all log directories of the node to doctor. Before starting the node, mount that \
+         disk, and check that log.dirs lists it.",
     )
 }
 

@@ -11,6 +11,7 @@ use krabka_format_formatter::diagnostics::{Finding, placement};
 use krabka_format_formatter::log_directories::State;
 use krabka_format_formatter::partition_name::PartitionState;
 
+use super::dropped_disks::DroppedDisks;
 use super::files::{self, LogFolder};
 use super::leader_epochs::LeaderEpochs;
 use super::replica_inventory::{self, ReplicaInventory};
@@ -32,6 +33,7 @@ pub(crate) struct KafkaChecker<'a> {
     inventory: ReplicaInventory<'a>,
     start_offsets: StartOffsets<'a>,
     leader_epochs: LeaderEpochs<'a>,
+    dropped_disks: DroppedDisks,
     /// True if the node may wait for a controller forever. It loads no partition until it has
     /// registered.
     may_never_register: bool,
@@ -68,6 +70,7 @@ impl<'a> KafkaChecker<'a> {
             inventory: ReplicaInventory::new(startup, search),
             start_offsets: StartOffsets::new(startup),
             leader_epochs: LeaderEpochs::default(),
+            dropped_disks: DroppedDisks::default(),
             may_never_register,
             deferred: Vec::new(),
         }
@@ -194,6 +197,8 @@ impl<'a> KafkaChecker<'a> {
         if is_live {
             self.start_offsets
                 .add(startup, directory, &folder, facts.end());
+            self.dropped_disks
+                .add(startup, directory, &folder, facts.end());
             findings.extend(self.inventory.check_hard_link(&folder, facts));
         }
         // A broker also loads the logs that it does not serve, so their fatal errors count too.
@@ -250,6 +255,7 @@ impl<'a> KafkaChecker<'a> {
         }
         cleaner::check(startup)
             .into_iter()
+            .chain(self.dropped_disks.findings(startup))
             .chain(stale_disks::check(startup))
             .chain(self.leader_epochs.findings(startup))
             .chain(self.start_offsets.findings(startup))
@@ -261,7 +267,13 @@ impl<'a> KafkaChecker<'a> {
     /// Checks `meta.properties`. Kafka reads these files first, but their remedies need the
     /// partitions.
     pub(crate) fn check_identity(&self) -> Vec<Finding> {
-        directory_identity::check(self.startup, &self.inventory.assigned)
+        let mut findings = directory_identity::check(self.startup, &self.inventory.assigned);
+        // Recreated partitions may still be assigned to the dropped disk. The advice for a changed
+        // id, to start twice or to take that id, would put them into service.
+        if !self.dropped_disks.findings(self.startup).is_empty() {
+            findings.retain(|finding| finding.code() != Code::DirectoryIdChanged);
+        }
+        findings
     }
 
     /// Adjusts a finding in an offline log directory, which cannot stop the node until the

@@ -13,6 +13,7 @@ pub(crate) mod cleaner;
 pub(crate) mod controller;
 pub(crate) mod directories;
 pub(crate) mod directory_identity;
+mod dropped_disks;
 mod emptied_metadata;
 pub(crate) mod files;
 pub(crate) mod gaps;

@@ -19,7 +19,7 @@ use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::records::{VoterEndpoint, VoterRecord};
 use serde::Serialize;
 
-pub(crate) use partition::{Partition, PartitionList, SinceElection};
+pub(crate) use partition::{Partition, PartitionList, PartitionUpdate, SinceElection};
 pub(crate) use replay::Replay;
 pub(crate) use topics::{Topic, Topics};
 

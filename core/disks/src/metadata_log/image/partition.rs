@@ -80,10 +80,10 @@ impl Partition {
 }
 
 /// A decoded `PartitionRecord` or `PartitionChangeRecord`. `None` leaves a field unchanged.
-pub(super) struct PartitionUpdate<'a> {
-    pub(super) index: i32,
-    pub(super) topic: Uuid,
-    pub(super) leader: Option<i32>,
+pub(crate) struct PartitionUpdate<'a> {
+    pub(crate) index: i32,
+    pub(crate) topic: Uuid,
+    pub(crate) leader: Option<i32>,
     /// The leader epoch and the partition epoch. `None` in a `PartitionChangeRecord`.
     pub(super) epochs: Option<(i32, i32)>,
     pub(super) is_recovering: Option<bool>,
@@ -93,7 +93,7 @@ pub(super) struct PartitionUpdate<'a> {
 
 impl<'a> PartitionUpdate<'a> {
     /// Decodes a record that the caller has already validated against its schema.
-    pub(super) fn read(
+    pub(crate) fn read(
         fields: &'a [u8],
         version: i16,
         is_change: bool,
@@ -150,6 +150,21 @@ impl<'a> PartitionUpdate<'a> {
             }
         }
         Ok(update)
+    }
+
+    /// Lists the new ISR, if the record sets it.
+    pub(crate) fn isr(&self) -> impl Iterator<Item = i32> {
+        let [_, isr, ..] = self.lists;
+        let ids = isr.unwrap_or_default().as_chunks().0;
+        ids.iter().map(|id| i32::from_be_bytes(*id))
+    }
+
+    /// Lists the directories of all replicas, if the record moves a replica within its broker.
+    pub(crate) fn reported_directories(&self) -> impl Iterator<Item = Uuid> {
+        let [replicas, _, directories, ..] = self.lists;
+        let moved = directories.filter(|_| replicas.is_none());
+        let ids = moved.unwrap_or_default().as_chunks().0;
+        ids.iter().map(|id| Uuid::from_bytes(*id))
     }
 
     fn read_list(

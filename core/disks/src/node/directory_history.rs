@@ -1,0 +1,150 @@
+//! Tracks the log directories that brokers have registered without, and the replicas that were on
+//! them.
+//!
+//! A broker that starts without a directory recreates its replicas on the others, and reports their
+//! new places. The metadata image then looks as if the directory had been drained. Only the order of
+//! the records differs: a drained replica moves while it is in service, and a *displaced* one before
+//! it is back in service, because the controller elects no replica on an unregistered directory
+//! (`ReplicationControlManager.LeaderAcceptor`).
+//!
+//! The rule needs no image, so it also holds for segments that a snapshot covers.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::vec::Vec;
+
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::records::kafka::message::Reader;
+use krabka_format_formatter::records::kafka::schema::{Frame, decode_metadata};
+
+use crate::metadata_log::image::{ClusterImage, PartitionUpdate, key};
+
+/// One broker's replica of a partition.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct ReplicaId {
+    pub(crate) topic: Uuid,
+    pub(crate) partition: i32,
+    pub(crate) broker: i32,
+}
+
+/// The directories that one broker has dropped.
+#[derive(Debug, Default)]
+pub(crate) struct DroppedDirectories {
+    /// Each directory, with the epoch of the latest registration that dropped it.
+    pub(crate) broker_epochs: BTreeMap<Uuid, i64>,
+    /// The replicas that have been leader or in the ISR since the latest drop.
+    back_in_service: BTreeSet<ReplicaId>,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct DirectoryHistory {
+    /// The directories of each broker's latest registration.
+    registered: BTreeMap<i32, Vec<Uuid>>,
+    /// The broker of each directory.
+    owners: BTreeMap<Uuid, i32>,
+    dropped: BTreeMap<i32, DroppedDirectories>,
+    /// The displaced replicas, with the number of leader changes since.
+    displaced: BTreeMap<ReplicaId, i32>,
+}
+
+impl DirectoryHistory {
+    pub(crate) fn dropped_by(&self, broker: i32) -> Option<&DroppedDirectories> {
+        self.dropped.get(&broker)
+    }
+
+    /// Returns by how much the leader epoch has risen since a replica was displaced, if it was.
+    pub(crate) fn epochs_since_displacement(&self, replica: ReplicaId) -> Option<i32> {
+        self.displaced.get(&replica).copied()
+    }
+
+    /// Adds a well-formed record of a segment. `image` is the state before the record, unless a
+    /// snapshot covers the record.
+    pub(super) fn add(&mut self, api_key: i16, value: &[u8], image: Option<&ClusterImage>) {
+        match api_key {
+            key::REGISTER_BROKER | key::BROKER_REGISTRATION_CHANGE => {
+                self.add_registration(api_key, value, image);
+            }
+            // Most logs have no drop, and then these many records cost nothing.
+            key::PARTITION | key::PARTITION_CHANGE if !self.dropped.is_empty() => {
+                let mut reader = Reader::new(value);
+                let is_change = api_key == key::PARTITION_CHANGE;
+                if let Ok(frame) = Frame::read(&mut reader)
+                    && let Ok(update) =
+                        PartitionUpdate::read(reader.rest(), frame.version, is_change)
+                {
+                    self.add_update(&update);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Returns `None` for a record that lacks a field, which the replay reports.
+    fn add_registration(
+        &mut self,
+        api_key: i16,
+        value: &[u8],
+        image: Option<&ClusterImage>,
+    ) -> Option<()> {
+        let mut message = decode_metadata(Some(value)).ok()?;
+        let fields = message.body_mut();
+        let broker: i32 = fields.int("brokerId").ok()?;
+        // The earlier registration may be only in the snapshot. A change record removes a failed
+        // directory from the image, so the list is saved first.
+        if let Some(earlier) = image.and_then(|image| image.metadata.brokers.get(&broker)) {
+            let saved = self.registered.entry(broker);
+            saved.or_insert_with(|| earlier.directories.clone());
+        }
+        let directories: Vec<Uuid> = fields.each("logDirs", Ok).ok()?;
+        // Before metadata.version 3.7-IV2, a registration lists no directories.
+        if api_key == key::REGISTER_BROKER && !directories.is_empty() {
+            self.register(broker, fields.int("brokerEpoch").ok()?, &directories);
+        }
+        Some(())
+    }
+
+    fn register(&mut self, broker: i32, epoch: i64, directories: &[Uuid]) {
+        self.owners
+            .extend(directories.iter().map(|id| (*id, broker)));
+        let current: BTreeSet<&Uuid> = directories.iter().collect();
+        let earlier = self.registered.insert(broker, directories.into());
+        for id in earlier
+            .into_iter()
+            .flatten()
+            .filter(|id| !current.contains(id))
+        {
+            let dropped = self.dropped.entry(broker).or_default();
+            dropped.broker_epochs.insert(id, epoch);
+            dropped.back_in_service.clear();
+        }
+    }
+
+    fn add_update(&mut self, update: &PartitionUpdate<'_>) {
+        let replica_on = |broker| ReplicaId {
+            topic: update.topic,
+            partition: update.index,
+            broker,
+        };
+        if update.leader.is_some() {
+            let replicas = replica_on(i32::MIN)..=replica_on(i32::MAX);
+            for (_, epochs) in self.displaced.range_mut(replicas) {
+                *epochs = epochs.saturating_add(1);
+            }
+        }
+        for broker in update.isr().chain(update.leader) {
+            if let Some(dropped) = self.dropped.get_mut(&broker) {
+                dropped.back_in_service.insert(replica_on(broker));
+            }
+        }
+        for directory in update.reported_directories() {
+            let Some(replica) = self.owners.get(&directory).copied().map(replica_on) else {
+                continue;
+            };
+            match self.dropped.get(&replica.broker) {
+                Some(dropped) if !dropped.back_in_service.contains(&replica) => {
+                    self.displaced.insert(replica, 0);
+                }
+                Some(_) | None => _ = self.displaced.remove(&replica),
+            }
+        }
+    }
+}

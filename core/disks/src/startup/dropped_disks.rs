@@ -1,0 +1,165 @@
+//! Detects a node that has been started without one of its log directories.
+//!
+//! Kafka has then recreated that directory's partitions, empty, and logs no error. All records can
+//! be saved until clients write to these partitions, which reuses the offsets of the old records.
+//!
+//! The metadata shows which replicas were displaced (`node/directory_history.rs`). Their leader
+//! epochs show whether Kafka has recreated them, or an operator has moved them by hand.
+
+use alloc::string::{String, ToString as _};
+use alloc::vec::Vec;
+
+use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note};
+use krabka_format_formatter::diagnostics::{Finding, Remedy, problems};
+
+use super::files::LogFolder;
+use super::{CheckScope, PartitionDirectory, Startup};
+use crate::node::ReplicaId;
+use crate::remedy::peers::Peers;
+
+problems! {
+    recreated(directory_ids: &str) => DiskMissing,
+        "was recreated empty when the node started without its log directory, which has the \
+         directory id {directory_ids}. The node does not serve the records on that disk, and writes \
+         reuse their offsets";
+}
+
+/// A displaced replica without a trace of its earlier life.
+struct Recreated {
+    path: String,
+    /// True if it has a leader epoch. An empty partition that was moved by hand then looks the
+    /// same, because a new epoch replaces one without records.
+    has_led: bool,
+    has_records: bool,
+}
+
+/// Collects the displaced replicas.
+#[derive(Default)]
+pub(super) struct DroppedDisks {
+    recreated: Vec<Recreated>,
+    /// True if a displaced sole replica still has its earlier records or epochs.
+    is_any_moved_by_hand: bool,
+}
+
+impl DroppedDisks {
+    /// Checks a live partition whose log ends at `end`.
+    pub(super) fn add(
+        &mut self,
+        startup: &Startup<'_>,
+        directory: PartitionDirectory<'_>,
+        folder: &LogFolder<'_>,
+        end: i64,
+    ) {
+        let Some(former_epoch) = epoch_at_displacement(startup, directory, folder) else {
+            return;
+        };
+        let first_epoch = folder.files.epochs.first();
+        let is_new = match first_epoch {
+            Some(first) => first.offset == 0 && first.epoch > former_epoch,
+            None => end == 0 && folder.files.segments.keys().all(|base| *base == 0),
+        };
+        let is_lost = match folder.replica.map_or(Peers::None, |replica| replica.peers) {
+            Peers::None => {
+                self.is_any_moved_by_hand |= !is_new;
+                is_new
+            }
+            // A replica that has an epoch may have caught up before its peers stopped.
+            Peers::Behind => is_new && first_epoch.is_none(),
+            // The replica fetches its records again, as after any replacement of a disk.
+            Peers::InSync | Peers::Mixed => false,
+        };
+        if is_lost {
+            self.recreated.push(Recreated {
+                path: folder.path(),
+                has_led: first_epoch.is_some(),
+                has_records: end > 0,
+            });
+        }
+    }
+
+    pub(super) fn findings(&self, startup: &Startup<'_>) -> Vec<Finding> {
+        let Some(absent) = AbsentDisks::find(startup) else {
+            return Vec::new();
+        };
+        let lost = self.recreated.iter();
+        let lost = lost.filter(|replica| !(replica.has_led && self.is_any_moved_by_hand));
+        let has_new_records = lost.clone().any(|replica| replica.has_records);
+        // An operator who has restarted the node, and whose clients write, has gone on without the disk.
+        let is_past = has_new_records && !absent.is_from_last_start;
+        let consequence = if is_past { Note } else { Degraded };
+        let finding = |replica: &Recreated| {
+            let finding = consequence.at(&replica.path, recreated(&absent.ids));
+            finding.with(remedy(has_new_records))
+        };
+        lost.map(finding).collect()
+    }
+}
+
+fn remedy(has_new_records: bool) -> Remedy {
+    Remedy::new(if has_new_records {
+        "Keep that disk. Clients have written to some of these partitions since, and no command \
+         merges two logs. To recover the others, stop the node, put the directory back in log.dirs, \
+         and run doctor again."
+    } else {
+        "Before the next start or write, stop the node, mount that disk, and put the directory back \
+         in log.dirs. Then run doctor again, which prints the repair. If the disk is lost for good, \
+         pass --ignore disk-missing."
+    })
+}
+
+/// Returns the partition's leader epoch at the time when its replica was displaced, if it was.
+fn epoch_at_displacement(
+    startup: &Startup<'_>,
+    directory: PartitionDirectory<'_>,
+    folder: &LogFolder<'_>,
+) -> Option<i32> {
+    let history = &startup.log?.records.directories;
+    let broker = startup.node_id?;
+    let dropped = &history.dropped_by(broker)?.broker_epochs;
+    let replica = folder.replica?;
+    let id = ReplicaId {
+        topic: replica.topic.id,
+        partition: directory.parsed.partition,
+        broker,
+    };
+    // The broker may have stopped before it reported the new place.
+    let is_unreported = replica
+        .directory
+        .is_some_and(|id| dropped.contains_key(&id) && startup.disk_with_id(id).is_none());
+    let epochs_since = history
+        .epochs_since_displacement(id)
+        .or(is_unreported.then_some(0))?;
+    let partition = replica.topic.partitions.get(id.partition)?;
+    Some(partition.leader_epoch.saturating_sub(epochs_since))
+}
+
+/// The dropped directories that are not back among the node's.
+struct AbsentDisks {
+    ids: String,
+    is_from_last_start: bool,
+}
+
+impl AbsentDisks {
+    fn find(startup: &Startup<'_>) -> Option<Self> {
+        // `quorum` and `restore` compare the replicas themselves.
+        let broker = startup
+            .node_id
+            .filter(|_| matches!(startup.scope, CheckScope::OneNode))?;
+        let dropped = &startup
+            .log?
+            .records
+            .directories
+            .dropped_by(broker)?
+            .broker_epochs;
+        let absent = dropped
+            .iter()
+            .filter(|(id, _)| startup.disk_with_id(**id).is_none());
+        let latest_drop = absent.clone().map(|(_, epoch)| *epoch).max()?;
+        let ids: Vec<String> = absent.map(|(id, _)| id.to_string()).collect();
+        Some(Self {
+            ids: ids.join(" or "),
+            is_from_last_start: startup.image()?.metadata.brokers.get(&broker)?.epoch
+                == latest_drop,
+        })
+    }
+}
