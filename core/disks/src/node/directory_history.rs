@@ -29,8 +29,9 @@ pub(crate) struct ReplicaId {
 /// The directories that one broker has dropped.
 #[derive(Debug, Default)]
 pub(crate) struct DroppedDirectories {
-    /// Each directory, with the epoch of the latest registration that dropped it.
-    pub(crate) broker_epochs: BTreeMap<Uuid, i64>,
+    pub(crate) ids: BTreeSet<Uuid>,
+    /// The number of registrations from the latest drop on.
+    pub(crate) registrations: u32,
     /// The replicas that have been leader or in the ISR since the latest drop.
     back_in_service: BTreeSet<ReplicaId>,
 }
@@ -97,12 +98,12 @@ impl DirectoryHistory {
         let directories: Vec<Uuid> = fields.each("logDirs", Ok).ok()?;
         // Before metadata.version 3.7-IV2, a registration lists no directories.
         if api_key == key::REGISTER_BROKER && !directories.is_empty() {
-            self.register(broker, fields.int("brokerEpoch").ok()?, &directories);
+            self.register(broker, &directories);
         }
         Some(())
     }
 
-    fn register(&mut self, broker: i32, epoch: i64, directories: &[Uuid]) {
+    fn register(&mut self, broker: i32, directories: &[Uuid]) {
         self.owners
             .extend(directories.iter().map(|id| (*id, broker)));
         let current: BTreeSet<&Uuid> = directories.iter().collect();
@@ -113,8 +114,12 @@ impl DirectoryHistory {
             .filter(|id| !current.contains(id))
         {
             let dropped = self.dropped.entry(broker).or_default();
-            dropped.broker_epochs.insert(id, epoch);
+            dropped.ids.insert(id);
+            dropped.registrations = 0;
             dropped.back_in_service.clear();
+        }
+        if let Some(dropped) = self.dropped.get_mut(&broker) {
+            dropped.registrations = dropped.registrations.saturating_add(1);
         }
     }
 

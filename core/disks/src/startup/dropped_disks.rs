@@ -6,7 +6,7 @@
 //! The metadata shows which replicas were displaced (`node/directory_history.rs`). Their leader
 //! epochs show whether Kafka has recreated them, or an operator has moved them by hand.
 
-use alloc::string::{String, ToString as _};
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note};
@@ -23,6 +23,9 @@ problems! {
          directory id {directory_ids}. The node does not serve the records on that disk, and writes \
          reuse their offsets";
 }
+
+/// The recreated partitions often get a leader, and their first writes, only at the second start.
+const STARTS_TO_ELECT: u32 = 2;
 
 /// A displaced replica without a trace of its earlier life.
 struct Recreated {
@@ -84,8 +87,8 @@ impl DroppedDisks {
         let lost = self.recreated.iter();
         let lost = lost.filter(|replica| !(replica.has_led && self.is_any_moved_by_hand));
         let has_new_records = lost.clone().any(|replica| replica.has_records);
-        // An operator who has restarted the node, and whose clients write, has gone on without the disk.
-        let is_past = has_new_records && !absent.is_from_last_start;
+        // An operator who restarts the node again after clients have written has gone on without the disk.
+        let is_past = has_new_records && absent.starts_without > STARTS_TO_ELECT;
         let consequence = if is_past { Note } else { Degraded };
         let finding = |replica: &Recreated| {
             let finding = consequence.at(&replica.path, recreated(&absent.ids));
@@ -99,7 +102,7 @@ fn remedy(has_new_records: bool) -> Remedy {
     Remedy::new(if has_new_records {
         "Keep that disk. Clients have written to some of these partitions since, and no command \
          merges two logs. To recover the others, stop the node, put the directory back in log.dirs, \
-         and run doctor again."
+         and run doctor again. If the disk is lost for good, pass --ignore disk-missing."
     } else {
         "Before the next start or write, stop the node, mount that disk, and put the directory back \
          in log.dirs. Then run doctor again, which prints the repair. If the disk is lost for good, \
@@ -115,7 +118,7 @@ fn epoch_at_displacement(
 ) -> Option<i32> {
     let history = &startup.log?.records.directories;
     let broker = startup.node_id?;
-    let dropped = &history.dropped_by(broker)?.broker_epochs;
+    let dropped = &history.dropped_by(broker)?.ids;
     let replica = folder.replica?;
     let id = ReplicaId {
         topic: replica.topic.id,
@@ -125,7 +128,7 @@ fn epoch_at_displacement(
     // The broker may have stopped before it reported the new place.
     let is_unreported = replica
         .directory
-        .is_some_and(|id| dropped.contains_key(&id) && startup.disk_with_id(id).is_none());
+        .is_some_and(|id| dropped.contains(&id) && startup.disk_with_id(id).is_none());
     let epochs_since = history
         .epochs_since_displacement(id)
         .or(is_unreported.then_some(0))?;
@@ -136,7 +139,7 @@ fn epoch_at_displacement(
 /// The dropped directories that are not back among the node's.
 struct AbsentDisks {
     ids: String,
-    is_from_last_start: bool,
+    starts_without: u32,
 }
 
 impl AbsentDisks {
@@ -145,21 +148,15 @@ impl AbsentDisks {
         let broker = startup
             .node_id
             .filter(|_| matches!(startup.scope, CheckScope::OneNode))?;
-        let dropped = &startup
-            .log?
-            .records
-            .directories
-            .dropped_by(broker)?
-            .broker_epochs;
+        let dropped = startup.log?.records.directories.dropped_by(broker)?;
         let absent = dropped
+            .ids
             .iter()
-            .filter(|(id, _)| startup.disk_with_id(**id).is_none());
-        let latest_drop = absent.clone().map(|(_, epoch)| *epoch).max()?;
-        let ids: Vec<String> = absent.map(|(id, _)| id.to_string()).collect();
-        Some(Self {
+            .filter(|id| startup.disk_with_id(**id).is_none());
+        let ids: Vec<String> = absent.map(ToString::to_string).collect();
+        (!ids.is_empty()).then(|| Self {
             ids: ids.join(" or "),
-            is_from_last_start: startup.image()?.metadata.brokers.get(&broker)?.epoch
-                == latest_drop,
+            starts_without: dropped.registrations,
         })
     }
 }
