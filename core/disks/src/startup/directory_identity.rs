@@ -408,7 +408,13 @@ impl IdentityChecker<'_> {
                     .with(peers::replace_voter())
             });
         }
-        let former = self.id_in_metadata(disk).filter(|id| Some(*id) != own)?;
+        let Some(former) = self.id_in_metadata(disk).filter(|id| Some(*id) != own) else {
+            // The id is right, but another disk was merged into this one. No record is at risk.
+            let mut assigned = self.assigned.keys().filter(|key| key.disk == disk);
+            let merged = assigned.find(|key| startup.disk_with_id(key.directory_id).is_none())?;
+            let note = Note.at(path, id_changed(found, merged.directory_id));
+            return Some(note.with(remedy::start_twice()));
+        };
         // If some partitions are assigned to the current id, the others were moved here from
         // another disk, and the id must stay.
         let mut assigned = self.assigned.keys();

@@ -13,7 +13,7 @@ use krabka_format_formatter::diagnostics::Consequence::Degraded;
 use krabka_format_formatter::diagnostics::{Action, Finding, Remedy, problems};
 use krabka_format_formatter::layout::LOG_START_OFFSETS;
 use krabka_format_formatter::partition_name::PartitionState;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::shown::{Shown, counted};
 
 use super::files::LogFolder;
 use super::{LogDir, PartitionDirectory, Startup};
@@ -24,8 +24,9 @@ problems! {
         "lacks the log start offset of {partition}, {offset}, which is in the checkpoint of \
          {origin}{more}. Kafka would serve deleted records again";
     lost(partition: Shown<'_>, offset: i64) => OffsetCheckpoint,
-        "is missing, and the first leader epoch of {partition} begins at offset {offset}, inside its \
-         first segment. If the records before that offset were deleted, Kafka would serve them again";
+        "has lost the log start offset of {partition}, whose first leader epoch begins at offset \
+         {offset}, inside its first segment. If the records before that offset were deleted, Kafka \
+         would serve them again";
 }
 
 struct MovedPartition<'a> {
@@ -39,8 +40,8 @@ pub(super) struct StartOffsets<'a> {
     /// The partitions of which Kafka is moving or deleting a copy. Their entries may be outdated.
     in_transition: BTreeSet<String>,
     by_disk: BTreeMap<usize, Vec<MovedPartition<'a>>>,
-    /// The findings about log start offsets that no checkpoint has any more.
-    lost: Vec<Finding>,
+    /// For each disk, the log start offsets that no checkpoint has any more, by partition.
+    lost: BTreeMap<usize, BTreeMap<&'a str, i64>>,
 }
 
 impl<'a> StartOffsets<'a> {
@@ -55,7 +56,7 @@ impl<'a> StartOffsets<'a> {
                 .map(|name| partition_key(name.topic, name.partition))
                 .collect(),
             by_disk: BTreeMap::new(),
-            lost: Vec::new(),
+            lost: BTreeMap::new(),
         }
     }
 
@@ -104,33 +105,80 @@ impl<'a> StartOffsets<'a> {
                 origin: origin.path,
             })
         });
+        // If the old disk still has the partition's entries, no log start offset was lost.
+        let has_old_entries = startup.data_dirs().filter(is_origin).any(|origin| {
+            origin.disk.offsets.contains_key(name) && origin.disk.listing.has(LOG_START_OFFSETS)
+        });
+        // Kafka's own copy of a compacted log has no epoch before its first record, and a kill may
+        // have come before its first checkpoint.
+        let may_be_new_copy = startup.compacts(&replica.topic.name)
+            && !log_dir.disk.was_shut_down_cleanly
+            && log_dir.disk.listing.has(LOG_START_OFFSETS);
         if let Some(moved) = moved {
             self.by_disk.entry(log_dir.number).or_default().push(moved);
-        } else if !log_dir.disk.listing.has(LOG_START_OFFSETS)
+        } else if !has_old_entries
+            && !may_be_new_copy
             // Kafka moves the start of the first epoch up to the log start offset.
             && let Some(epoch) = folder.files.epochs.first()
             && (first < epoch.offset && epoch.offset <= end)
         {
-            let checkpoint = log_dir.target(LOG_START_OFFSETS).path();
-            let finding = startup
-                .unless_comparing_nodes(Degraded)
-                .at(&checkpoint, lost(Shown(name), epoch.offset));
-            // The epochs may be incomplete instead. So no repair writes an offset, which would
-            // delete records.
-            self.lost.push(finding.with(Remedy::new(
-                "Copy the file from the old disk before starting the node. If it is gone, and those \
-                 records were deleted, delete them again with kafka-delete-records after the start.",
-            )));
+            let lost = self.lost.entry(log_dir.number).or_default();
+            lost.insert(name, epoch.offset);
         }
     }
 
     /// Returns one finding for each checkpoint, because its remedy writes the whole file.
     pub(super) fn findings(&self, startup: &Startup<'_>) -> impl Iterator<Item = Finding> {
+        let lost = self.lost.iter().filter_map(|(disk, offsets)| {
+            Some(lost_findings(startup, startup.disk(*disk)?, offsets))
+        });
         self.by_disk
             .iter()
             .filter_map(|(disk, moved)| checkpoint_finding(startup, startup.disk(*disk)?, moved))
-            .chain(self.lost.iter().cloned())
+            .chain(lost.flatten())
     }
+}
+
+/// The epochs may be incomplete instead. So no repair writes the offsets, which would delete records.
+fn lost_findings(
+    startup: &Startup<'_>,
+    log_dir: LogDir<'_>,
+    offsets: &BTreeMap<&str, i64>,
+) -> Vec<Finding> {
+    // The next run of `doctor` lists the rest.
+    const MAX_LINES: usize = 50;
+    let advice = if log_dir.disk.listing.has(LOG_START_OFFSETS) {
+        // A copy of the old disk's file would replace the entries of the other partitions.
+        let lines = offsets
+            .iter()
+            .filter_map(|(name, offset)| checkpoint_line(name, *offset));
+        let lines: Vec<String> = lines
+            .take(MAX_LINES)
+            .map(|line| format!("'{}'", Shown(&line)))
+            .collect();
+        format!(
+            "This file on the old disk shows whether those records were deleted. If so, add {} before \
+             starting the node: {}. Raise the count in the second line to match, and run doctor again.",
+            counted(lines.len(), "line", "lines"),
+            lines.join(", ")
+        )
+    } else {
+        "Copy the file from the old disk before starting the node. If it is gone, and those records \
+         were deleted, delete them again with kafka-delete-records after the start."
+            .into()
+    };
+    let checkpoint = log_dir.target(LOG_START_OFFSETS).path();
+    let consequence = startup.unless_comparing_nodes(Degraded);
+    let problems = offsets
+        .iter()
+        .map(|(name, offset)| lost(Shown(name), *offset));
+    problems
+        .map(|problem| {
+            consequence
+                .at(&checkpoint, problem)
+                .with(Remedy::new(advice.clone()))
+        })
+        .collect()
 }
 
 fn checkpoint_finding(
