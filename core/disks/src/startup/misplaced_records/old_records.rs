@@ -13,7 +13,7 @@ use super::evidence::{Evidence, Proof, require};
 use super::logs::{LiveLogs, LogName, METADATA};
 use super::remedies::Doubt;
 use crate::node::names::is_auxiliary;
-use crate::node::search::{FoundDirectory, ReferenceLog};
+use crate::node::search::{FoundDirectory, NotRead, ReferenceLog};
 
 /// Checks that the actions serve no record that may be deleted or foreign (INV-13).
 pub(super) fn check(logs: &LiveLogs<'_>, actions: &[Action]) -> Proof {
@@ -142,7 +142,7 @@ fn check_duplicate(evidence: Evidence<'_, '_>, removed: &FoundDirectory) -> Proo
         .cleaned_to
         .unwrap_or(0);
     for kept in logs.live_dirs(evidence.log)? {
-        if kept.target == removed.target {
+        if kept.target == removed.target || are_equally_empty(logs, &kept, removed)? {
             continue;
         }
         require(
@@ -161,4 +161,14 @@ fn check_duplicate(evidence: Evidence<'_, '_>, removed: &FoundDirectory) -> Proo
         )?;
     }
     Ok(())
+}
+
+/// Two copies without records that end at the same offset differ in nothing that a client can see.
+fn are_equally_empty(
+    logs: &LiveLogs<'_>,
+    kept: &FoundDirectory,
+    removed: &FoundDirectory,
+) -> Result<bool, NotRead> {
+    let first_offset = logs.first_offset(kept)?.min(logs.first_offset(removed)?);
+    Ok(first_offset == i64::MAX && logs.end_offset(kept)? == logs.end_offset(removed)?)
 }
