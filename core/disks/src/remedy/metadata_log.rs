@@ -99,8 +99,10 @@ pub(crate) fn inspect_records(log: String, from: i64) -> Remedy {
 
 pub(crate) fn format_with_voters() -> Remedy {
     Remedy::new(
-        "To join an existing cluster, list its controllers in controller.quorum.bootstrap.servers. For \
-         a new cluster, format new, empty directories with --standalone or --initial-controllers.",
+        "If this controller has run before, do not format: krabka-format restore recovers the cluster \
+         from the brokers' disks or a backup. To join an existing cluster, list its controllers in \
+         controller.quorum.bootstrap.servers. For a new cluster, format new, empty directories with \
+         --standalone or --initial-controllers.",
     )
 }
 

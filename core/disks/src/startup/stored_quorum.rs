@@ -16,12 +16,16 @@ use crate::remedy::metadata_log::{format_with_voters, list_the_voters, restore_t
 
 problems! {
     no_initial_voters() => NoFirstVoter,
-        "was formatted without voters, and controller.quorum.bootstrap.servers lists only this \
-         node. No leader is elected, so the node never serves";
+        "has no voters: it was formatted without voters, or has lost its metadata log. \
+         controller.quorum.bootstrap.servers lists only this node. No leader is elected, so the node \
+         never serves";
     only_joins() => NoFirstVoter,
-        "was formatted without voters, so this controller can only join a quorum. It starts only \
-         if controller.quorum.bootstrap.servers points to another node that was formatted with \
-         --standalone or --initial-controllers, which was not checked";
+        "was formatted without voters, or has lost its metadata log, so this controller can only join \
+         a quorum. It starts only if controller.quorum.bootstrap.servers points to another node that \
+         was formatted with --standalone or --initial-controllers, which was not checked";
+    static_without_log() => MetadataLogMissing,
+        "has no metadata log, as is normal before the first start. If this controller has run before, \
+         the log is lost: compare the disks of all nodes with krabka-format quorum before starting it";
     sole_voter_not_configured() => VotersNotConfigured,
         "is the log of a static quorum, but controller.quorum.voters is not set. This node is \
          then not a voter, and the quorum has no other voter",
@@ -57,7 +61,10 @@ impl ConfiguredQuorum {
             return self.check_addresses(log, id, recorded);
         }
         if self.is_static {
-            return None;
+            // A format leaves no directory for the log, or a zero checkpoint in it.
+            return self
+                .check_initial_voters(startup)
+                .filter(|_| log.snapshots.is_empty());
         }
         check_unconfigured_voters(log, id).or_else(|| self.check_initial_voters(startup))
     }
@@ -81,10 +88,12 @@ impl ConfiguredQuorum {
         let is_new = metadata.bootstrap.lacks_voters()
             && !startup.has_partitions()
             && !startup.log.is_some_and(LoadedLog::has_had_records);
-        if self.is_static || !is_new || self.own.is_none() {
+        if !is_new || self.own.is_none() {
             return None;
         }
-        Some(if self.lists_only_own_address() {
+        Some(if self.is_static {
+            Note.at(&metadata.path, static_without_log())
+        } else if self.lists_only_own_address() {
             Fails
                 .at(&metadata.path, no_initial_voters())
                 .with(format_with_voters())
