@@ -138,7 +138,10 @@ pub(crate) fn wait_for_the_latest_log() -> Remedy {
 }
 
 pub(crate) fn segments_from_backup() -> Remedy {
-    Remedy::new("Before starting the node, restore the segments from a backup.")
+    Remedy::new(
+        "Before starting the node, restore the segments from a backup. If the disk is a copy, \
+         complete the copy.",
+    )
 }
 
 pub(crate) fn move_expired_segments_out() -> Remedy {

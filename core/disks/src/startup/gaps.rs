@@ -2,7 +2,7 @@
 //!
 //! Retention and compaction remove records too, so each rule must tell their traces from a loss.
 
-use krabka_format_formatter::diagnostics::Consequence::Degraded;
+use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note};
 use krabka_format_formatter::diagnostics::{Finding, Problem, problems};
 use krabka_format_formatter::layout::LOG_START_OFFSETS;
 
@@ -24,6 +24,11 @@ problems! {
          Consumers skip them";
     beginning_lost(first: i64, last: i64) => RecordsMissing,
         "lacks its first records, at offsets {first} to {last}";
+    indexed_beginning_lost(first: i64, last: i64) => RecordsMissing,
+        "lacks the records at offsets {first} to {last}, whose index is left, and perhaps earlier ones";
+    beginning_unchecked(first: i64) => NotChecked,
+        "begins at offset {first}, and has no leader-epoch-checkpoint. Whether retention removed the \
+         earlier records cannot be checked";
     expired_segments(first: i64, log_start: i64) => ExpiredSegments,
         "has segments from offset {first} on, but its leader epochs begin at {log_start}, where \
          retention has left the log. Kafka would serve the expired records again";
@@ -241,15 +246,24 @@ impl PartitionLog<'_> {
     }
 
     /// Reports lost first segments, if the first leader epoch starts before the first segment.
+    /// Without the file of the epochs, only a leftover index shows a loss.
     ///
     /// Retention trims the epochs too, but in the background (`truncateFromStartAsyncFlush`). If
     /// the broker was killed before that, the `.deleted` segments are still there.
     fn check_lost_beginning(&self, first: i64) -> Option<Finding> {
         let log_start = self.checkpointed.log_start;
-        let Some(Ok(Some(first_epoch))) = self.folder.files.first_epoch_offset else {
-            return None;
+        let first_epoch = match self.folder.files.first_epoch_offset {
+            None => None,
+            Some(parsed) => Some(parsed.ok()??),
         };
-        let begin = first_epoch.max(log_start.unwrap_or(0));
+        let first_orphan = self
+            .folder
+            .files
+            .orphaned_indexes
+            .range(..first)
+            .next()
+            .copied();
+        let begin = first_epoch.or(first_orphan).max(log_start).unwrap_or(0);
         let is_being_deleted = !self.is_clean
             && self
                 .folder
@@ -263,6 +277,13 @@ impl PartitionLog<'_> {
         if begin >= first || is_being_deleted || is_tiered || self.segments.is_empty() {
             return None;
         }
-        Some(self.missing_records(beginning_lost(begin, first.saturating_sub(1))))
+        let last = first.saturating_sub(1);
+        Some(if first_epoch.is_some() {
+            self.missing_records(beginning_lost(begin, last))
+        } else if first_orphan.is_some() {
+            self.missing_records(indexed_beginning_lost(begin, last))
+        } else {
+            Note.at(&self.folder.path(), beginning_unchecked(first))
+        })
     }
 }

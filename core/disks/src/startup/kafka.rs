@@ -183,7 +183,8 @@ impl<'a> KafkaChecker<'a> {
         let becomes_stray = inventory_finding
             .as_ref()
             .is_some_and(|found| found.code() == Code::StrayPartition);
-        findings.extend(inventory_finding);
+        let is_needed_stray =
+            becomes_stray && inventory_finding.as_ref().map(Finding::consequence) != Some(Note);
         // Checkpoint entries belong to the live log, not to other directories of the partition.
         let is_live = state == PartitionState::Live && !becomes_stray;
         let checkpointed = self.inventory.checkpointed(startup, directory);
@@ -194,6 +195,22 @@ impl<'a> KafkaChecker<'a> {
             checkpointed: checkpointed.filter(|_| is_live).unwrap_or_default(),
             is_clean: directory.log_dir.disk.was_shut_down_cleanly,
         };
+        // An interrupted copy lacks segments as well as the topic id. Completing the copy fixes both,
+        // so that advice precedes the offer to serve the part that is here.
+        if is_needed_stray
+            && state == PartitionState::Live
+            && folder.replica.is_some()
+            && !facts.files.has_partition_metadata
+            && let Some(checkpointed) = checkpointed
+        {
+            let bounds = PartitionLog {
+                checkpointed,
+                ..log
+            }
+            .check_bounds();
+            findings.extend(bounds.filter(|found| found.code() == Code::PartitionShort));
+        }
+        findings.extend(inventory_finding);
         if is_live {
             self.start_offsets
                 .add(startup, directory, &folder, facts.end());
@@ -206,7 +223,11 @@ impl<'a> KafkaChecker<'a> {
         let faults = log_findings
             .iter()
             .filter(|finding| finding.consequence() != Note);
-        let faults = faults.map(Finding::code).collect();
+        let faults: Vec<Code> = faults.map(Finding::code).collect();
+        // An emptied directory without a topic id would also count as a missing partition.
+        if is_live && faults.contains(&Code::PartitionShort) {
+            self.inventory.add_unread(directory);
+        }
         log_findings.retain(|finding| is_live || finding.consequence() == Fails);
         // Look for an outdated directory only if the log has no more specific error.
         if is_live
