@@ -38,6 +38,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -104,6 +105,10 @@ public final class Client {
             case "reassign": return done(admin.alterPartitionReassignments(Map.of(
                 new TopicPartition(text(call, "topic"), call.get("partition").intValue()),
                 Optional.of(new NewPartitionReassignment(integers(call.get("replicas")))))).all());
+            case "moveReplica": return done(admin.alterReplicaLogDirs(Map.of(
+                new TopicPartitionReplica(
+                    text(call, "topic"), call.get("partition").intValue(), call.get("broker").intValue()),
+                text(call, "logDir"))).all());
             case "alterConfig": return alterConfig(admin, call);
             case "createAcl": return done(admin.createAcls(List.of(binding(call))).all());
             case "deleteAcl": return done(admin.deleteAcls(List.of(binding(call).toFilter())).all());

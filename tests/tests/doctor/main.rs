@@ -5,6 +5,7 @@
 )]
 
 mod consistency;
+mod false_starts;
 mod findings;
 mod log_evidence;
 mod log_formats;
@@ -29,6 +30,7 @@ fn main() -> ExitCode {
             &Form::THIRD_PARTY,
             misplaced_records::cases,
         )
+        .group("false_starts", &Form::THIRD_PARTY, false_starts::cases)
         .group("findings", &Form::THIRD_PARTY, findings::cases)
         .group("log_evidence", &Form::THIRD_PARTY, log_evidence::cases)
         .group("log_formats", &Form::THIRD_PARTY, log_formats::cases)

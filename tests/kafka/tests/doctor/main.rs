@@ -40,6 +40,7 @@ mod random;
 mod record;
 mod recovery;
 mod remedy;
+mod removed_disks;
 mod report;
 mod served_records;
 mod table;

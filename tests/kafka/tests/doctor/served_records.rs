@@ -148,15 +148,24 @@ fn consume(
     ledger: &'static Ledger,
     disk: &Disk,
 ) -> Result<BTreeSet<Record>, String> {
+    let names = ledger.logs.keys().map(String::as_str);
+    let names = names.filter(|name| !name.starts_with("__"));
+    consume_partitions(runner, names.collect(), disk)
+}
+
+/// Does what [`consume`] does, for the partitions with these names.
+pub(crate) fn consume_partitions(
+    runner: &mut NodeRunner,
+    names: Vec<&'static str>,
+    disk: &Disk,
+) -> Result<BTreeSet<Record>, String> {
     // Turn retention off, or the recorded disks would lose their records as they age.
     golden::shell(
         "printf '\\nlog.retention.ms=-1\\n' >> server.properties",
         disk.path(),
     );
     let port = client_port(&runner.start(disk)[0]).unwrap();
-    let records = runner
-        .wait_until_ready()
-        .then(|| read(runner, ledger, port));
+    let records = runner.wait_until_ready().then(|| read(runner, names, port));
     let phase = runner.host.phase();
     let records = records.filter(|_| phase == Phase::Ready);
     let result = records.ok_or_else(|| log::fatal_line(&runner.host.log()));
@@ -168,9 +177,7 @@ fn consume(
 }
 
 /// Reads all partitions under one deadline, so that an offline disk causes only one timeout.
-fn read(runner: &mut NodeRunner, ledger: &'static Ledger, port: u16) -> BTreeSet<Record> {
-    let names = ledger.logs.keys().map(String::as_str);
-    let mut pending: Vec<&str> = names.filter(|name| !name.starts_with("__")).collect();
+fn read(runner: &mut NodeRunner, mut pending: Vec<&'static str>, port: u16) -> BTreeSet<Record> {
     let mut records = BTreeSet::new();
     let mut rounds = 0;
     let deadline = Instant::now() + SERVE_TIMEOUT;
