@@ -83,6 +83,9 @@ const WITHOUT_EFFECT: &str = "ALLOW_ANONYMOUS_LOGIN ALLOW_PLAINTEXT_LISTENER KAF
 const CONFLUENT_ONLY: &str =
     "CONFLUENT_METRICS_* CONFLUENT_SUPPORT_* KAFKA_CONFLUENT_* KAFKA_REST_*";
 
+/// The keys that Confluent Server reads outside its `confluent.` namespace.
+const CONFLUENT_SERVER_KEYS: &str = "broker.users cluster.link.* kafka.rest.* ldap.* multitenant.*";
+
 /// The usual names for the fields of a pod, and the variables of the programs with which a node
 /// shares its `env_file`.
 const UNRELATED: &str = "COMPOSE_* DATABASE_* DB_* GF_* HOSTNAME HOST_IP KAFKAJS_* MINIO_* MONGO_* MYSQL_* MY_* \
@@ -107,6 +110,7 @@ fn is_listed(names: &str, name: &str) -> bool {
 
 pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFinding>) {
     let image = container.reference.map(|reference| reference.image);
+    let is_confluent_server = image == Some(Image::ConfluentServer);
     let words: LazyCell<BTreeSet<String>, _> = LazyCell::new(container.words);
     // A `VariableNotRead` note does not establish that the name it suggests is a valid key.
     let earlier = container.review.findings.iter();
@@ -115,6 +119,7 @@ pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFind
     for (name, assignment) in container.variables {
         let key = key_of(name).filter(|_| container.config_source != ConfigSource::File);
         let is_covered = key.as_deref().is_some_and(is_kafka_key)
+            || (is_confluent_server && key.as_deref().is_some_and(is_confluent_server_key))
             || JAVA_OPTIONS.contains(&name.as_str())
             || (image == Some(Image::Bitnami) && is_listed(CHECKED_FOR_BITNAMI, name))
             || [CHECKED, HARMLESS, WITHOUT_EFFECT, CONFLUENT_ONLY, UNRELATED]
@@ -134,6 +139,8 @@ pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFind
         let problem = match key {
             _ if is_covered => value_needs(name, &needed.unwrap_or_default()),
             Some(key) if has_finding && !misspells_essential_key(&key, container) => continue,
+            // No list of the vendor's keys is complete, so the name may well be right.
+            Some(_) if is_confluent_server && !has_finding => variable_not_known(name),
             Some(_) => variable_of_no_key(name),
             None if key_of(name).is_some() => variable_beside_file(name),
             None if may_be_wrapped_secret(name) => variable_not_known(HIDDEN),
@@ -174,6 +181,17 @@ fn is_kafka_key(key: &str) -> bool {
     is_defined(key)
         || matches!(key, "super.users" | "allow.everyone.if.no.acl.found")
         || key.starts_with("config.providers")
+}
+
+/// Returns whether a key belongs to Confluent Server, by itself or for a listener.
+fn is_confluent_server_key(key: &str) -> bool {
+    match key.strip_prefix("listener.name.") {
+        Some(listener_key) => listener_key
+            .split('.')
+            .skip(1)
+            .any(|part| matches!(part, "confluent" | "ldap")),
+        None => is_listed(CONFLUENT_SERVER_KEYS, key),
+    }
 }
 
 /// Returns whether `key` looks like a misspelling of an essential key that is not set. The existing

@@ -73,8 +73,10 @@ declare_rules! {
 }
 
 /// The prefixes of keys that are defined outside `KafkaConfig`.
-const EXTERNAL_PREFIXES: [&str; 5] = [
+const EXTERNAL_PREFIXES: [&str; 7] = [
     "confluent.",
+    "kafka.rest.",
+    "ldap.",
     LISTENER_PREFIX,
     "config.providers",
     "rsm.config.",
