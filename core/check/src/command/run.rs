@@ -45,6 +45,7 @@ pub fn run(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result<Answ
         dialect,
         outside,
         formatter: Some(inputs),
+        may_be_overlay: false,
         needs_outline: files
             .compose
             .len()

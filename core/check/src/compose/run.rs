@@ -75,6 +75,7 @@ pub fn check_compose_file(
         outside,
         formatter: None,
         needs_outline: false,
+        may_be_overlay: false,
     };
     check_compose(
         &[Layer::new(path, bytes)],
@@ -95,6 +96,8 @@ pub(crate) struct ComposeOptions<'a> {
     pub(crate) formatter: Option<&'a dyn FormatParser>,
     /// False if there is no other file to combine a project with.
     pub(crate) needs_outline: bool,
+    /// True if a file in a parent directory defines the names that the project lacks.
+    pub(crate) may_be_overlay: bool,
 }
 
 pub(crate) struct ComposeResult {
@@ -140,7 +143,8 @@ fn check_project(
     {
         return check_jobs(&jobs, &file, options, files);
     }
-    let project = Project::load(&file, overlays, selection, files)?;
+    let mut project = Project::load(&file, overlays, selection, files)?;
+    project.has_all_files &= !options.may_be_overlay;
     let reader = validate(&project, name, files)
         .and_then(|validation| read_services(&project, &validation, options, files));
     if options.needs_outline {

@@ -98,6 +98,21 @@ pub(super) fn check<'a>(
     report_ambiguous_base(overlay, combinations, bases.len() <= MAX_BASES)
 }
 
+/// Checks a file alone, with notes for its undefined names. The file may extend a project in a
+/// parent directory, or be a separate project, in which case a merge would invent conflicts.
+pub(super) fn check_without_base<'a>(
+    overlay: &CheckedProject<'a>,
+    checker: &Checker<'_>,
+) -> CheckedProject<'a> {
+    let mut lenient = *checker;
+    lenient.options.may_be_overlay = true;
+    lenient.check(
+        overlay.layers.clone(),
+        overlay.selection.clone(),
+        overlay.position,
+    )
+}
+
 fn combine<'a>(
     base: &CheckedProject<'a>,
     overlay: &CheckedProject<'a>,

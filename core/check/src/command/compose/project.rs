@@ -28,6 +28,7 @@ declare_rules! {
 }
 
 /// The options and file access that all projects of a run share.
+#[derive(Clone, Copy)]
 pub(super) struct Checker<'a> {
     pub(super) options: ComposeOptions<'a>,
     pub(super) sources: &'a dyn Sources,

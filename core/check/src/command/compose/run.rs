@@ -169,7 +169,17 @@ fn add_with_bases(projects: &[&CheckedProject<'_>], checker: &Checker<'_>, outpu
         }
     }
     for project in standalone {
-        if project.is_reported() && !completed.contains(project.path()) {
+        if !project.is_reported() || completed.contains(project.path()) {
+            continue;
+        }
+        let parents = selected::ancestors(project.path()).skip(1);
+        let mut above = parents
+            .filter_map(|folder| by_folder.get(&folder))
+            .flatten();
+        let lacks_names = !project.selection.is_exact() && !project.outline.is_complete();
+        if lacks_names && above.any(|base| base.outline.completes(&project.outline)) {
+            output.add(&overlays::check_without_base(project, checker));
+        } else {
             output.add(project);
         }
     }
