@@ -82,10 +82,16 @@ fn missing_controller_listeners(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
 /// A follower looks up the leader's endpoint by the name of its own inter-broker listener
 /// (`ReplicaManager`), and each broker may lead a partition.
 fn missing_inter_broker_listeners(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
-    let brokers: Vec<&ClusterNode> = brokers(nodes).collect();
+    let brokers: Vec<&ClusterNode> = brokers(nodes)
+        .filter(|node| node.config.listeners.knows_broker_endpoints())
+        .collect();
     let mut first_lacking_by_name = BTreeMap::new();
     let missing = |node: &&ClusterNode| {
         let name = node.config.inter_broker_listener.clone();
+        // The name is unknown in a partly known configuration.
+        if name.is_empty() {
+            return None;
+        }
         let lacks_listener = |other: &&&ClusterNode| {
             let mut listeners = other.config.listeners.broker_endpoints();
             listeners.all(|listener| listener.name != name)

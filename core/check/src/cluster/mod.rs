@@ -167,6 +167,11 @@ impl Cluster {
         self.report.add(finding);
     }
 
+    /// Adds each finding unless its line already has a finding with the same code.
+    pub(crate) fn add_new_findings(&mut self, findings: &[ConfigFinding]) {
+        self.report.add_new(findings);
+    }
+
     /// Adds a phrase to the verdict's list of what was not checked.
     pub(crate) fn mark_unchecked(&mut self, what: &str) {
         self.report.not_checked.insert(what.into());

@@ -97,6 +97,19 @@ impl ClusterReport {
         });
     }
 
+    pub(super) fn add_new(&mut self, findings: &[ConfigFinding]) {
+        if findings.is_empty() {
+            return;
+        }
+        let key = |finding: &Finding| (finding.file.clone(), finding.line, finding.code);
+        let reported: BTreeSet<_> = self.rows.iter().map(|row| key(&row.finding)).collect();
+        for finding in findings {
+            if !reported.contains(&key(&Finding::from_config_finding(finding))) {
+                self.add(finding);
+            }
+        }
+    }
+
     /// Records that a node was checked. `node` is `None` if it was checked only partly.
     pub(super) fn record_checked_node(
         &mut self,

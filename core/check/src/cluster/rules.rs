@@ -37,7 +37,7 @@ declare_rules! {
 
 /// Applies every rule, assuming the cluster's first start. `is_whole_cluster` is true if the
 /// cluster has no nodes besides `nodes`.
-pub(super) fn check_all(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<ConfigFinding> {
+pub(crate) fn check_all(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<ConfigFinding> {
     let at_first_start = |suspicions: Vec<Suspicion>| {
         suspicions
             .into_iter()
@@ -102,7 +102,7 @@ fn check_log_directories(node: &ClusterNode) -> Vec<ConfigFinding> {
 
 /// Brokers and controllers share one space of ids. The controller refuses the second broker with an
 /// id (`ClusterControlManager.registerBroker`).
-fn check_unique_node_ids(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+pub(crate) fn check_unique_node_ids(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
     let mut last_with_id = BTreeMap::new();
     let mut findings = Vec::new();
     for node in nodes {

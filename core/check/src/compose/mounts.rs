@@ -141,7 +141,10 @@ fn mount_for_source(volume: &ScopedValue, source: Option<&str>) -> Mount {
     let is_piped = place.in_file().is_some_and(|line| &*line.path == "-");
     match source {
         None => {}
-        Some("") => mount.kind = VolumeKind::DockerVolume,
+        Some("") => {
+            mount.kind = VolumeKind::DockerVolume;
+            mount.starts_empty = true;
+        }
         Some(path) if path.starts_with('.') || (is_piped && path.starts_with('/')) => {
             let path = volume.scope.resolve(path);
             mount.kind = VolumeKind::HostDirectory;

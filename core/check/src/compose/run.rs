@@ -261,11 +261,13 @@ fn check_ports_and_health(
 ) -> Vec<ConfigFinding> {
     let mut findings = Vec::new();
     for member in members {
-        let host_finding = published::check(member, members, networks, files);
-        let both = host_finding
-            .into_iter()
-            .chain(clients.check(member, networks));
-        findings.extend(both.min_by_key(|finding| finding.severity().is_note()));
+        if member.config().listeners.knows_broker_endpoints() {
+            let host_finding = published::check(member, members, networks, files);
+            let both = host_finding
+                .into_iter()
+                .chain(clients.check(member, networks));
+            findings.extend(both.min_by_key(|finding| finding.severity().is_note()));
+        }
         if let Some(service) = services.get(member.placement.index) {
             findings.extend(health::check(service, member, waiting, networks, files));
         }

@@ -19,7 +19,9 @@ use crate::container::yaml::Yaml;
 use crate::deployment::command::Argument;
 use crate::deployment::container_spec::{ContainerSpec, has_node_variables, image_unknown};
 use crate::deployment::env_references::EnvReferences;
+use crate::deployment::influence::Influence;
 use crate::image_table::traits::SHARED_CONFIG;
+use crate::images::bitnami::names::MOUNTED_CONFIG;
 use crate::rule::declare_rules;
 use crate::shell::HostNames;
 
@@ -97,7 +99,16 @@ pub(super) fn read_container(
     let mut environment = Environment::read(service, files)?;
     let mut not_checked_notes = environment.unread.clone();
     not_checked_notes.extend(service.unread_definition.clone());
-    if project.is_fragment || is_template(service, &environment) {
+    let is_incomplete = project.is_fragment || is_template(service, &environment);
+    let influence =
+        if is_incomplete || service.unread_definition.is_some() || built.may_change_script {
+            Influence::Anything
+        } else if environment.unread.is_empty() {
+            Influence::Nothing
+        } else {
+            Influence::AddsKeys
+        };
+    if is_incomplete {
         not_checked_notes.push(ConfigFinding::new(&service.place, service_incomplete()));
     }
     let mut findings = field_and_secret_notes(service, project, &environment, files);
@@ -135,6 +146,7 @@ pub(super) fn read_container(
         service_variables: Variables::new(),
         references: EnvReferences::default(),
         chart: None,
+        influence,
         not_checked_notes,
         findings,
     }))
@@ -153,11 +165,13 @@ fn all_mounts(
         mounts.add(&target, copy);
     }
     mounts::add_all(service, files, &mut mounts, findings)?;
-    if let Some(name) = mounts::volume_at(service, SHARED_CONFIG, files)
-        && project.unshared_volumes.contains(&name)
-    {
-        // No other service can write a `server.properties` to this volume.
-        mounts.mark_empty(SHARED_CONFIG);
+    for directory in [SHARED_CONFIG, MOUNTED_CONFIG] {
+        if let Some(name) = mounts::volume_at(service, directory, files)
+            && project.unshared_volumes.contains(&name)
+        {
+            // No other service can write a `server.properties` to this volume.
+            mounts.mark_empty(directory);
+        }
     }
     Ok(mounts)
 }

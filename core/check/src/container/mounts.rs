@@ -51,6 +51,10 @@ pub(crate) enum VolumeKind {
 }
 
 #[derive(Clone)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "the properties are independent"
+)]
 pub(crate) struct Mount {
     pub(crate) place: Place,
     pub(crate) kind: VolumeKind,
@@ -62,6 +66,8 @@ pub(crate) struct Mount {
     pub(crate) is_read_only: bool,
     /// True if only a path below the root of the volume is mounted.
     pub(crate) is_sub_path: bool,
+    /// True if the volume brings no files, and no other container can write to the volume.
+    pub(crate) starts_empty: bool,
 }
 
 impl Mount {
@@ -75,6 +81,7 @@ impl Mount {
             is_persistent: false,
             is_read_only: kind == VolumeKind::ConfigFiles,
             is_sub_path: false,
+            starts_empty: kind == VolumeKind::EmptyDir,
         }
     }
 }
@@ -144,7 +151,7 @@ impl Mounts {
     /// Records that the mount at a path has no files.
     pub(crate) fn mark_empty(&mut self, target: &str) {
         if let Some(mount) = self.by_target.get_mut(target) {
-            mount.source = MountSource::Embedded(BTreeMap::new());
+            mount.starts_empty = true;
         }
     }
 

@@ -150,3 +150,11 @@ pub(crate) fn before<'a>(text: &'a str, rest: &str) -> &'a str {
     let length = text.len().saturating_sub(rest.len());
     text.get(..length).unwrap_or_default()
 }
+
+/// Returns the names and values of the variables that configure Kafka.
+pub(crate) fn kafka_variables(variables: &Variables) -> impl Iterator<Item = [&str; 2]> {
+    let all = variables
+        .iter()
+        .map(|(name, assignment)| [name.as_str(), &assignment.value.text]);
+    all.filter(|[name, _]| name.starts_with("KAFKA_") || *name == "CLUSTER_ID")
+}

@@ -10,12 +10,17 @@ use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
 
+use super::command_influence::Scripts;
+use super::influence::Influence;
 use super::word_scan::WordScan;
 use crate::container::files::FileCache;
 use crate::container::limits::MAX_DEPTH;
 use crate::container::mounted;
-use crate::container::programs::{BITNAMI_ENTRYPOINT, is_bitnami};
+use crate::container::mounts::MountedText;
+use crate::container::programs::{BITNAMI_ENTRYPOINT, file_name, is_bitnami};
 use crate::container::text::{Assignment, PartialText, Variables};
+use crate::image_table::Image;
+use crate::image_table::steps::Step;
 use crate::rule::{StaticText, declare_rules};
 use crate::shell::{self, Interpretation, Invocation, ShellContext, Stop, Trace};
 
@@ -56,6 +61,16 @@ declare_rules! {
         help: "Verify that an init container or another service formats the volume first.",
     }
 
+    pub(super) fn guard_not_known() {
+        name: "deployment/guard-not-known",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether the command gets past this test, whose result these files \
+                  do not show.",
+        advice: "Verify that the tested file, variable or service exists at startup, then accept \
+                 the note.",
+    }
+
     fn command_ends() {
         name: "deployment/command-ends",
         code: CommandFails,
@@ -85,8 +100,18 @@ pub(super) enum StartMethod {
     /// out to be a node.
     Unrecognized {
         reason: ConfigFinding,
-        is_client: bool,
+        purpose: Purpose,
     },
+}
+
+/// What a command seems to be for, if the analysis reaches no node.
+#[derive(Clone, Copy)]
+pub(super) enum Purpose {
+    MayStartNode,
+    /// The command runs Kafka's tools, or idles.
+    Client,
+    /// The command runs a server with ports of its own, such as Kafka Connect.
+    OtherServer,
 }
 
 /// The result of analysing a command.
@@ -96,6 +121,8 @@ pub(super) struct Launch {
     pub(super) variables: Option<Variables>,
     /// The note for an unsupported step before the start script.
     pub(super) not_checked: Option<ConfigFinding>,
+    /// The influence of that step.
+    pub(super) influence: Influence,
     pub(super) trace: Trace,
     /// True if the command exits before starting the node once the log directories are formatted.
     pub(super) starts_only_once: bool,
@@ -109,6 +136,7 @@ impl Launch {
             start,
             variables: None,
             not_checked: None,
+            influence: Influence::Nothing,
             trace: Trace::default(),
             starts_only_once: false,
             unformatted_note: None,
@@ -154,11 +182,11 @@ pub(super) fn analyze(
     let mut starts_only_once = false;
     let depends_on_disk =
         !first.trace.storage_calls.is_empty() || !first.trace.tested_directories.is_empty();
-    if depends_on_disk && let Some(texts) = start_parameters(&first.stop) {
+    if depends_on_disk && let Some(texts) = first.stop.start_parameters() {
         let restart = interpret(command, formatted, files);
         let formats = !first.trace.storage_calls.is_empty();
         starts_only_once = formats && matches!(restart.stop, Stop::Exited(_));
-        if !starts_only_once && start_parameters(&restart.stop) != Some(texts) {
+        if !starts_only_once && restart.stop.start_parameters() != Some(texts) {
             first.place = restart.place;
             first.stop = Stop::Unsupported("different steps after a restart");
         }
@@ -176,6 +204,7 @@ pub(super) fn analyze(
         start,
         variables: Some(variables),
         not_checked: None,
+        influence: Influence::Nothing,
         trace: first.trace,
         starts_only_once,
         unformatted_note,
@@ -195,28 +224,11 @@ fn interpret(
     let first_line = command.last().and_then(|word| word.first_line);
     shell::interpret(
         &words,
-        first_line.map(|line| mounted::with_line_number(context.place, line)),
+        first_line
+            .map(|line| mounted::with_line_number(context.place, line))
+            .as_ref(),
         context,
         files,
-    )
-}
-
-/// Returns the arguments and the variables of a started node, for a comparison.
-fn start_parameters(stop: &Stop) -> Option<Vec<&str>> {
-    let (arguments, variables) = match stop {
-        Stop::StartScript(variables) => (&[][..], variables),
-        Stop::Server(call) => (&*call.arguments, &call.variables),
-        _ => return None,
-    };
-    let pairs = variables
-        .iter()
-        .flat_map(|(name, assignment)| [name.as_str(), &assignment.value.text]);
-    Some(
-        arguments
-            .iter()
-            .map(|word| word.text.as_str())
-            .chain(pairs)
-            .collect(),
     )
 }
 
@@ -236,7 +248,17 @@ fn classify_by_words(
         .scripts
         .iter()
         .for_each(|script| scan.add(&script.text));
-    let has_all_scripts = scan_scripts(&mut scan, context, files);
+    let scripts = scan_scripts(&mut scan, context, files);
+    let unrecognized = |reason, is_client: bool| {
+        let purpose = if !is_client {
+            Purpose::MayStartNode
+        } else if scan.mentions_other_server() {
+            Purpose::OtherServer
+        } else {
+            Purpose::Client
+        };
+        Launch::new(StartMethod::Unrecognized { reason, purpose })
+    };
     let to_finding = |problem| ConfigFinding::new(&interpretation.place, problem);
     let Stop::Unsupported(what) = interpretation.stop else {
         let is_client = !scan.may_start_node();
@@ -252,31 +274,98 @@ fn classify_by_words(
                 ConfigFinding::new(place, command_ends())
             }
         };
-        return Launch::new(StartMethod::Unrecognized { reason, is_client });
+        return unrecognized(reason, is_client);
     };
-    if !scan.mentions_start_script() {
-        let is_client = !scan.may_start_node() && has_all_scripts && scan.is_client_or_idle();
-        let reason = to_finding(command_unsupported(StaticText(what)));
-        return Launch::new(StartMethod::Unrecognized { reason, is_client });
+    let influence = match context.reference {
+        Some(reference) if starts_from_variables(command, &scan, reference.image) => {
+            command_influence(command, &scripts, reference.image)
+        }
+        Some(_) | None => Influence::Anything,
+    };
+    if influence == Influence::Anything && !scan.mentions_start_script() {
+        let is_client = !scan.may_start_node() && !scripts.has_unread && scan.is_client_or_idle();
+        return unrecognized(to_finding(command_unsupported(StaticText(what))), is_client);
     }
-    Launch {
-        variables: Some(unchanged_variables(context.variables, &scan)),
+    let mut launch = Launch {
+        variables: (influence >= Influence::AddsKeys)
+            .then(|| unchanged_variables(context.variables, &scan)),
         not_checked: Some(to_finding(command_before_script(StaticText(what)))),
+        influence,
         ..Launch::new(StartMethod::Script)
+    };
+    launch.trace.removes_lost_and_found = scan.mentions_file_name("lost+found");
+    launch
+}
+
+/// Returns whether a command names the image's scripts that write the configuration and start Kafka.
+fn starts_from_variables(command: &[Argument], scan: &WordScan, image: Image) -> bool {
+    let configures = scan.mentions_step(Step::Configure, image);
+    let launches = scan.mentions_step(Step::Launch, image);
+    match image {
+        Image::Apache => scan.mentions_start_script() || launches,
+        Image::Confluent | Image::ConfluentServer | Image::ConfluentLocal => {
+            scan.mentions_start_script() || (configures && launches)
+        }
+        Image::Bitnami => {
+            // The entrypoint configures the node only if its own arguments name the start script.
+            let is_configured_first = !command.iter().any(|word| word.is_entrypoint)
+                && command
+                    .iter()
+                    .any(|word| word.value.text.contains("/run.sh"));
+            launches
+                && (configures || is_configured_first || scan.mentions_file_name("entrypoint.sh"))
+        }
     }
 }
 
-/// Scans the mounted scripts that the command mentions. Returns whether all could be read.
-fn scan_scripts(scan: &mut WordScan, context: ShellContext<'_>, files: &mut FileCache<'_>) -> bool {
+fn command_influence(command: &[Argument], mounted: &MountedScripts, image: Image) -> Influence {
+    let scripts = Scripts {
+        image,
+        examined: &mounted.paths,
+    };
+    let words: Vec<&str> = command
+        .iter()
+        .map(|word| word.value.text.as_str())
+        .collect();
+    let own = match words[..] {
+        [shell, .., flags, text]
+            if matches!(file_name(shell), "sh" | "bash") && flags.starts_with('-') =>
+        {
+            scripts.influence(text)
+        }
+        _ => scripts.command_influence(&words),
+    };
+    let influences = mounted
+        .texts
+        .iter()
+        .map(|script| scripts.influence(&script.text));
+    influences.fold(own, Influence::max)
+}
+
+/// The mounted scripts that a command mentions.
+#[derive(Default)]
+struct MountedScripts {
+    paths: Vec<String>,
+    texts: Vec<MountedText>,
+    /// True if the command also mentions a script that cannot be read.
+    has_unread: bool,
+}
+
+/// Reads and scans the mounted scripts that the command mentions.
+fn scan_scripts(
+    scan: &mut WordScan,
+    context: ShellContext<'_>,
+    files: &mut FileCache<'_>,
+) -> MountedScripts {
     let mut seen = BTreeSet::<String>::new();
-    let mut has_all = true;
+    let mut scripts = MountedScripts::default();
     while seen.len() < MAX_DEPTH {
         let Some(path) = scan
             .scripts()
             .find(|path| !seen.contains(*path))
             .map(String::from)
         else {
-            return has_all;
+            return scripts;
         };
         match mounted::read_script(context.mounts, &path, context.place, files) {
             Some(script)
@@ -286,12 +375,15 @@ fn scan_scripts(scan: &mut WordScan, context: ShellContext<'_>, files: &mut File
                     .is_ok() =>
             {
                 scan.add(&script.text);
+                scripts.paths.push(path.clone());
+                scripts.texts.push(script);
             }
-            _ => has_all = false,
+            _ => scripts.has_unread = true,
         }
         seen.insert(path);
     }
-    false
+    scripts.has_unread = true;
+    scripts
 }
 
 /// Marks the variables that the command may change as unknown, to avoid false errors.
@@ -307,7 +399,9 @@ fn unchanged_variables(variables: &Variables, scan: &WordScan) -> Variables {
         });
     }
     for (name, assignment) in &mut variables {
-        if scan.assigned_names.contains(name) {
+        // Bitnami's script also takes several settings from names without `CFG_`.
+        let alias = name.replacen("KAFKA_CFG_", "KAFKA_", 1);
+        if scan.assigned_names.contains(name) || scan.assigned_names.contains(&alias) {
             assignment.value = PartialText::unset("a script");
         }
     }

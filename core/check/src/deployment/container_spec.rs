@@ -15,21 +15,25 @@ use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use zeroize::Zeroizing;
 
 use super::chart_config::ChartConfig;
-use super::command::{self, Argument, Launch, StartMethod, command_unsupported};
+use super::command::{
+    self, Argument, Launch, Purpose, StartMethod, command_unsupported, guard_not_known,
+};
 use super::env_references::EnvReferences;
+use super::influence::Influence;
 use super::member::InitialVoters;
 use super::rules;
 use super::rules::node_container::{ConfigSource, NodeContainer};
 use super::storage_commands::{StorageCommands, resolve_argument};
-use crate::container::files::FileCache;
+use crate::container::files::{FileCache, split_path};
 use crate::container::hosts::checkable_value;
 use crate::container::mounted;
 use crate::container::mounts::{MountSource, Mounts, VolumeKind};
-use crate::container::programs::is_bitnami;
+use crate::container::programs::{is_below, is_bitnami};
 use crate::container::reference::{ImageVersion, KafkaImage};
 use crate::container::runtime::Runtime;
 use crate::container::text::{Assignment, PartialText, Variables, is_set};
 use crate::image_table::Image;
+use crate::images::configure::is_format_failure;
 use crate::images::{Container, Translation, Variable, run_script};
 use crate::properties::dialect::Dialect;
 use crate::properties::edit_mistakes;
@@ -181,11 +185,15 @@ impl CheckedContainer {
             self.review
                 .not_checked
                 .remove(UNCHECKED_INITIAL_CONTROLLERS);
+        } else if commands.unknown_format.is_some() {
+            // The format already has its own note.
         } else if launch.unformatted_note.is_some() {
             self.unformatted_note.clone_from(&launch.unformatted_note);
         } else if let StartMethod::Server(server) = &launch.start {
             let not_checked = ConfigFinding::new(&server.place, nothing_formats());
             self.unformatted_note = Some(not_checked);
+        } else if launch.trace.steps.skips_format {
+            self.unformatted_note = Some(ConfigFinding::new(place, nothing_formats()));
         }
     }
 }
@@ -213,6 +221,8 @@ pub(crate) struct ContainerSpec {
     pub(crate) chart: Option<ChartConfig>,
     /// The notes about unread sources, such as a missing env file, that may set more variables.
     pub(crate) not_checked_notes: Vec<ConfigFinding>,
+    /// The influence of those sources.
+    pub(crate) influence: Influence,
     /// The other findings of the platform's reader.
     pub(crate) findings: Vec<ConfigFinding>,
 }
@@ -221,6 +231,8 @@ pub(crate) struct ContainerSpec {
 struct StartInfo<'a> {
     config_source: ConfigSource,
     is_command_analyzed: bool,
+    has_all_variables: bool,
+    has_all_keys: bool,
     sources: &'a dyn Sources,
 }
 
@@ -237,18 +249,7 @@ impl ContainerSpec {
             self.variables.entry(name).or_insert(assignment);
         }
         let launch = self.analyze_command(files)?;
-        let is_node = match (&launch.start, self.reference) {
-            (StartMethod::Server(_), _)
-            | (
-                StartMethod::Script
-                | StartMethod::Unrecognized {
-                    is_client: false, ..
-                },
-                Some(_),
-            ) => true,
-            _ => has_node_variables(&self.variables) || self.looks_like_server,
-        };
-        if !is_node {
+        if !self.is_node(&launch.start) {
             return Ok(None);
         }
         let dialect = self.image_dialect(dialect)?;
@@ -257,6 +258,8 @@ impl ContainerSpec {
                 .push(ConfigFinding::new(&self.place, image_withdrawn()));
         }
         let commands = StorageCommands::parse(&launch, &self.variables)?;
+        self.record_command(&launch, &commands);
+        let has_all_variables = self.not_checked_notes.is_empty();
         let keys = self.derive_config(&launch, &commands, dialect, files)?;
         let place = self.command_place.clone();
         let start = StartInfo {
@@ -265,12 +268,56 @@ impl ContainerSpec {
                 _ if commands.writes_variables => ConfigSource::Variables,
                 _ => ConfigSource::File,
             },
-            is_command_analyzed: launch.not_checked.is_none(),
+            is_command_analyzed: launch.influence == Influence::Nothing,
+            has_all_variables,
+            has_all_keys: keys.is_complete,
             sources: files.sources,
         };
         let mut reviewed = self.check_config(keys, &start, machine, dialect)?;
         reviewed.check_storage_commands(&launch, &commands, &place);
         Ok(Some(reviewed))
+    }
+
+    fn is_node(&self, start: &StartMethod) -> bool {
+        let purpose = match start {
+            StartMethod::Server(_) => return true,
+            StartMethod::Script => Purpose::MayStartNode,
+            StartMethod::Unrecognized { purpose, .. } => *purpose,
+        };
+        has_node_variables(&self.variables)
+            || match purpose {
+                Purpose::MayStartNode => self.reference.is_some() || self.looks_like_server,
+                Purpose::Client => self.looks_like_server,
+                Purpose::OtherServer => false,
+            }
+    }
+
+    /// Records the effects of the command, and the notes on its unknown parts.
+    fn record_command(&mut self, launch: &Launch, commands: &StorageCommands) {
+        self.influence = self.influence.max(launch.influence);
+        self.runtime.removes_lost_and_found |= launch.trace.removes_lost_and_found;
+        let notes = match launch.influence {
+            Influence::Nothing | Influence::WritesFiles => &mut self.findings,
+            Influence::AddsKeys | Influence::Anything => &mut self.not_checked_notes,
+        };
+        notes.extend(launch.not_checked.clone());
+        self.findings.extend(commands.unknown_format.clone());
+        if let Some(guard) = &launch.trace.guard {
+            self.findings
+                .push(ConfigFinding::new(guard, guard_not_known()));
+        }
+    }
+
+    /// Returns whether an unknown may change even the values that the files show.
+    fn may_override_values(&self) -> bool {
+        let replaces_scripts = self.reference.is_some_and(|reference| {
+            self.mounts
+                .all()
+                .any(|(target, _)| is_below(target, reference.traits().scripts))
+        });
+        self.influence == Influence::Anything
+            || replaces_scripts
+            || self.chart.as_ref().is_some_and(|chart| !chart.is_complete)
     }
 
     /// Returns the dialect for the image's Kafka version. Fails if that version is too old.
@@ -351,6 +398,9 @@ impl ContainerSpec {
         };
         let has_roles = file.has(ROLES);
         let mut review = Review::of(file, &surroundings);
+        review
+            .partial_config
+            .take_if(|_| self.may_override_values());
         if let Some((chart, config)) = self.chart.as_ref().zip(review.config.as_ref()) {
             self.findings
                 .extend(chart.check_container(config, &self.variables, dialect));
@@ -448,6 +498,8 @@ impl ContainerSpec {
             reference: self.reference,
             config_source: start.config_source,
             is_command_analyzed: start.is_command_analyzed,
+            has_all_variables: start.has_all_variables,
+            has_all_keys: start.has_all_keys,
             variables: &self.variables,
             words: &|| self.words(entries),
             mounts: &self.mounts,
@@ -535,7 +587,6 @@ impl ContainerSpec {
         files: &mut FileCache<'_>,
     ) -> Result<Translation, ConfigFinding> {
         let image = self.reference.map(|reference| reference.image);
-        self.not_checked_notes.extend(launch.not_checked.clone());
         let mut keys = match (&launch.start, image) {
             (StartMethod::Script, Some(image)) => self.translate(image, dialect, files)?,
             (StartMethod::Server(server), _) => {
@@ -567,9 +618,16 @@ impl ContainerSpec {
             keys.is_complete &= chart.is_complete;
             self.not_checked_notes.extend(chart.findings.clone());
         }
-        if launch.not_checked.is_some() {
+        if launch.influence >= Influence::AddsKeys {
             keys.script_faults.clear();
             keys.generates_cluster_id = false;
+        }
+        if launch.trace.steps.skips_format {
+            keys.script_faults.retain(|fault| !is_format_failure(fault));
+        }
+        if commands.unknown_format.is_some() || launch.trace.steps.skips_format {
+            keys.generates_cluster_id = false;
+            keys.cluster_id = None;
         }
         if let Some(format) = &commands.format {
             keys.generates_cluster_id = false;
@@ -654,25 +712,27 @@ impl ContainerSpec {
             let value = checkable_value(name, value, &place, &mut self.not_checked_notes);
             variables.push(Variable::at(place, name.clone(), value));
         }
-        let mounted = match image {
-            Image::Bitnami if self.chart.is_some() => {
-                Ok(self.chart.as_ref().map(|chart| chart.entries.clone()))
-            }
-            Image::Apache => {
-                mounted::read_properties(&self.mounts, APACHE_CONFIG_FILE, &self.place, files)
-            }
-            Image::Bitnami => {
-                mounted::read_properties(&self.mounts, BITNAMI_CONFIG_FILE, &self.place, files)
-            }
-            _ => Ok(None),
+        let path = match image {
+            Image::Apache => Some(APACHE_CONFIG_FILE),
+            Image::Bitnami => Some(BITNAMI_CONFIG_FILE),
+            Image::Confluent | Image::ConfluentServer | Image::ConfluentLocal => None,
         };
-        let mounted = match mounted {
-            Err(note) if note.code() == Code::NotChecked => None,
-            other => other?,
+        let mut mounts = self.mounts.targets();
+        let mounted = match (&self.chart, path) {
+            (Some(chart), _) if image == Image::Bitnami => Some(chart.entries.clone()),
+            (_, Some(path)) if self.is_in_empty_mount(path) => {
+                mounts.retain(|target| target != split_path(path).0);
+                None
+            }
+            (_, Some(path)) => self.read_script_config(path, files)?,
+            (_, None) => None,
         };
         self.findings
             .extend(edit_mistakes::find(mounted.as_deref().unwrap_or_default()));
-        let mounts = self.mounts.targets();
+        // In Apache's image, an unread variable wins over the visible value in a mounted file.
+        if image == Image::Apache && mounted.is_some() && !has_all_variables {
+            self.influence = Influence::Anything;
+        }
         let container = Container {
             has_all_variables,
             mounts: &mounts,
@@ -680,6 +740,36 @@ impl ContainerSpec {
             ..Container::at(&self.place, &variables)
         };
         run_script(image, dialect, &container)
+    }
+
+    /// Returns whether `path` is on a volume that neither the command nor another container fills.
+    fn is_in_empty_mount(&self, path: &str) -> bool {
+        self.influence < Influence::Anything
+            && self
+                .mounts
+                .find(path)
+                .is_some_and(|found| found.mount.starts_empty)
+    }
+
+    /// Reads the file that is mounted for the start script. An unreadable file gets a note.
+    fn read_script_config(
+        &mut self,
+        path: &str,
+        files: &mut FileCache<'_>,
+    ) -> Result<Option<Vec<Entry>>, ConfigFinding> {
+        let Some(found) = self.mounts.find(path) else {
+            return Ok(None);
+        };
+        match mounted::read_properties(&self.mounts, path, &found.mount.place, files) {
+            Err(note) if note.code() == Code::NotChecked => {
+                // A mount further up is a data volume, which rarely has a configuration.
+                if is_below(found.target, split_path(path).0) {
+                    self.not_checked_notes.push(note);
+                }
+                Ok(None)
+            }
+            result => result,
+        }
     }
 }
 

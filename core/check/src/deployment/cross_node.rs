@@ -16,7 +16,7 @@ use super::member::{ControllerAddress, InitialVoters, Member};
 use super::network::{Network, Placement};
 use super::reachability::Reachability;
 use super::{advertised, shared_namespace, volumes};
-use crate::cluster::{Cluster, ClusterNode};
+use crate::cluster::{Cluster, ClusterNode, rules};
 use crate::properties::keys::NODE_ID;
 use crate::report::result::Checked;
 use crate::rule::declare_rules;
@@ -81,6 +81,8 @@ pub(crate) type PlatformRules<'a> = &'a dyn Fn(&[Member]) -> Vec<ConfigFinding>;
 pub(crate) struct Deployment {
     pub(crate) cluster: Cluster,
     members: Vec<Member>,
+    /// The nodes of which only some settings are known.
+    partial_members: Vec<Member>,
     /// True if an unchecked container may be a node of any of the clusters.
     has_unknown_nodes: bool,
 }
@@ -116,19 +118,42 @@ impl Deployment {
             .filter(|_| candidate.initial_voters.is_none());
         review.findings.extend(unformatted_note);
         let dialect = review.dialect;
-        let Some(mut node) = self.cluster.add_review(name, review, surroundings) else {
+        let partial = review.partial_config.take();
+        let knows_endpoints = partial
+            .as_ref()
+            .is_none_or(|partial| partial.knows_endpoints);
+        // An unread variable may open any port.
+        let auxiliary_ports = candidate
+            .auxiliary_ports
+            .filter(|_| surroundings.is_complete || surroundings.java_options.is_some());
+        let partial_node = partial.map(|partial| ClusterNode {
+            service: name.clone(),
+            surroundings: surroundings.clone(),
+            ..ClusterNode::from_config(partial.config)
+        });
+        let members = if partial_node.is_some() {
+            &mut self.partial_members
+        } else {
+            &mut self.members
+        };
+        let Some(mut node) = self
+            .cluster
+            .add_review(name, review, surroundings)
+            .or(partial_node)
+        else {
             self.has_unknown_nodes = true;
             return;
         };
         node.workload = Some(candidate.workload);
-        self.members.push(Member {
+        members.push(Member {
+            knows_endpoints,
             directories: volumes::stored_directories(&node.config.storage, &reviewed.mounts),
             node,
             dialect,
             placement: candidate.placement,
             cluster_id: reviewed.cluster_id,
             generates_cluster_id: reviewed.generates_cluster_id,
-            auxiliary_ports: candidate.auxiliary_ports,
+            auxiliary_ports,
             initial_voters: candidate.initial_voters.or(reviewed.initial_voters),
         });
     }
@@ -137,13 +162,20 @@ impl Deployment {
     pub(crate) fn check(self, network: &dyn Network, platform_rules: PlatformRules<'_>) -> Checked {
         let mut cluster = self.cluster;
         let mut members = self.members;
-        // Rules compare each node with the first, so sort to be independent of the file order.
-        members.sort_by(|one, other| sort_key(&one.node).cmp(&sort_key(&other.node)));
-        let port_conflicts = shared_namespace::port_conflicts(&members);
-        for finding in volumes::check_shared_directories(&members)
-            .into_iter()
-            .chain(port_conflicts)
-        {
+        let mut comparison = Comparison {
+            network,
+            platform_rules,
+            has_unknown_nodes: self.has_unknown_nodes,
+        };
+        let mut partial_errors = Vec::new();
+        if !self.partial_members.is_empty() {
+            let mut all = self.partial_members;
+            all.extend_from_slice(&members);
+            partial_errors = comparison.errors_in_known_parts(all);
+            comparison.has_unknown_nodes = true;
+        }
+        sort(&mut members);
+        for finding in check_shared_resources(&members) {
             cluster.add_finding(&finding);
         }
         let clusters = group_into_clusters(members, network);
@@ -158,16 +190,16 @@ impl Deployment {
             cluster.add_finding(&member.node.finding(NODE_ID, problem));
         }
         for group in clusters.groups {
-            check_group(
-                group,
-                self.has_unknown_nodes,
-                network,
-                platform_rules,
-                &mut cluster,
-            );
+            comparison.check_group(group, &mut cluster);
         }
+        cluster.add_new_findings(&partial_errors);
         into_result(cluster)
     }
+}
+
+/// Rules compare each node with the first, so sorting makes them independent of the file order.
+fn sort(members: &mut [Member]) {
+    members.sort_by(|one, other| sort_key(&one.node).cmp(&sort_key(&other.node)));
 }
 
 /// Puts `kafka-2` before `kafka-10`.
@@ -175,40 +207,86 @@ fn sort_key(node: &ClusterNode) -> impl Ord {
     (node.name().len(), node.name(), node.workload())
 }
 
-/// Applies the cross-node rules to one cluster.
-fn check_group(
-    NodeGroup {
-        members,
-        is_complete,
-    }: NodeGroup,
+/// Applies the rules that also hold between the nodes of different clusters.
+fn check_shared_resources(members: &[Member]) -> Vec<ConfigFinding> {
+    let mut findings = volumes::check_shared_directories(members);
+    findings.extend(shared_namespace::port_conflicts(members));
+    findings
+}
+
+/// The context in which the nodes of a deployment are compared.
+#[derive(Clone, Copy)]
+struct Comparison<'a> {
+    network: &'a dyn Network,
+    platform_rules: PlatformRules<'a>,
+    /// True if a container that is left out may be a node of any of the clusters.
     has_unknown_nodes: bool,
-    network: &dyn Network,
-    platform_rules: PlatformRules<'_>,
-    cluster: &mut Cluster,
-) {
-    let is_complete = is_complete && !has_unknown_nodes;
-    let reach = Reachability::new(&members, network, has_unknown_nodes);
-    let mut add = |finding: ConfigFinding| cluster.add_finding(&finding);
-    check_cluster_ids(&members).into_iter().for_each(&mut add);
-    (reach.check(is_complete, advertised::check).into_iter()).for_each(&mut add);
-    platform_rules(&members).into_iter().for_each(&mut add);
-    let is_declared =
-        |controller: ControllerAddress<'_>| network.outside().has(&controller.address.host);
-    if members
-        .iter()
-        .flat_map(Member::controllers)
-        .any(is_declared)
-    {
-        cluster.mark_unchecked("the hosts declared with --outside-name");
+}
+
+impl Comparison<'_> {
+    /// Applies the cross-node rules to one cluster of fully known nodes.
+    fn check_group(self, group: NodeGroup, cluster: &mut Cluster) {
+        let is_complete = group.is_complete && !self.has_unknown_nodes;
+        let is_declared = |controller: ControllerAddress<'_>| {
+            self.network.outside().has(&controller.address.host)
+        };
+        if group
+            .members
+            .iter()
+            .flat_map(Member::controllers)
+            .any(is_declared)
+        {
+            cluster.mark_unchecked("the hosts declared with --outside-name");
+        }
+        let mut findings = check_cluster_ids(&group.members);
+        let nodes = self.check_routes(group.members, is_complete, &mut findings);
+        for finding in &findings {
+            cluster.add_finding(finding);
+        }
+        cluster.compare(&nodes, is_complete);
     }
-    let is_direct = members.iter().map(|one| reach.is_reached_directly(one));
-    let is_direct: Vec<bool> = is_direct.collect();
-    let node = |(member, is_direct): (Member, bool)| ClusterNode {
-        may_have_forwarded_port: !is_direct,
-        ..member.node
-    };
-    let nodes: Vec<ClusterNode> = members.into_iter().zip(is_direct).map(node).collect();
-    cluster.compare(&nodes, is_complete);
+
+    /// Compares the known parts of all nodes. Notes are left out, since a partly known node already
+    /// has a note, and an unknown setting often answers the others.
+    fn errors_in_known_parts(mut self, mut members: Vec<Member>) -> Vec<ConfigFinding> {
+        sort(&mut members);
+        self.has_unknown_nodes |= members.iter().any(|member| !member.knows_endpoints);
+        let mut findings = check_shared_resources(&members);
+        for mut group in group_into_clusters(members, self.network).groups {
+            let nodes: Vec<ClusterNode> = group
+                .members
+                .iter()
+                .map(|member| member.node.clone())
+                .collect();
+            findings.extend(rules::check_unique_node_ids(&nodes));
+            findings.extend(check_cluster_ids(&group.members));
+            group.members.retain(|member| member.knows_endpoints);
+            let is_complete = group.is_complete && !self.has_unknown_nodes;
+            let nodes = self.check_routes(group.members, is_complete, &mut findings);
+            findings.extend(rules::check_all(&nodes, is_complete));
+        }
+        findings.retain(|finding| !finding.severity().is_note());
+        findings
+    }
+
+    /// Applies the rules that need the network, and returns the nodes for the remaining rules.
+    fn check_routes(
+        self,
+        members: Vec<Member>,
+        is_complete: bool,
+        findings: &mut Vec<ConfigFinding>,
+    ) -> Vec<ClusterNode> {
+        let reach = Reachability::new(&members, self.network, self.has_unknown_nodes);
+        findings.extend(reach.check(is_complete, advertised::check));
+        findings.extend((self.platform_rules)(&members));
+        let is_direct = members.iter().map(|one| reach.is_reached_directly(one));
+        let is_direct: Vec<bool> = is_direct.collect();
+        let node = |(member, is_direct): (Member, bool)| ClusterNode {
+            may_have_forwarded_port: !is_direct,
+            ..member.node
+        };
+        members.into_iter().zip(is_direct).map(node).collect()
+    }
 }
 
 /// Turns the collected findings into the final result.

@@ -51,7 +51,7 @@ pub(super) struct StoredDirectory {
     pub(super) key: &'static str,
 }
 
-/// A containerised node with a valid configuration.
+/// A containerised node whose configuration is valid, as far as it is known.
 #[derive(Clone)]
 pub(crate) struct Member {
     pub(crate) node: ClusterNode,
@@ -59,6 +59,8 @@ pub(crate) struct Member {
     pub(crate) placement: Placement,
     pub(super) cluster_id: Option<Variable>,
     pub(super) generates_cluster_id: bool,
+    /// False if the roles, the controllers or the bound listeners are unknown.
+    pub(super) knows_endpoints: bool,
     pub(super) initial_voters: Option<InitialVoters>,
     pub(super) directories: Vec<StoredDirectory>,
     /// The ports that it may open in addition to its listeners, if they are known.

@@ -10,6 +10,7 @@
 pub(crate) mod advertised;
 pub(crate) mod chart_config;
 pub(crate) mod command;
+mod command_influence;
 pub(crate) mod container_spec;
 pub(crate) mod credentials;
 pub(crate) mod cross_node;
@@ -17,6 +18,7 @@ pub(crate) mod env_references;
 pub(crate) mod fields;
 pub mod format;
 mod groups;
+pub(crate) mod influence;
 pub(crate) mod krabka;
 pub(crate) mod member;
 pub(crate) mod network;

@@ -20,7 +20,7 @@ use super::member::InitialVoters;
 use crate::container::files::resolve;
 use crate::container::mounts::Mounts;
 use crate::container::programs::is_below;
-use crate::container::text::{PartialText, Variables};
+use crate::container::text::{PartialText, Variables, kafka_variables};
 use crate::images::Variable;
 use crate::properties::dialect::Dialect;
 use crate::properties::node::NodeConfig;
@@ -162,6 +162,8 @@ pub(super) struct StorageCommands {
     pub(super) format: Option<FormatCall>,
     /// True if `kafka-storage properties` writes the variables into the file of the node.
     pub(super) writes_variables: bool,
+    /// The note for a format that cannot be analysed.
+    pub(super) unknown_format: Option<ConfigFinding>,
 }
 
 /// Resolves a path argument against the working directory of the call.
@@ -221,24 +223,32 @@ impl RemainingFlags {
     }
 }
 
-/// Returns the names and values of the variables that configure Kafka.
-fn kafka_variables(variables: &Variables) -> impl Iterator<Item = [&str; 2]> {
-    let all = variables
-        .iter()
-        .map(|(name, assignment)| [name.as_str(), &assignment.value.text]);
-    all.filter(|[name, _]| name.starts_with("KAFKA_") || *name == "CLUSTER_ID")
-}
-
 impl StorageCommands {
-    /// Parses the calls, and fails on an unsupported or misspelt one. `variables` is the node's
-    /// environment.
+    /// Parses the calls. Fails on a misspelt call, and on an unsupported call that may write the
+    /// configuration. `variables` is the node's environment.
     pub(super) fn parse(launch: &Launch, variables: &Variables) -> Result<Self, ConfigFinding> {
+        let is_format = |call: &Invocation| {
+            call.arguments.first().and_then(PartialText::known) == Some("format")
+        };
+        let only_formats = launch.trace.storage_calls.iter().all(is_format);
+        match Self::parse_calls(launch, variables) {
+            // A format changes no setting, so the rules about the configuration still apply.
+            Err(note) if note.is_not_checked() && only_formats => Ok(Self {
+                unknown_format: Some(note),
+                ..Self::default()
+            }),
+            result => result,
+        }
+    }
+
+    fn parse_calls(launch: &Launch, variables: &Variables) -> Result<Self, ConfigFinding> {
         let file = match &launch.start {
             StartMethod::Server(server) => server
                 .arguments
                 .first()
                 .and_then(|path| resolve_argument(server, path)),
-            _ => None,
+            StartMethod::Script => launch.trace.steps.config_file.map(String::from),
+            StartMethod::Unrecognized { .. } => None,
         };
         let mut commands = Self::default();
         let mut mismatch_note = None;

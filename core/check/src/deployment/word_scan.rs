@@ -5,6 +5,8 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 
 use crate::container::programs::{START_SCRIPTS, file_name};
+use crate::image_table::Image;
+use crate::image_table::steps::Step;
 
 /// Substrings of the words that may start a node.
 const NODE_START_HINTS: [&str; 6] = [
@@ -16,11 +18,22 @@ const NODE_START_HINTS: [&str; 6] = [
     "scripts/kafka/",
 ];
 
-/// The name prefixes of the tools that do not start a node.
-const CLIENT_TOOLS: [&str; 20] = [
+/// The programs and main classes of the servers, other than a node, that Kafka's images can run.
+const OTHER_SERVERS: [&str; 10] = [
     "connect-distributed",
     "connect-mirror-maker",
     "connect-standalone",
+    "kafka-mirror-maker",
+    "kafka-rest-start",
+    "org.apache.kafka.connect.cli.ConnectDistributed",
+    "org.apache.kafka.connect.cli.ConnectStandalone",
+    "org.apache.kafka.connect.mirror.MirrorMaker",
+    "trogdor",
+    "zookeeper-server-start",
+];
+
+/// The name prefixes of the tools that do not start a node.
+const CLIENT_TOOLS: [&str; 16] = [
     "kafka-acls",
     "kafka-broker-api-versions",
     "kafka-cluster",
@@ -30,7 +43,6 @@ const CLIENT_TOOLS: [&str; 20] = [
     "kafka-features",
     "kafka-get-offsets",
     "kafka-metadata-",
-    "kafka-mirror-maker",
     "kafka-producer-",
     "kafka-ready",
     "kafka-reassign-partitions",
@@ -73,6 +85,7 @@ impl WordScan {
                 is_first &= matches!(word, "exec" | "then" | "else" | "do");
                 self.words.insert(word.into());
             }
+            let command = command.replace("${", "$");
             let names =
                 command.split(|next: char| !next.is_ascii_alphanumeric() && !"_$".contains(next));
             self.assigned_names.extend(names.map(String::from));
@@ -89,6 +102,22 @@ impl WordScan {
         START_SCRIPTS
             .iter()
             .any(|script| self.words.contains(*script))
+    }
+
+    pub(super) fn mentions_step(&self, step: Step, image: Image) -> bool {
+        self.words
+            .iter()
+            .any(|word| Step::at(word, image) == Some(step))
+    }
+
+    pub(super) fn mentions_file_name(&self, name: &str) -> bool {
+        self.words
+            .iter()
+            .any(|word| file_name(word.trim_end_matches('/')) == name)
+    }
+
+    pub(super) fn mentions_other_server(&self) -> bool {
+        self.words.iter().any(|word| is_other_server(word))
     }
 
     pub(super) fn may_start_node(&self) -> bool {
@@ -109,10 +138,15 @@ impl WordScan {
     }
 }
 
-fn is_client(word: &str) -> bool {
-    CLIENT_TOOLS
-        .iter()
-        .any(|name| file_name(word).starts_with(name))
+fn is_other_server(word: &str) -> bool {
+    OTHER_SERVERS.contains(&file_name(word).trim_end_matches(".sh"))
+}
+
+pub(super) fn is_client(word: &str) -> bool {
+    is_other_server(word)
+        || CLIENT_TOOLS
+            .iter()
+            .any(|name| file_name(word).starts_with(name))
 }
 
 fn is_idle_word(word: &str) -> bool {

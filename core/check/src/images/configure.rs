@@ -187,3 +187,10 @@ pub(super) fn require_static_quorum(shell: &mut ScriptState<'_>) {
         );
     }
 }
+
+/// Returns whether a start script's error comes from its format, which a command may leave out.
+pub(crate) fn is_format_failure(fault: &ConfigFinding) -> bool {
+    fault
+        .rule()
+        .is_some_and(|rule| rule.name == "images/dynamic-quorum")
+}

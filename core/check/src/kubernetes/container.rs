@@ -20,6 +20,7 @@ use crate::deployment::chart_config::ChartConfig;
 use crate::deployment::command::Argument;
 use crate::deployment::container_spec::{ContainerSpec, has_node_variables};
 use crate::deployment::format::{self, FormatterImage};
+use crate::deployment::influence::Influence;
 use crate::properties::surroundings::Runner;
 use crate::rule::declare_rules;
 
@@ -155,6 +156,11 @@ impl<'a> PodContainer<'a> {
             service_variables,
             references: self.environment.references,
             chart,
+            influence: if self.environment.not_checked_notes.is_empty() {
+                Influence::Nothing
+            } else {
+                Influence::AddsKeys
+            },
             not_checked_notes: self.environment.not_checked_notes,
             findings,
         })

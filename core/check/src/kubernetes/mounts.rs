@@ -1,6 +1,6 @@
 //! Resolves the `volumeMounts` of a container against the volumes and PVC templates of its pod.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
@@ -8,6 +8,7 @@ use alloc::string::String;
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use krabka_format_formatter::filesystem::{clean, join};
 
+use super::init_containers::InitEffects;
 use super::objects::ObjectKind;
 use super::variables::{Environment, PodContext, config_reference, data_entries};
 use crate::container::mounts::{Mount, MountSource, MountedText, Mounts, VolumeKind};
@@ -42,6 +43,7 @@ pub(super) fn read(
     context: PodContext<'_>,
 ) -> Result<Mounts, ConfigFinding> {
     let mut mounts = Mounts::default();
+    let filled = volumes_filled_by_others(container, context)?;
     for item in container.items_at(&["volumeMounts"]) {
         let sub_path = match item.at(&["subPathExpr"]) {
             Some(expression) => environment.expand(expression, context.budget)?,
@@ -54,6 +56,7 @@ pub(super) fn read(
             environment.findings.push(error);
             continue;
         };
+        mount.starts_empty = mount.kind == VolumeKind::EmptyDir && !filled.contains(name);
         mount.is_read_only |= item.at(&["readOnly"]).is_some_and(Yaml::is_on);
         if let Some((target, sub_path)) = item.text_at(&["mountPath"]).zip(sub_path.known()) {
             mounts.add(target, apply_sub_path(mount, sub_path));
@@ -66,6 +69,33 @@ pub(super) fn read(
         }
     }
     Ok(mounts)
+}
+
+/// Returns the volumes in which the other containers of the pod may create files.
+fn volumes_filled_by_others<'a>(
+    container: &Yaml,
+    context: PodContext<'a>,
+) -> Result<BTreeSet<&'a str>, ConfigFinding> {
+    let spec = context.pod.workload.spec;
+    let mut names = BTreeSet::new();
+    if container.items_at(&["volumeMounts"]).is_empty() || spec.items_at(&["volumes"]).is_empty() {
+        return Ok(names);
+    }
+    let all = spec
+        .items_at(&["initContainers"])
+        .iter()
+        .chain(spec.items_at(&["containers"]));
+    for other in all.filter(|other| !core::ptr::eq(*other, container)) {
+        let items = other.items_at(&["volumeMounts"]);
+        context.budget.charge(items.len(), &other.place)?;
+        if !items.is_empty() && !InitEffects::default().add(other) {
+            let writable = items
+                .iter()
+                .filter(|item| !item.at(&["readOnly"]).is_some_and(Yaml::is_on));
+            names.extend(writable.filter_map(|item| item.text_at(&["name"])));
+        }
+    }
+    Ok(names)
 }
 
 /// Applies `subPath`.

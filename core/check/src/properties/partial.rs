@@ -2,6 +2,7 @@
 //! come from a source that was not read. Each rule of [`NodeConfig`] applies if its keys are known.
 
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::ids::NodeId;
@@ -42,13 +43,70 @@ impl NodeConfig {
 #[derive(Debug)]
 pub(crate) struct PartialConfig {
     roles: Roles,
+    node_id: Option<NodeId>,
     listeners: Listeners,
     inter_broker_listener: Option<String>,
     quorum: Option<QuorumConfig>,
     storage: Option<Storage>,
 }
 
+/// A partly known configuration in the form that the cross-node rules take.
+#[derive(Debug)]
+pub(crate) struct ComparableConfig {
+    /// The known values. Each unknown list and name is empty, and no default stands in for it.
+    pub(crate) config: NodeConfig,
+    /// True if the roles, the controllers and the bound listeners are known.
+    pub(crate) knows_endpoints: bool,
+}
+
 impl PartialConfig {
+    /// Returns the parts that can be compared with other nodes, or `None` if the id is unknown.
+    pub(crate) fn into_comparable(self, file: &ServerProperties<'_>) -> Option<ComparableConfig> {
+        let node_id = self.node_id?;
+        let mut listeners = self.listeners;
+        let knows_endpoints = self.roles != Roles::NOT_KNOWN
+            && self.quorum.is_some()
+            && listeners.knows_bound_and_controller_names();
+        if !listeners.knows_broker_endpoints() {
+            listeners.advertised = Some(Vec::new());
+        }
+        // The inter-broker listener must be advertised, so a sole endpoint has that role.
+        let inter_broker_listener = self.inter_broker_listener.or_else(|| {
+            let mut endpoints = listeners.broker_endpoints();
+            let first = endpoints.next()?;
+            endpoints.next().is_none().then(|| first.name.clone())
+        });
+        let storage = self.storage.unwrap_or_else(|| Storage {
+            is_legacy: false,
+            metadata_log_dir: String::new(),
+            log_dirs: Vec::new(),
+            log_dirs_key: LOG_DIRS,
+            node_id: Some(node_id),
+            is_broker: self.roles.is_broker,
+        });
+        let config = NodeConfig {
+            roles: self.roles,
+            node_id,
+            storage,
+            // Even if voters may be added, the bootstrap servers show which cluster is meant.
+            quorum: self
+                .quorum
+                .or_else(|| QuorumConfig::read(file).ok())
+                .unwrap_or_default(),
+            listeners,
+            inter_broker_listener: inter_broker_listener.unwrap_or_default(),
+            internal_topics: Vec::new(),
+            is_unstable: false,
+            protocol_version: None,
+            plain_logins: Vec::new(),
+            places: file.places.clone(),
+        };
+        Some(ComparableConfig {
+            config,
+            knows_endpoints,
+        })
+    }
+
     /// Reads the known keys. Reports each error, and a note for each unknown value that a rule
     /// needs.
     pub(crate) fn read(file: &ServerProperties<'_>, findings: &mut NodeFindings) -> Self {
@@ -57,6 +115,7 @@ impl PartialConfig {
         let listeners = Listeners::read_partial(file, roles, findings);
         Self {
             roles,
+            node_id,
             inter_broker_listener: listeners.known_inter_broker(file, findings),
             listeners,
             quorum: QuorumConfig::read_partial(file, roles, node_id, findings),

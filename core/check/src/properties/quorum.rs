@@ -104,7 +104,7 @@ declare_rules! {
 }
 
 /// The controllers that a node's file names.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct QuorumConfig {
     /// The address of each voter of a static quorum, by its node id.
     pub(crate) voters: BTreeMap<i32, Address>,

@@ -14,7 +14,7 @@ use super::dialect::Dialect;
 use super::findings::{NeededFiles, NodeFindings};
 use super::line_findings::{self, RefusedLine};
 use super::node::NodeConfig;
-use super::partial::{NodeView, PartialConfig};
+use super::partial::{ComparableConfig, NodeView, PartialConfig};
 use super::server_properties::ServerProperties;
 use super::storage::Storage;
 use super::surroundings::Surroundings;
@@ -43,6 +43,8 @@ pub(crate) const UNCHECKED_INITIAL_CONTROLLERS: &str =
 pub struct Review {
     /// The roles, listeners, directories and quorum, if they are known and Kafka accepts them.
     pub config: Option<NodeConfig>,
+    /// The known parts, if an unknown is the only reason why `config` is `None`.
+    pub(crate) partial_config: Option<ComparableConfig>,
     /// The errors and notes, which are distinguished by their codes.
     pub findings: Vec<ConfigFinding>,
     /// The findings with line numbers. Deprecated since 0.3.0: use `findings`.
@@ -89,6 +91,10 @@ impl Review {
                 partial = Some(PartialConfig::read(file, &mut findings));
             }
         }
+        let is_valid = findings
+            .reported
+            .iter()
+            .all(|finding| finding.severity().is_note());
         let view = config.as_ref().map(NodeConfig::view);
         let view = view.or_else(|| partial.as_ref().map(PartialConfig::view));
         values::review(file, view, surroundings, &mut findings);
@@ -114,6 +120,9 @@ impl Review {
         }
         Self {
             config,
+            partial_config: partial
+                .filter(|_| is_valid)
+                .and_then(|partial| partial.into_comparable(file)),
             found: line_findings::to_refused_lines(&findings.reported, &findings.suspicions),
             findings: findings.reported,
             suspicions: findings.suspicions,

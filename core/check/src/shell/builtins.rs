@@ -4,10 +4,13 @@
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 
 use super::filters::{is_short_line, matched_ordinal, number, ordinal_pattern_prefix};
-use super::outcome::{SPECIAL_VARIABLE, Status, Stop, UNSUPPORTED_SYNTAX};
+use super::outcome::{SPECIAL_VARIABLE, Status, Stop, UNSUPPORTED_CONDITION, UNSUPPORTED_SYNTAX};
 use super::scope::{Interpreter, is_special_variable};
-use super::syntax::{Branch, ListItem, Parser, ShellCommand, SimpleCommand, Word, is_name};
+use super::syntax::{
+    Branch, ListItem, Parser, ShellCommand, SimpleCommand, Word, is_file_test, is_name,
+};
 use super::words::known;
+use crate::container::mounted;
 use crate::container::programs::has_directory;
 use crate::container::text::{PartialText, UNKNOWN};
 use crate::image_table::traits::Sh;
@@ -32,8 +35,6 @@ declare_rules! {
         advice: "Test the script with sh -n, or run it with bash.",
     }
 }
-
-const UNSUPPORTED_CONDITION: Stop = Stop::Unsupported("a condition");
 
 impl Interpreter<'_, '_> {
     /// Parses and runs a script, one line at a time.
@@ -78,6 +79,7 @@ impl Interpreter<'_, '_> {
             let has_succeeded = match &item.command {
                 _ if item.runs_after == Some(!status) => continue,
                 ShellCommand::Block(branches) => self.run_block(branches, is_tested)?,
+                ShellCommand::Wait(condition) => self.run_wait(condition)?,
                 ShellCommand::Simple(simple) => match self.run_simple(simple)? {
                     false if self.scope.exits_on_error && !is_tested => {
                         return Err(Stop::Exited(false));
@@ -96,6 +98,15 @@ impl Interpreter<'_, '_> {
                 return self.run_list(body, true, is_tested);
             }
         }
+        Ok(true)
+    }
+
+    /// Runs a loop that waits for something outside the command, and assumes that the wait ends.
+    fn run_wait(&mut self, condition: &[ListItem<'_>]) -> Status {
+        let earlier_count = self.trace.open_conditions.len();
+        self.run_list(condition, true, true)?;
+        let awaited = self.trace.open_conditions.get(earlier_count);
+        self.trace.guard = Some(awaited.ok_or(UNSUPPORTED_SYNTAX)?.clone());
         Ok(true)
     }
 
@@ -122,7 +133,9 @@ impl Interpreter<'_, '_> {
             ("export", _) => rest.iter().try_for_each(|word| self.set(word, true))?,
             ("unset", Some(names)) => names.iter().try_for_each(|name| self.unset(name))?,
             ("set", Some(flags)) if self.apply_options(flags, false) == Some(&[]) => {}
-            ("exit", Some([code @ ("0" | "1" | "2")])) => return Err(Stop::Exited(*code == "0")),
+            ("exit", Some([code])) if number(code).is_some_and(|code| code <= 255) => {
+                return Err(Stop::Exited(*code == "0"));
+            }
             ("cd", Some([path])) if has_directory(self.context.reference, path) => {
                 self.scope.directory = Some((*path).into());
             }
@@ -130,8 +143,11 @@ impl Interpreter<'_, '_> {
             ("source", Some([path])) if self.scope.sh == Some(Sh::Bash) => {
                 return self.source(path);
             }
-            ("[", Some([operands @ .., "]"])) => return self.evaluate_test(operands, false),
+            ("[", Some([operands @ .., "]"])) | ("test", Some(operands)) => {
+                return self.evaluate_test(operands, false);
+            }
             ("[[", Some([operands @ .., "]]"])) => return self.evaluate_test(operands, true),
+            ("[" | "[[" | "test", None) => return Ok(self.assume_outcome()),
             ("[" | "[[", _) => return Err(UNSUPPORTED_CONDITION),
             _ => return self.run_program(&arguments),
         }
@@ -186,8 +202,8 @@ impl Interpreter<'_, '_> {
         let is_plain = |text: &str| !text.contains(['*', '?', '[', '\\', '(', ')', '!', '=']);
         let supports_double_equals = matches!(self.scope.sh, Some(Sh::Bash | Sh::Ash));
         match *operands {
-            ["!", "-f", path] => Ok(!self.is_file(path)?),
-            ["-f", path] => self.is_file(path),
+            ["!", flag, path] if is_file_test(flag) => Ok(!self.test_file(flag, path)?),
+            [flag, path] if is_file_test(flag) => self.test_file(flag, path),
             [flag @ ("-z" | "-n"), text] if is_plain(text) => Ok(text.is_empty() == (flag == "-z")),
             [left, ..] if left.starts_with('-') || !is_plain(left) => Err(UNSUPPORTED_CONDITION),
             [_, "==", _] if !supports_double_equals => Err(UNSUPPORTED_CONDITION),
@@ -206,14 +222,17 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    /// Evaluates `-f`, which is supported for `meta.properties` and for mounted files.
-    fn is_file(&mut self, path: &str) -> Status {
+    /// Evaluates a test such as `-f`. A file that the input lacks may be generated before the start.
+    fn test_file(&mut self, flag: &str, path: &str) -> Status {
+        let tests_existence = matches!(flag, "-f" | "-e");
         let Some(directory) = path.strip_suffix("/meta.properties") else {
-            return self
-                .read_mounted(path)?
-                .map(|_| true)
-                .ok_or(UNSUPPORTED_CONDITION);
+            let file = mounted::read_script(self.context.mounts, path, &self.place, self.files);
+            self.charge(file.as_ref().map_or(0, |file| file.text.len()))?;
+            return Ok((tests_existence && file.is_some()) || self.assume_outcome());
         };
+        if !tests_existence {
+            return Err(UNSUPPORTED_CONDITION);
+        }
         self.trace.tested_directories.push(directory.into());
         Ok(self.context.is_formatted || !self.trace.storage_calls.is_empty())
     }

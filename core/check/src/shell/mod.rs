@@ -5,11 +5,14 @@
 //! dash and `BusyBox` ash. It stops at any other construct, which the caller reports as not
 //! checked.
 
+mod branches;
 pub(crate) mod builtins;
 mod filters;
+mod image_steps;
 mod outcome;
 pub(crate) mod processes;
 mod scope;
+mod split;
 mod syntax;
 mod words;
 
@@ -20,6 +23,7 @@ use crate::container::text::PartialText;
 pub(crate) use outcome::{Invocation, Stop, Trace};
 pub(crate) use scope::{HostNames, ShellContext};
 use scope::{Interpreter, ProcessState};
+pub(crate) use split::split_commands;
 
 /// The result of interpreting a command.
 pub(crate) struct Interpretation {
@@ -35,22 +39,25 @@ pub(crate) struct Interpretation {
 /// one to one to those of the input file.
 pub(crate) fn interpret(
     words: &[PartialText],
-    first_line: Option<Place>,
+    first_line: Option<&Place>,
     context: ShellContext<'_>,
     files: &mut FileCache<'_>,
 ) -> Interpretation {
-    let mut interpreter = Interpreter {
-        context,
-        files,
-        scope: ProcessState::default(),
-        place: context.place.clone(),
-        trace: Trace::default(),
-    };
-    interpreter.scope.exported = context.variables.clone();
-    interpreter.scope.first_line = first_line;
-    let stop = interpreter
-        .run_program(words)
-        .map_or_else(|stop| stop, Stop::Exited);
-    let Interpreter { place, trace, .. } = interpreter;
-    Interpretation { stop, place, trace }
+    branches::explore(|assumptions| {
+        let mut interpreter = Interpreter {
+            assumptions,
+            context,
+            files,
+            scope: ProcessState::default(),
+            place: context.place.clone(),
+            trace: Trace::default(),
+        };
+        interpreter.scope.exported = context.variables.clone();
+        interpreter.scope.first_line = first_line.cloned();
+        let stop = interpreter
+            .run_program(words)
+            .map_or_else(|stop| stop, Stop::Exited);
+        let Interpreter { place, trace, .. } = interpreter;
+        Interpretation { stop, place, trace }
+    })
 }

@@ -19,6 +19,32 @@ pub(crate) struct Invocation {
     pub(crate) directory: Option<String>,
 }
 
+impl Invocation {
+    /// Returns the arguments and the variables, for a comparison.
+    pub(super) fn parameters(&self) -> Vec<&str> {
+        let arguments = self.arguments.iter().map(|word| word.text.as_str());
+        arguments.chain(names_and_values(&self.variables)).collect()
+    }
+}
+
+fn names_and_values(variables: &Variables) -> impl Iterator<Item = &str> {
+    variables
+        .iter()
+        .flat_map(|(name, assignment)| [name.as_str(), &assignment.value.text])
+}
+
+/// The effects of the start script's steps that a command has called one by one.
+#[derive(Default)]
+pub(crate) struct StepEffects {
+    pub(super) has_defaults: bool,
+    /// The variables that the configuration step has read.
+    pub(super) configured_with: Option<Variables>,
+    /// The generated configuration, which the command may pass to Kafka's tools.
+    pub(crate) config_file: Option<&'static str>,
+    /// True if the command leaves out the step that formats.
+    pub(crate) skips_format: bool,
+}
+
 /// The effects of a command so far.
 #[derive(Default)]
 pub(crate) struct Trace {
@@ -33,6 +59,12 @@ pub(crate) struct Trace {
     pub(crate) last_place: Option<Place>,
     /// The first error that a shell prints.
     pub(crate) failure: Option<ConfigFinding>,
+    pub(crate) steps: StepEffects,
+    /// The line of each test whose result the input files do not show.
+    pub(super) open_conditions: Vec<Place>,
+    /// The line of such a test on which the command may exit, or wait forever.
+    pub(crate) guard: Option<Place>,
+    pub(crate) removes_lost_and_found: bool,
 }
 
 /// The reason why the interpreter stopped.
@@ -51,6 +83,17 @@ pub(crate) enum Stop {
     Error(ConfigFinding),
 }
 
+impl Stop {
+    /// Returns the arguments and the variables of a started node, for a comparison.
+    pub(crate) fn start_parameters(&self) -> Option<Vec<&str>> {
+        match self {
+            Self::StartScript(variables) => Some(names_and_values(variables).collect()),
+            Self::Server(call) => Some(call.parameters()),
+            Self::Exited(_) | Self::SyntaxError | Self::Unsupported(_) | Self::Error(_) => None,
+        }
+    }
+}
+
 /// `Ok(true)` if a command succeeds, `Ok(false)` if it fails, and `Err` if interpretation ends.
 pub(super) type Status = Result<bool, Stop>;
 
@@ -59,3 +102,4 @@ pub(super) const UNSUPPORTED_EXPANSION: Stop = Stop::Unsupported("a shell expans
 pub(super) const UNSUPPORTED_PROGRAM: Stop = Stop::Unsupported("an external program");
 pub(super) const SPECIAL_VARIABLE: Stop = Stop::Unsupported("a special shell variable");
 pub(super) const UNSET_VARIABLE: Stop = Stop::Unsupported("a variable without a value");
+pub(super) const UNSUPPORTED_CONDITION: Stop = Stop::Unsupported("a condition");

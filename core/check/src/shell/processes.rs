@@ -9,6 +9,7 @@ use core::mem;
 use krabka_format_disks::config_finding::ConfigFinding;
 
 use super::filters::number;
+use super::image_steps::Call;
 use super::outcome::{Invocation, SPECIAL_VARIABLE, Status, Stop, UNSUPPORTED_PROGRAM};
 use super::scope::{Interpreter, is_special_variable};
 use super::words::known;
@@ -82,8 +83,14 @@ impl Interpreter<'_, '_> {
     pub(super) fn run_program(&mut self, words: &[PartialText]) -> Status {
         let (first, rest) = words.split_first().ok_or(UNSUPPORTED_PROGRAM)?;
         let path = self.program_path(first.known().ok_or(UNSUPPORTED_PROGRAM)?);
+        if rest.is_empty()
+            && let Some(status) = self.run_image_step(&path, Call::Executed)
+        {
+            return status;
+        }
         match recognize(&path, rest, self.context.reference, self.context.mounts) {
             Program::StartScript => Err(Stop::StartScript(self.invocation(rest)?.variables)),
+            Program::Server if self.is_generated_config(rest) => self.launch(),
             Program::Server => Err(Stop::Server(self.invocation(rest)?.into())),
             Program::StorageTool {
                 needs_empty_directories,
@@ -134,7 +141,12 @@ impl Interpreter<'_, '_> {
         match (name, arguments) {
             ("false" | "date" | "env" | "hostname" | "id" | "printenv", []) => {}
             ("sleep", [seconds]) if number(seconds).is_some_and(|seconds| seconds <= 300) => {}
-            ("rm", ["-rf" | "-fr", paths @ ..]) if paths.iter().all(is_lost_and_found) => {}
+            ("rm", ["-rf" | "-fr", paths @ ..]) if paths.iter().all(is_lost_and_found) => {
+                self.trace.removes_lost_and_found |= !paths.is_empty();
+            }
+            ("nc", ["-z" | "-zv" | "-vz", ..]) | ("getent" | "ls" | "nslookup", _) => {
+                return Ok(self.assume_outcome());
+            }
             ("mkdir", ["-p", path]) if self.context.mounts.is_persistent(path) => {
                 self.trace.created_directories.push(resolve("/", path));
             }
@@ -147,7 +159,7 @@ impl Interpreter<'_, '_> {
     ///
     /// Fails if a Kafka variable was assigned without `export` and may be inherited: the program
     /// then sees the value only if the image has exported that name.
-    fn invocation(&self, arguments: &[PartialText]) -> Result<Invocation, Stop> {
+    pub(super) fn invocation(&self, arguments: &[PartialText]) -> Result<Invocation, Stop> {
         let mut names = self.scope.local.keys();
         if names.any(|name| {
             (name.starts_with("KAFKA_") || name == "CLUSTER_ID") && self.may_be_inherited(name)
@@ -215,7 +227,7 @@ impl Interpreter<'_, '_> {
             self.scope.first_line = outer.first_line.filter(|_| outer.sh.is_none());
             return self.run_script(last);
         }
-        self.run_file(last)
+        self.run_file(last, Call::Executed)
     }
 
     /// Runs `. FILE`. A failure in the file is unsupported, because shells handle it differently.
@@ -224,7 +236,7 @@ impl Interpreter<'_, '_> {
         let first_line = self.scope.first_line.clone();
         let place = self.place.clone();
         self.scope.depth = depth.saturating_add(1);
-        let status = (depth < MAX_PROCESS_DEPTH).then(|| self.run_file(path));
+        let status = (depth < MAX_PROCESS_DEPTH).then(|| self.run_file(path, Call::Sourced));
         match status.ok_or(UNSUPPORTED_PROGRAM)? {
             Ok(true) => (self.scope.depth, self.scope.first_line) = (depth, first_line),
             Ok(false) | Err(Stop::Exited(_)) => return Err(UNSUPPORTED_PROGRAM),
@@ -234,7 +246,14 @@ impl Interpreter<'_, '_> {
         Ok(true)
     }
 
-    fn run_file(&mut self, path: &str) -> Status {
+    fn run_file(&mut self, path: &str, call: Call) -> Status {
+        let program = recognize(path, &[], self.context.reference, self.context.mounts);
+        if matches!(program, Program::StartScript) && self.scope.sh == Some(Sh::Bash) {
+            return Err(Stop::StartScript(self.invocation(&[])?.variables));
+        }
+        if let Some(status) = self.run_image_step(path, call) {
+            return status;
+        }
         let script = self.read_mounted(path)?.ok_or(UNSUPPORTED_PROGRAM)?;
         self.scope.first_line = script
             .first_line

@@ -78,6 +78,8 @@ pub(super) struct Interpreter<'a, 'f> {
     /// The line of the current command.
     pub(super) place: Place,
     pub(super) trace: Trace,
+    /// The outcomes of the first open conditions on this path. Later conditions hold.
+    pub(super) assumptions: &'a [bool],
 }
 
 impl Interpreter<'_, '_> {

@@ -13,7 +13,7 @@ use crate::container::text::before;
 const MAX_NESTING: usize = 8;
 
 const WORD_ENDS: &str = " \t\n;&|()<>";
-const BLOCK_ENDS: &str = "then elif else fi }";
+const BLOCK_ENDS: &str = "then elif else fi } do done";
 const RESERVED: &str = "! ]] } case coproc do done elif else esac fi for function if in select then \
     time until while";
 
@@ -70,6 +70,8 @@ pub(super) struct Branch<'a> {
 pub(super) enum ShellCommand<'a> {
     Simple(SimpleCommand<'a>),
     Block(Vec<Branch<'a>>),
+    /// The condition of a `while` or `until` loop whose body only sleeps and prints.
+    Wait(Vec<ListItem<'a>>),
 }
 
 /// One command of a command list.
@@ -86,6 +88,10 @@ pub(super) const fn is_name_char(character: char) -> bool {
 
 pub(super) fn is_name(text: &str) -> bool {
     text.starts_with(|first: char| !first.is_ascii_digit()) && text.chars().all(is_name_char)
+}
+
+pub(super) fn is_file_test(flag: &str) -> bool {
+    matches!(flag, "-d" | "-e" | "-f" | "-r" | "-s" | "-w" | "-x")
 }
 
 /// Returns whether `word` is in a space-separated list.
@@ -172,6 +178,10 @@ impl<'a> Parser<'a> {
             let is_negated = self.eat_keyword("!");
             let command = match self.peek() {
                 "if" | "{" => ShellCommand::Block(self.nested(Self::block)?),
+                "while" | "until" => {
+                    let condition = self.nested(Self::wait_loop);
+                    ShellCommand::Wait(condition.map_err(|_| UNSUPPORTED_SYNTAX)?)
+                }
                 _ => ShellCommand::Simple(self.simple()?),
             };
             items.push(ListItem {
@@ -215,6 +225,23 @@ impl<'a> Parser<'a> {
             .ok_or(Stop::SyntaxError)
     }
 
+    /// Parses a loop that only waits, and returns its condition.
+    fn wait_loop(&mut self) -> Result<Vec<ListItem<'a>>, Stop> {
+        let keyword = self.peek();
+        self.eat(keyword);
+        let condition = self.list()?;
+        let has_body = self.eat_keyword("do");
+        let is_idle = |item: &ListItem<'_>| match &item.command {
+            ShellCommand::Simple(simple) => {
+                let program = simple.words.first();
+                program.is_some_and(|word| is_in_list(word.raw, ": echo sleep true"))
+            }
+            ShellCommand::Block(_) | ShellCommand::Wait(_) => false,
+        };
+        let only_waits = has_body && self.list()?.iter().all(is_idle) && self.eat_keyword("done");
+        only_waits.then_some(condition).ok_or(UNSUPPORTED_SYNTAX)
+    }
+
     fn simple(&mut self) -> Result<SimpleCommand<'a>, Stop> {
         let first = self.peek();
         let mut simple = SimpleCommand {
@@ -244,7 +271,8 @@ impl<'a> Parser<'a> {
         }
         // Bash refuses a malformed `[[` even in a branch that it does not take.
         let operand = match *raw {
-            ["[[", "!", "-f", word, "]]"] | ["[[", "-z" | "-n" | "-f", word, "]]"] => word,
+            ["[[", "!", flag, word, "]]"] | ["[[", flag, word, "]]"] if is_file_test(flag) => word,
+            ["[[", "-z" | "-n", word, "]]"] => word,
             ["[[", word, "=" | "==" | "!=" | "=~", right, "]]"] if right != "]]" => word,
             [] | ["[[", ..] => return Err(UNSUPPORTED_SYNTAX),
             _ => return Ok(simple),

@@ -3,9 +3,13 @@
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::filesystem::components;
 
+use super::java_option::may_add_classes;
 use super::node_container::NodeContainer;
+use crate::container::text::is_set;
 use crate::image_table::Image;
+use crate::properties::surroundings::JAVA_OPTIONS;
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -25,9 +29,6 @@ const PLUGIN_KEYS: [&str; 3] = [
     "kafka.metrics.reporters",
     "metric.reporters",
 ];
-
-/// Substrings of a variable or a mount point that suggest additional jars.
-const EXTRA_JAR_HINTS: [&str; 4] = [".jar", "classpath", "-cp", "libs"];
 
 pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFinding>) {
     for key in PLUGIN_KEYS {
@@ -55,16 +56,35 @@ pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFind
 /// image from Apache or Bitnami.
 fn has_only_kafka_jars(container: &NodeContainer<'_>) -> bool {
     let image = container.reference.map(|reference| reference.image);
-    let adds_jars = |text: &str| {
-        let text = text.to_ascii_lowercase();
-        EXTRA_JAR_HINTS.iter().any(|word| text.contains(word))
-    };
-    let targets = container.mounts.targets();
-    let mut variables = container.variables.iter();
+    let mut options = JAVA_OPTIONS
+        .iter()
+        .filter_map(|name| container.variables.get(*name));
     matches!(image, Some(Image::Apache | Image::Bitnami))
         && container.has_known_files()
-        && !variables.any(|(name, assignment)| {
-            adds_jars(name) || assignment.value.known().is_none_or(adds_jars)
+        && container.has_all_variables
+        && !is_set(container.variables, "CLASSPATH")
+        && !options.any(|assignment| {
+            let known = assignment.value.known();
+            known.is_none_or(|words| words.split_ascii_whitespace().any(may_add_classes))
         })
-        && !targets.iter().any(|target| adds_jars(target))
+        && !container
+            .mounts
+            .targets()
+            .iter()
+            .any(|target| may_supply_jars(target))
+}
+
+/// Returns whether a mount overlaps the directory whose jars `kafka-run-class.sh` loads, or has
+/// scripts that Bitnami's image runs before the start.
+fn may_supply_jars(target: &str) -> bool {
+    let target = components(target);
+    let directories = [
+        "/opt/kafka/libs",
+        "/opt/bitnami/kafka/libs",
+        "/docker-entrypoint-initdb.d",
+    ];
+    directories
+        .into_iter()
+        .map(components)
+        .any(|directory| target.starts_with(&directory) || directory.starts_with(&target))
 }

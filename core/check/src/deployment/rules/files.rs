@@ -8,6 +8,7 @@ use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_formatter::filesystem::{ErrorKind, components};
 use zeroize::Zeroizing;
 
+use super::jaas_sections::has_server_section;
 use super::java::JvmOptions;
 use super::node_container::{ConfigSource, NodeContainer};
 use crate::container::files::resolve;
@@ -118,7 +119,7 @@ pub(super) fn check(
                 .mounts
                 .targets()
                 .iter()
-                .any(|path| path.contains("/certs"))
+                .any(|path| is_bitnami_certificate_path(path))
         {
             findings.push(ConfigFinding::new(&store.place, certificates_not_mounted()));
         }
@@ -128,7 +129,7 @@ pub(super) fn check(
         require("the keystore or truststore", &store.path, &store.place);
     }
     let advertised = container.variable("KAFKA_ADVERTISED_LISTENERS");
-    if is_script && advertised.is_some_and(|listeners| listeners.contains("SSL://")) {
+    if is_script && advertised.is_some_and(has_tls_name) {
         for name in PASSWORD_FILE_VARIABLES {
             if let Some(file) = container.variable(name) {
                 let path = format!("/etc/kafka/secrets/{file}");
@@ -136,6 +137,22 @@ pub(super) fn check(
             }
         }
     }
+}
+
+fn is_bitnami_certificate_path(path: &str) -> bool {
+    matches!(
+        components(path)[..],
+        ["opt", "bitnami", "kafka", "config" | "conf", "certs", ..]
+            | ["bitnami", "kafka", "config", "certs", ..]
+    )
+}
+
+/// Returns whether a listener's name ends with `SSL`, which is how the start scripts detect TLS.
+fn has_tls_name(listeners: &str) -> bool {
+    let mut entries = listeners
+        .split(',')
+        .filter_map(|entry| entry.split_once("://"));
+    entries.any(|(name, _)| name.ends_with("SSL"))
 }
 
 const JAAS_FILE: &str = "the JAAS file";
@@ -163,7 +180,10 @@ fn presence(path: &str, container: &NodeContainer<'_>) -> Presence {
         return Presence::Unknown;
     }
     let present = |bytes: &[u8]| Presence::Present {
-        may_have_server_section: bytes.windows(11).any(|word| word == b"KafkaServer"),
+        may_have_server_section: has_server_section(bytes),
+    };
+    let opaque = Presence::Present {
+        may_have_server_section: true,
     };
     let Some(mounted) = container.mounts.find(path) else {
         // Java's own trust store and Confluent's agents are in the images.
@@ -181,7 +201,7 @@ fn presence(path: &str, container: &NodeContainer<'_>) -> Presence {
     match &mounted.mount.source {
         MountSource::Embedded(texts) => match texts.get(&mounted.relative_path) {
             // Binary content, such as a keystore, is stored as empty text.
-            Some(file) if file.text.is_empty() => present(b"KafkaServer"),
+            Some(file) if file.text.is_empty() => opaque,
             Some(file) => present(file.text.as_bytes()),
             None if container.mounts.may_be_incomplete => Presence::Unknown,
             None => Presence::NotAmongKeys,
@@ -192,7 +212,7 @@ fn presence(path: &str, container: &NodeContainer<'_>) -> Presence {
                 .file(&resolve(source, &mounted.relative_path));
             match bytes.map(Zeroizing::new) {
                 Ok(bytes) => present(&bytes),
-                Err(fault) if fault.kind == ErrorKind::FileTooLarge => present(b"KafkaServer"),
+                Err(fault) if fault.kind == ErrorKind::FileTooLarge => opaque,
                 Err(_) => Presence::UnreadableOnHost,
             }
         }

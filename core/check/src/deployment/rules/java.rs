@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
 
-use super::java_option::JavaOption;
+use super::java_option::{JavaOption, is_jmx_exporter};
 use super::node_container::{ConfigSource, NodeContainer};
 use super::variables::value_needs;
 use crate::container::runtime::Located;
@@ -158,6 +158,9 @@ impl<'a> JvmOptions<'a> {
             return Some(option_not_known(StaticText(name), 1));
         }
         let mut words = (1..).zip(options.split_ascii_whitespace());
+        let is_lenient = options
+            .split_ascii_whitespace()
+            .any(|word| word == "-XX:+IgnoreUnrecognizedVMOptions");
         let mut not_checked = None;
         while let Some((number, word)) = words.next() {
             let option = match JavaOption::parse(word) {
@@ -168,8 +171,7 @@ impl<'a> JvmOptions<'a> {
                 option => option,
             };
             // An unknown option may take the next word, or make Java more lenient.
-            let is_certain =
-                not_checked.is_none() && !options.contains("IgnoreUnrecognizedVMOptions");
+            let is_certain = not_checked.is_none() && !is_lenient;
             let error = match option {
                 JavaOption::TakesNextWord => {
                     words.next();
@@ -225,10 +227,12 @@ impl<'a> JvmOptions<'a> {
             },
             JavaOption::Agent { jar, options } => {
                 self.agent_files.push(located(jar, place));
-                // The exporter for Prometheus takes `[HOST:]PORT:FILE`.
+                // The exporter for Prometheus takes `[HOST:]PORT:FILE`. Its jar may be renamed.
                 let mut parts = options.rsplit(':');
-                if jar.contains("jmx")
-                    && let (Some(file), Some(port)) = (parts.next(), parts.next())
+                if let (Some(file), Some(port)) = (parts.next(), parts.next())
+                    && (is_jmx_exporter(jar)
+                        || (port.parse::<u16>().is_ok()
+                            && matches!(file.rsplit('.').next(), Some("yaml" | "yml"))))
                 {
                     self.agent_files.push(located(file, place));
                     self.agent_ports.push(located(port, place));
@@ -261,7 +265,7 @@ fn check_default_collector(
     let image = container.reference?.image;
     let is_set = container.variables.contains_key(PERFORMANCE_OPTS)
         || (image == Image::Apache && container.config_source == ConfigSource::Script);
-    if is_set || collector.value == "UseG1GC" {
+    if is_set || !container.has_all_variables || collector.value == "UseG1GC" {
         return None;
     }
     let problem = collector_beside_default(StaticText(collector.value));

@@ -1,5 +1,11 @@
 //! Classifies a single JVM option. The syntax errors are those that Java 17 reports.
 
+use crate::container::programs::file_name;
+
+/// The options that name a source of classes, or of further options.
+const CLASS_SOURCES: &str = "-cp -classpath --class-path -p --module-path -Djava.class.path \
+    -XX:VMOptionsFile";
+
 /// The options whose value is the next word.
 const WITH_NEXT_WORD: [&str; 3] = ["--add-exports", "--add-modules", "--add-opens"];
 
@@ -95,6 +101,25 @@ fn parse_size(text: &str) -> Option<u64> {
         return None;
     }
     digits.parse::<u64>().ok()?.checked_mul(unit)
+}
+
+/// Returns whether a jar has the name of a JMX exporter, such as `jmx_prometheus_javaagent.jar`.
+pub(super) fn is_jmx_exporter(jar: &str) -> bool {
+    let mut words = file_name(jar).split(['-', '_', '.']);
+    words.any(|word| matches!(word, "jmx" | "jmxexporter" | "prometheus"))
+}
+
+/// Returns whether an option may give Java classes beyond those of Kafka's class path.
+pub(super) fn may_add_classes(word: &str) -> bool {
+    let word = word.trim_matches(['"', '\'']);
+    if let JavaOption::Agent { jar, .. } = JavaOption::parse(word) {
+        // Java appends an agent's jar to the class path. The exporter's jar has no Kafka plugin.
+        return !is_jmx_exporter(jar);
+    }
+    let name = word.split('=').next().unwrap_or(word);
+    word.starts_with('@')
+        || word.starts_with("-Xbootclasspath/a:")
+        || find_in(CLASS_SOURCES, name).is_some()
 }
 
 impl<'a> JavaOption<'a> {

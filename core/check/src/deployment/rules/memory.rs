@@ -125,7 +125,7 @@ pub(super) fn check(
 
 /// Returns the size of the log cleaner's buffer, or 0 if there is none or the size is unknown.
 fn cleaner_buffer(container: &NodeContainer<'_>) -> u64 {
-    let is_default = |key| container.entry(key).is_none();
+    let is_default = |key| container.has_all_keys && container.entry(key).is_none();
     if !container.is_broker()
         || !is_default("log.cleaner.enable")
         || !is_default("log.cleaner.threads")

@@ -4,6 +4,7 @@
 pub(crate) mod classes;
 pub(crate) mod cluster_id;
 pub(crate) mod files;
+mod jaas_sections;
 pub(crate) mod java;
 mod java_option;
 pub(crate) mod memory;

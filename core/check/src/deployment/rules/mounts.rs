@@ -9,6 +9,7 @@ use krabka_format_formatter::filesystem::components;
 
 use super::node_container::{ConfigSource, NodeContainer};
 use crate::container::mounts::{Mount, VolumeKind};
+use crate::image_table::Image;
 use crate::image_table::traits::ImageTraits;
 use crate::rule::{StaticText, declare_rules};
 
@@ -43,12 +44,17 @@ const SYSTEM_PATHS: [&str; 8] = [
     "/usr/lib",
 ];
 
-/// The only paths at which the start scripts read a `server.properties`.
-const SCRIPT_CONFIG_PATHS: [&str; 3] = [
-    "/mnt/shared/config/server.properties",
-    "/bitnami/kafka/config/server.properties",
-    "/opt/bitnami/kafka/config/server.properties",
-];
+/// Returns the only paths at which an image's start script reads a `server.properties`.
+const fn script_config_paths(image: Image) -> &'static [&'static str] {
+    match image {
+        Image::Apache => &["/mnt/shared/config/server.properties"],
+        Image::Bitnami => &[
+            "/bitnami/kafka/config/server.properties",
+            "/opt/bitnami/kafka/config/server.properties",
+        ],
+        Image::Confluent | Image::ConfluentServer | Image::ConfluentLocal => &[],
+    }
+}
 
 pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFinding>) {
     let Some(traits) = container.traits() else {
@@ -99,9 +105,9 @@ fn may_affect_startup(target: &str, traits: &ImageTraits, container: &NodeContai
         Some(&("server.properties" | "kafka.properties"))
     );
     if is_configuration && container.config_source == ConfigSource::Script {
-        let is_read_by_script = SCRIPT_CONFIG_PATHS.contains(&target)
-            && target.contains("bitnami") == traits.scripts.contains("bitnami")
-            && !traits.scripts.contains("confluent");
+        let is_read_by_script = container
+            .reference
+            .is_some_and(|reference| script_config_paths(reference.image).contains(&target));
         return !is_read_by_script;
     }
     // An additional program in `bin` replaces nothing.

@@ -31,11 +31,15 @@ pub(crate) struct NodeContainer<'a> {
     pub(crate) place: &'a Place,
     pub(crate) reference: Option<KafkaImage>,
     pub(crate) config_source: ConfigSource,
-    /// False if the command has an unsupported step, which may create files, for example.
+    /// False if the command has an unsupported step that may create files.
     pub(crate) is_command_analyzed: bool,
+    /// False if an unread source may set more variables.
+    pub(crate) has_all_variables: bool,
+    /// False if an unread source may set more keys.
+    pub(crate) has_all_keys: bool,
     /// The variables as the node gets them.
     pub(crate) variables: &'a Variables,
-    /// Returns the words in the command, scripts and values, which may name variables and files.
+    /// Returns the words in the command, scripts and values, which may name variables.
     pub(crate) words: &'a dyn Fn() -> BTreeSet<String>,
     pub(crate) mounts: &'a Mounts,
     pub(crate) runtime: &'a Runtime,

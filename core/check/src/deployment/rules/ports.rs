@@ -56,7 +56,7 @@ pub(super) fn check(
     // Another rule reports a `tcp://…` value that Kubernetes injects for a Service.
     if let Some(value) = container
         .variable(name)
-        .filter(|value| !value.contains("://"))
+        .filter(|value| !value.starts_with("tcp://"))
     {
         let place = container.place_of(name);
         jmx_ports.push(Located { value, place });
@@ -71,7 +71,12 @@ pub(super) fn check(
             findings.push(ConfigFinding::new(&setting.place, port_no_number(owner)));
             continue;
         };
-        let listeners = container.review.config.iter();
+        let partial = container
+            .review
+            .partial_config
+            .iter()
+            .map(|partial| &partial.config);
+        let listeners = container.review.config.iter().chain(partial);
         let mut listeners = listeners.flat_map(|config| &config.listeners.bound);
         let is_same_port = |other: &Located<&str>| other.value.trim().parse() == Ok(port);
         let problem = match listeners.find(|listener| listener.port == i32::from(port)) {

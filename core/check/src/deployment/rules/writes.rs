@@ -341,8 +341,6 @@ fn check_lost_and_found(container: &NodeContainer<'_>) -> Option<ConfigFinding> 
         let mount = mounted.mount;
         let is_root =
             mount.kind == VolumeKind::Pvc && !mount.is_sub_path && mounted.relative_path.is_empty();
-        // A command that mentions `lost+found` may remove it.
-        let is_root = is_root && !(container.words)().contains("found");
         is_root.then(|| ConfigFinding::new(&mount.place, lost_and_found(path)))
     })
 }

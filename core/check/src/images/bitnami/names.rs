@@ -38,7 +38,7 @@ pub(super) const STORE_PASSWORD: &str = "KAFKA_CERTIFICATE_PASSWORD";
 pub(super) const TRUSTSTORE: &str = "KAFKA_TLS_TRUSTSTORE_FILE";
 
 /// The directory whose files the script copies to [`CONFIG`].
-pub(super) const MOUNTED_CONFIG: &str = "/bitnami/kafka/config";
+pub(crate) const MOUNTED_CONFIG: &str = "/bitnami/kafka/config";
 pub(super) const CONFIG: &str = "/opt/bitnami/kafka/config";
 
 pub(super) const VOTERS: &str = "KAFKA_CFG_CONTROLLER_QUORUM_VOTERS";

@@ -234,12 +234,12 @@ impl Listeners {
         self.protocols.is_some() && self.protocol(name).is_none()
     }
 
-    const fn knows_bound_and_controller_names(&self) -> bool {
+    pub(crate) const fn knows_bound_and_controller_names(&self) -> bool {
         self.knows_bound && !self.controller_names.is_empty()
     }
 
     /// Returns whether all of the broker's advertised listeners are known.
-    const fn knows_broker_endpoints(&self) -> bool {
+    pub(crate) const fn knows_broker_endpoints(&self) -> bool {
         self.knows_advertised
             && (self.advertised.is_some() || self.knows_bound_and_controller_names())
     }
