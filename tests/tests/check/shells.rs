@@ -22,21 +22,18 @@ struct Shell {
 const BASH: Shell = Shell {
     program: "bash",
     name: "bash",
-    image: "apache/kafka:4.3.1",
+    image: "confluentinc/cp-kafka:7.9.0",
     prefix: "KAFKA_",
-    start: "/etc/kafka/docker/run",
+    start: "/etc/confluent/docker/run",
 };
 const ASH: Shell = Shell {
     program: "busybox",
     name: "sh",
+    image: "apache/kafka:4.3.1",
+    start: "/etc/kafka/docker/run",
     ..BASH
 };
-const BASH_AS_SH: Shell = Shell {
-    name: "sh",
-    image: "confluentinc/cp-kafka:7.9.0",
-    start: "/etc/confluent/docker/run",
-    ..BASH
-};
+const BASH_AS_SH: Shell = Shell { name: "sh", ..BASH };
 const DASH: Shell = Shell {
     program: "dash",
     name: "sh",
@@ -105,7 +102,7 @@ const OTHER_VALUES: [&str; 12] = [
 ];
 
 /// `¤` stands for a value.
-const COMMANDS: [&str; 32] = [
+const COMMANDS: [&str; 35] = [
     "A=¤",
     "A=¤ N=¤",
     "export A=¤",
@@ -124,6 +121,9 @@ const COMMANDS: [&str; 32] = [
     ": ¤",
     "echo ¤ >&2",
     "echo \"it's\" >Ⓝ # fi",
+    "exit 64",
+    "test -n \"$A\"",
+    "[ ! -d /nowhere ]",
     "exit 1",
     "[ ¤ = ¤ ]",
     "[ -z \"$A\" ]",
