@@ -36,4 +36,5 @@ mod shells;
 mod starts;
 mod support;
 mod unknown_fields;
+mod unknowns;
 mod verdicts;

@@ -1,5 +1,6 @@
 //! Tests cases modelled on public problem reports and on Compose's behaviour, and near misses of
-//! them. The expected results in `tests/data/reports` are model-labelled.
+//! them. The expected results in `tests/data/reports` and `tests/data/blind-spots` are
+//! model-labelled.
 
 use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
@@ -11,7 +12,12 @@ use crate::support::run_in_copy;
 const CHANGE_CLUSTER_ID: &str = "sed -i 's/^cluster.id=..../cluster.id=abcd/' d2/meta.properties;";
 
 /// The exit code and expected text of each case that `cases.tsv` describes only in prose.
-const EXPECTED_OUTPUTS: [(&str, i64, &str); 11] = [
+const EXPECTED_OUTPUTS: [(&str, i64, &str); 12] = [
+    (
+        "missing-config-a",
+        4,
+        "conf/old-name.properties cannot be read",
+    ),
     ("fresh-ids-a", 3, "holds no topic and no partition"),
     ("fresh-ids-c", 3, "move its directories aside"),
     ("dropin-hint-a", 1, "ID@HOST:PORT:DIRECTORY_ID"),
@@ -31,7 +37,19 @@ fn run(case: &str, setup: &str, arguments: &str) -> ScriptOutput {
 
 #[test]
 fn each_case_has_its_expected_result() {
-    for row in golden::text("reports/cases.tsv").lines().skip(1) {
+    assert_table("reports");
+}
+
+#[test]
+fn each_blind_spot_has_its_expected_result() {
+    assert_table("blind-spots");
+}
+
+fn assert_table(directory: &str) {
+    for row in golden::text(&format!("{directory}/cases.tsv"))
+        .lines()
+        .skip(1)
+    {
         let [case, arguments, expected, ..] = row.split('\t').collect::<Vec<_>>()[..] else {
             panic!("{row}");
         };
@@ -40,7 +58,7 @@ fn each_case_has_its_expected_result() {
             "env-files-variable" => "COMPOSE_ENV_FILES=prod.env",
             _ => "",
         };
-        let output = run(case, setup, arguments);
+        let output = run_in_copy(&format!("{directory}/{case}"), setup, arguments);
         match expected {
             "fault" => assert!(matches!(output.exit, 2 | 3), "{case}: {output:?}"),
             "not-green" => assert_ne!(output.exit, 0, "{case}: {output:?}"),
