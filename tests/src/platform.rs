@@ -284,7 +284,15 @@ impl Entropy for CountingEntropy {
 impl InputFiles for SimulatedPlatform {
     fn read_input_file(&self, path: &str, _max_bytes: usize) -> Result<Vec<u8>, Fault> {
         let input = self.inputs.get(path).cloned();
-        input.ok_or_else(|| Fault::new(Operation::Read, ErrorKind::NotFound))
+        input.ok_or_else(|| {
+            let prefix = format!("{path}/");
+            let kind = if self.inputs.keys().any(|file| file.starts_with(&prefix)) {
+                ErrorKind::IsADirectory
+            } else {
+                ErrorKind::NotFound
+            };
+            Fault::new(Operation::Read, kind)
+        })
     }
 
     fn is_input_file_exposed(&self, _path: &str) -> bool {

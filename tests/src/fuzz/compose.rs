@@ -1,4 +1,4 @@
-//! Fuzzes `kafka-storage check` with a Compose file and the files that it may refer to.
+//! Fuzzes `check` with a Compose file and the files that it may refer to.
 
 use serde_json::Value;
 
@@ -26,7 +26,7 @@ pub(super) fn check(bytes: &[u8]) {
         for (path, content) in &files {
             platform = platform.input(path, *content);
         }
-        let code = platform.run_storage(arguments);
+        let code = platform.run(arguments);
         let lines = platform.stdout.iter().chain(&platform.stderr);
         lines.map(String::as_str).for_each(assert_printable);
         (code, platform.stdout.concat())

@@ -57,8 +57,9 @@ fn check_directory(files: &[(&str, &[u8])]) {
     for (path, content) in &directory_files {
         platform = platform.input(path, *content);
     }
-    platform.run_storage(&["check", "--json", "/r"]);
+    platform.run(&["check", "--json", "/r"]);
     let report: Value = serde_json::from_str(&platform.stdout.concat()).expect("valid JSON");
+    assert_ne!(report["error"]["code"], "not-found", "{report}");
     for cluster in report["clusters"].as_array().into_iter().flatten() {
         for position in cluster["findings"].as_array().expect("an array") {
             let position =
