@@ -1,4 +1,4 @@
-//! Fuzzes `check` with Kubernetes manifests, and its search of a directory with a `.gitignore`.
+//! Fuzzes `check` with Kubernetes manifests, and its search of a directory with Git's files.
 
 use serde_json::Value;
 
@@ -11,7 +11,7 @@ use crate::platform::SimulatedPlatform;
 const FILES: [&str; 2] = ["a/k.yaml", "b/k.yaml"];
 
 /// The files of the searched directory. They get the parts of the input in turn.
-const DIRECTORY_FILES: [&str; 7] = [
+const DIRECTORY_FILES: [&str; 8] = [
     "/r/a/k.yaml",
     "/r/b/k.json",
     "/r/compose.yaml",
@@ -19,6 +19,7 @@ const DIRECTORY_FILES: [&str; 7] = [
     "/r/a/server.properties",
     "/r/b/server.properties",
     "/r/a/.gitignore",
+    "/r/.git/info/exclude",
 ];
 
 /// Checks that no run panics or prints a control character, that each finding is in one of the
@@ -33,7 +34,7 @@ pub(super) fn check(bytes: &[u8]) {
         platform = platform.input(path, *content);
         arguments.push(path);
     }
-    check_directory(&files);
+    check_directory(&files, bytes);
     let code = platform.run_storage(&arguments);
     let report: Value = serde_json::from_str(&platform.stdout.concat()).expect("valid JSON");
     let has_checked_node = report["nodes"] != 0 || !report["nodesInPart"].is_null();
@@ -46,10 +47,12 @@ pub(super) fn check(bytes: &[u8]) {
 
 /// Runs `check` on a directory that has the input as every kind of file. Each reported cluster must
 /// refer only to findings that exist.
-fn check_directory(files: &[(&str, &[u8])]) {
+fn check_directory(files: &[(&str, &[u8])], index: &[u8]) {
     let contents = files.iter().map(|(_, content)| *content).cycle();
     let directory_files: Vec<(&str, &[u8])> = DIRECTORY_FILES.into_iter().zip(contents).collect();
-    let mut disk = SimulatedFilesystem::new();
+    let mut disk = SimulatedFilesystem::new()
+        .file("/r/.git/HEAD", b"ref: refs/heads/main".as_slice())
+        .file("/r/.git/index", index);
     for (path, content) in &directory_files {
         disk = disk.file(path, *content);
     }

@@ -35,6 +35,7 @@ mod secrets;
 mod shells;
 mod starts;
 mod support;
+mod tracked;
 mod unknown_fields;
 mod unknowns;
 mod verdicts;

@@ -333,13 +333,16 @@ fn applies_gitignore_as_git_does() {
     home.bash("git init -q r").assert_output(0, "");
     for _ in 0..40 {
         let mut gitignores = String::new();
-        for path in ["r/.gitignore", "r/a/.gitignore"] {
+        for path in ["r/.gitignore", "r/a/.gitignore", "r/.git/info/exclude"] {
             let lines = (0..random.below(4)).map(|_| random.pick(&patterns));
             let lines = lines.collect::<Vec<_>>().join("\n");
             writeln!(gitignores, "{path}:\n{lines}").unwrap();
             home.write(path, lines);
         }
-        let listed = home.bash("git -C r ls-files -z -o --exclude-standard -- '*.properties'");
+        let tracked = random.pick(&["x.properties", "a/b/y.properties", "b/c", "a/b/c"]);
+        home.bash(&format!("rm -f r/.git/index; git -C r add -f {tracked}"))
+            .assert_output(0, "");
+        let listed = home.bash("git -C r ls-files -z -c -o --exclude-standard -- '*.properties'");
         let expected = listed.assert_output(0, "").stdout.split_terminator('\0');
         let expected: BTreeSet<String> =
             expected.map(|path| format!("r/{path} faulty 1")).collect();

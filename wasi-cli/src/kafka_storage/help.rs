@@ -71,6 +71,7 @@ const fn flag_help(command: Option<Command>, flag: Flag) -> &'static str {
         }
         Flag::Exclude => "Skip paths that match this .gitignore pattern; repeatable",
         Flag::ComposeFile => "Merge these compose files as docker compose -f does; repeatable",
+        Flag::Tracked => "Read only the files that Git would commit",
         Flag::Each => "Check each server.properties separately, not as part of one cluster",
         Flag::Strict => {
             "Exit with 4 if there is no node, one was not fully checked, or a note says that something does not work"

@@ -40,6 +40,7 @@ pub(super) fn check(arguments: &Arguments) -> Result<Request, Refusal> {
     }
     request.compose_files = arguments.all(Flag::ComposeFile).map(String::from).collect();
     request.is_each_alone = arguments.has(Flag::Each);
+    request.is_tracked_only = arguments.has(Flag::Tracked);
     request.is_strict = arguments.has(Flag::Strict);
     let outside = |name: &str| {
         let refusal = |why| format!("--outside-name {}: {why}", Shown(name));

@@ -147,7 +147,13 @@ impl Collector<'_> {
         if fault.kind != ErrorKind::IsADirectory {
             return Err(fault);
         }
-        let found = DirectoryWalk::search(path, &self.excluded, &mut self.index, self.inputs)?;
+        let found = DirectoryWalk::search(
+            path,
+            self.request,
+            &self.excluded,
+            &mut self.index,
+            self.inputs,
+        )?;
         let DiscoveredFiles {
             files,
             other_compose_files,

@@ -14,6 +14,7 @@ use super::{compose, properties};
 use crate::cluster::Cluster;
 use crate::compose::ComposeOptions;
 use crate::discovery::comments::IgnoreComments;
+use crate::discovery::git::TrackedInputs;
 use crate::discovery::input::{Input, InputResult};
 use crate::discovery::request::{Inputs, Program, Request};
 use crate::discovery::unsupported::single_finding_result;
@@ -38,6 +39,14 @@ pub struct Answer {
 /// # Errors
 /// The only path of [`Program::KrabkaFormat`] cannot be read. Other I/O errors become findings.
 pub fn run(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result<Answer, Fault> {
+    if request.is_tracked_only {
+        check_inputs(request, kafka, &TrackedInputs::new(request, inputs))
+    } else {
+        check_inputs(request, kafka, inputs)
+    }
+}
+
+fn check_inputs(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result<Answer, Fault> {
     let mut files = Collection::read(request, inputs)?;
     let dialect = kafka.dialect;
     let outside = &request.outside;

@@ -3,6 +3,7 @@
 pub(crate) mod comments;
 pub(crate) mod evidence;
 pub(crate) mod file_kind;
+pub(crate) mod git;
 pub(crate) mod index;
 pub(crate) mod input;
 pub(crate) mod keywords;

@@ -36,6 +36,8 @@ pub struct Request {
     pub outside: OutsideNames,
     /// The paths to leave out, as lines of a `.gitignore`.
     pub excluded: Vec<String>,
+    /// True if the files that Git would not commit count as absent.
+    pub is_tracked_only: bool,
     /// The program that was invoked.
     pub program: Program,
 }

@@ -17,10 +17,11 @@ use super::file_kind::{
     has_compose_name, has_extension, has_kustomization_name, has_values_name, has_yaml_name,
     without_template_extension,
 };
+use super::git::{MAX_TEXT_BYTES, WorkTree};
 use super::index::NameIndex;
 use super::other_languages;
 use super::patterns::Patterns;
-use super::request::Inputs;
+use super::request::{Inputs, Request};
 use super::scanner::{ScanResult, Scanner};
 use crate::container::files::unreadable;
 use krabka_format_formatter::diagnostics::Detail;
@@ -54,6 +55,14 @@ declare_rules! {
         help: "Pass its target, or skip it with --exclude.",
     }
 
+    fn index_not_read() {
+        name: "inputs/index-not-read",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: which files Git tracks. The search has followed .gitignore instead.",
+        help: "Run --tracked in the top directory of a repository that has no split index.",
+    }
+
     fn too_deep(most: usize) {
         name: "inputs/too-deep",
         code: NotChecked,
@@ -67,7 +76,6 @@ declare_rules! {
 pub const MAX_DEPTH: usize = 64;
 
 const GITIGNORE: &str = ".gitignore";
-const MAX_GITIGNORE_BYTES: usize = 1 << 20;
 
 /// Directories of version control systems and build tools, which are never searched.
 const TOOL_DIRECTORIES: [&str; 9] = [
@@ -127,6 +135,9 @@ pub(crate) struct DirectoryWalk<'a> {
     gitignores: Vec<Gitignore>,
     /// The length of the prefix to strip to make a path relative to the root.
     root_prefix_len: usize,
+    work_tree: Option<WorkTree>,
+    /// The reason to leave out every untracked path in the current directory.
+    untracked: Option<Exclusion>,
     is_in_chart: bool,
     scanner: Scanner,
     found: DiscoveredFiles,
@@ -137,6 +148,7 @@ pub(crate) struct DirectoryWalk<'a> {
 enum Exclusion {
     Flag,
     Gitignore,
+    Untracked,
 }
 
 struct Gitignore {
@@ -149,6 +161,7 @@ impl<'a> DirectoryWalk<'a> {
     /// Searches a directory. Follows symlinks to files, but not to directories.
     pub(crate) fn search(
         path: &'a str,
+        request: &Request,
         excluded: &'a Patterns,
         index: &'a mut NameIndex,
         inputs: &'a dyn Inputs,
@@ -160,10 +173,21 @@ impl<'a> DirectoryWalk<'a> {
             index,
             gitignores: Vec::new(),
             root_prefix_len: join(path, "").len(),
+            work_tree: WorkTree::containing(path, inputs),
+            untracked: None,
             is_in_chart: false,
             scanner: Scanner::new(),
             found: DiscoveredFiles::default(),
         };
+        match (&walk.work_tree, request.is_tracked_only) {
+            (Some(_), true) => walk.untracked = Some(Exclusion::Untracked),
+            (Some(tree), false) => walk.add_ignore_file(tree.local_excludes(path, inputs), path),
+            (None, true) => {
+                let note = ConfigFinding::new(&Place::file(path), index_not_read());
+                walk.found.unchecked.push(note);
+            }
+            (None, false) => {}
+        }
         walk.add_directory(&*inputs.filesystem().open(path)?.directory, path, 0)?;
         Ok(walk.found)
     }
@@ -184,8 +208,13 @@ impl<'a> DirectoryWalk<'a> {
         // A hook checks any repository, even one without a single configuration file.
         self.found.has_candidates |= has(".git");
         let inherited_count = self.gitignores.len();
+        let inherited_untracked = self.untracked;
+        // An ignored directory is entered only for its tracked files.
+        if depth > 0 && self.untracked.is_none() && self.flag_excludes(path, true).is_none() {
+            self.untracked = self.gitignore_exclusion(path, true);
+        }
         if has(GITIGNORE) {
-            self.read_ignore_file(directory, path);
+            self.add_ignore_file(directory.read(GITIGNORE, MAX_TEXT_BYTES).ok(), path);
         }
         let begins_chart = !self.is_in_chart && has("Chart.yaml");
         if begins_chart {
@@ -200,13 +229,13 @@ impl<'a> DirectoryWalk<'a> {
         }
         self.is_in_chart &= !begins_chart;
         self.gitignores.truncate(inherited_count);
+        self.untracked = inherited_untracked;
         Ok(())
     }
 
     /// As in Git, a file that cannot be read excludes nothing.
-    fn read_ignore_file(&mut self, directory: &dyn Directory, path: &str) {
-        let bytes = directory.read(GITIGNORE, MAX_GITIGNORE_BYTES);
-        if let Some(file) = bytes.ok().and_then(|bytes| TextFile::decode(&bytes).ok()) {
+    fn add_ignore_file(&mut self, bytes: Option<Vec<u8>>, path: &str) {
+        if let Some(file) = bytes.and_then(|bytes| TextFile::decode(&bytes).ok()) {
             self.gitignores.push(Gitignore {
                 prefix_len: join(path, "").len(),
                 patterns: Patterns::parse(file.lines().map(|(_, line)| line)),
@@ -308,16 +337,31 @@ impl<'a> DirectoryWalk<'a> {
     }
 
     fn exclusion(&self, path: &str, is_directory: bool) -> Option<Exclusion> {
-        let relative = |prefix_len: usize| path.get(prefix_len..).unwrap_or(path);
-        let by_git = |gitignore: &Gitignore| {
-            let path = relative(gitignore.prefix_len);
-            gitignore.patterns.excludes(path, is_directory)
-        };
-        let by_flag = |path| self.excluded.excludes(path, is_directory);
-        if let Some(is_excluded) = by_flag(path).or_else(|| by_flag(relative(self.root_prefix_len)))
-        {
+        if let Some(is_excluded) = self.flag_excludes(path, is_directory) {
             return is_excluded.then_some(Exclusion::Flag);
         }
+        let exclusion = self
+            .untracked
+            .or_else(|| self.gitignore_exclusion(path, is_directory))?;
+        // Git ignores only untracked files.
+        let is_tracked = self
+            .work_tree
+            .as_ref()
+            .is_some_and(|tree| tree.tracks(path, is_directory));
+        (!is_tracked).then_some(exclusion)
+    }
+
+    /// Returns the decision of `--exclude`, or `None` if no pattern matches.
+    fn flag_excludes(&self, path: &str, is_directory: bool) -> Option<bool> {
+        let by_flag = |path| self.excluded.excludes(path, is_directory);
+        by_flag(path).or_else(|| by_flag(path.get(self.root_prefix_len..).unwrap_or(path)))
+    }
+
+    fn gitignore_exclusion(&self, path: &str, is_directory: bool) -> Option<Exclusion> {
+        let by_git = |gitignore: &Gitignore| {
+            let path = path.get(gitignore.prefix_len..).unwrap_or(path);
+            gitignore.patterns.excludes(path, is_directory)
+        };
         let is_ignored = self.gitignores.iter().rev().find_map(by_git) == Some(true);
         is_ignored.then_some(Exclusion::Gitignore)
     }

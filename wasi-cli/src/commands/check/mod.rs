@@ -81,6 +81,10 @@ pub struct CheckInvocation {
     #[arg(long, value_name = "PATTERN")]
     exclude: Vec<String>,
 
+    /// Read only the files that Git would commit
+    #[arg(long)]
+    tracked: bool,
+
     /// Assume that this host resolves to a node, although no file defines it; repeatable.
     /// `*.DOMAIN` matches a whole domain
     #[arg(long, value_name = "HOST")]
@@ -196,6 +200,7 @@ pub(crate) fn run(
     request.paths = invocation.paths();
     request.compose_files.clone_from(&invocation.compose_files);
     request.is_each_alone = invocation.each;
+    request.is_tracked_only = invocation.tracked;
     request.is_strict = invocation.strict;
     request.ignored.clone_from(&invocation.ignore);
     request.outside = invocation.outside_name.iter().cloned().collect();

@@ -1,0 +1,105 @@
+//! Hides untracked files from the files that refer to them. A local `compose.override.yaml` or
+//! `.env` must neither block a commit nor cure a fault in it.
+
+use alloc::collections::BTreeSet;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use krabka_format_formatter::filesystem::{Fault, Filesystem, clean};
+
+use super::{WorkTree, not_found};
+use crate::cluster::CheckedNode;
+use crate::deployment::format::FormatParser;
+use crate::discovery::request::{Inputs, Request};
+use crate::properties::providers::Sources;
+use crate::report::result::{Checked, Finding};
+
+/// The inputs of a check, as a clone of the next commit would have them.
+pub(crate) struct TrackedInputs<'a> {
+    all: &'a dyn Inputs,
+    trees: Vec<WorkTree>,
+    /// The cleaned paths on the command line, which are never hidden.
+    named: BTreeSet<String>,
+}
+
+impl<'a> TrackedInputs<'a> {
+    pub(crate) fn new(request: &Request, all: &'a dyn Inputs) -> Self {
+        let paths = request.paths.iter().chain(&request.compose_files);
+        let named: BTreeSet<String> = paths.map(|path| clean(path)).collect();
+        let tops: BTreeSet<String> = named
+            .iter()
+            .filter_map(|path| WorkTree::top_for(path, all))
+            .collect();
+        let trees = tops
+            .into_iter()
+            .filter_map(|top| WorkTree::open(top, all))
+            .collect();
+        Self { all, trees, named }
+    }
+
+    fn require_tracked(&self, path: &str) -> Result<(), Fault> {
+        let answers = self.trees.iter().filter_map(|tree| tree.is_in_clone(path));
+        let is_visible = answers.reduce(|one, other| one || other).unwrap_or(true);
+        if is_visible || self.named.contains(&clean(path)) {
+            Ok(())
+        } else {
+            Err(not_found())
+        }
+    }
+}
+
+impl Inputs for TrackedInputs<'_> {
+    fn named_file(&self, path: &str) -> Result<Vec<u8>, Fault> {
+        self.all.named_file(path)
+    }
+
+    fn found_file(&self, path: &str) -> Result<Vec<u8>, Fault> {
+        self.require_tracked(path)?;
+        self.all.found_file(path)
+    }
+
+    fn filesystem(&self) -> &dyn Filesystem {
+        self.all.filesystem()
+    }
+
+    fn check_flags(&self, path: &str, bytes: &[u8]) -> Checked {
+        self.all.check_flags(path, bytes)
+    }
+}
+
+impl Sources for TrackedInputs<'_> {
+    fn variable(&self, name: &str) -> Option<String> {
+        self.all.variable(name)
+    }
+
+    fn is_withheld(&self, name: &str) -> bool {
+        self.all.is_withheld(name)
+    }
+
+    fn has_windows_paths(&self) -> bool {
+        self.all.has_windows_paths()
+    }
+
+    fn file(&self, path: &str) -> Result<Vec<u8>, Fault> {
+        self.require_tracked(path)?;
+        self.all.file(path)
+    }
+}
+
+impl FormatParser for TrackedInputs<'_> {
+    fn parse(&self, arguments: &[String]) -> Option<Result<CheckedNode, Finding>> {
+        self.all.parse(arguments)
+    }
+
+    fn joined_flag(&self, argument: &str, is_drop_in: bool) -> Option<String> {
+        self.all.joined_flag(argument, is_drop_in)
+    }
+
+    fn parse_drop_in(
+        &self,
+        arguments: &[String],
+        config: &dyn Fn(&str) -> Option<Vec<u8>>,
+    ) -> Option<Result<CheckedNode, Finding>> {
+        self.all.parse_drop_in(arguments, config)
+    }
+}
