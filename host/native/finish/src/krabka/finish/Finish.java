@@ -50,10 +50,12 @@ final class Finish {
         // Every later step needs the leaders.
         awaitPartitions("to get a leader and enough replicas in sync", Health.UNAVAILABLE);
         listUnavailable();
-        try (LogReader reader = new LogReader(client, "read_uncommitted")) {
+        try (LogReader reader = new LogReader(client, "read_uncommitted");
+                LogReader committedReader = new LogReader(client, "read_committed")) {
+            TransactionResults results = new TransactionResults(journal, reader, committedReader);
             Transactions transactions = new Transactions(cluster, options, journal, new RecordArchive(folder, reader));
             boolean areSaved = outcome.attempt("check the transactions",
-                    () -> transactions.settle(new TransactionFinder(cluster, reader), waiter, report));
+                    () -> transactions.settle(new TransactionFinder(cluster, reader), results, waiter, report));
             // Groups come second, because a transaction can commit offsets.
             boolean areGroupsSafe = checkGroups(client, transactions.mayHoldOffsets());
             if (areSaved && areGroupsSafe) {

@@ -2,6 +2,7 @@ package krabka.finish;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,6 +30,8 @@ final class Transactions {
     private final Set<String> aborted = new HashSet<>();
     /** The transactional ids whose producers may still commit. */
     private final Set<String> ongoing = new HashSet<>();
+    /** The transactions that the latest attempt has left open, by their ids. */
+    private final Map<String, Transaction> stillOpen = new HashMap<>();
     private boolean mayHoldOffsets = true;
     private boolean hasUnsaved;
 
@@ -54,10 +57,11 @@ final class Transactions {
                 + "before the deadline. Run this script again when the transactions have ended."));
     }
 
-    void settle(TransactionFinder finder, Waiter waiter, Report report) {
+    void settle(TransactionFinder finder, TransactionResults results, Waiter waiter, Report report) {
         try {
             waiter.retry(() -> cluster.facts.openTransactions.forEach(this::savePlanned));
             waiter.repeat(() -> attempt(finder));
+            ended().forEach(transaction -> describeEnded(transaction, results));
         } finally {
             report.list(new ArrayList<>(messages.values()));
         }
@@ -84,6 +88,51 @@ final class Transactions {
         } else {
             hasUnsaved |= cluster.facts.lossy;
         }
+        describeUncertain(transaction);
+    }
+
+    /** Lists the ended transactions that the plan or any run has seen open, in the restored partitions. */
+    private Collection<Transaction> ended() {
+        Map<String, Transaction> ended = new TreeMap<>();
+        journal.events().forEach(
+                event -> Transaction.fromOpenEvent(event).ifPresent(seen -> ended.put(seen.id(), seen)));
+        cluster.facts.openTransactions.forEach(planned -> ended.put(planned.id(), planned));
+        ended.keySet().removeAll(stillOpen.keySet());
+        ended.values().removeIf(
+                each -> !cluster.exists(each.partition) || each.startOffset >= cluster.restoredEnd(each.partition));
+        return ended.values();
+    }
+
+    /** Every run repeats an abort, since an operator may read only the last run. */
+    private void describeEnded(Transaction transaction, TransactionResults results) {
+        if (journal.has(abortEvent(transaction))) {
+            describeAborted("Aborted ", transaction);
+            return;
+        }
+        TransactionResults.Result result = results.find(transaction, stillOpen.values());
+        if (result == TransactionResults.Result.ABORTED) {
+            describeAborted("Kafka has aborted ", transaction);
+        } else if (result == TransactionResults.Result.UNKNOWN) {
+            describeUncertain(transaction);
+        } else if (messages.containsKey(transaction.id())) {
+            describe("Kafka has committed ", transaction);
+        }
+    }
+
+    private static String abortEvent(Transaction transaction) {
+        return "requested the abort of " + transaction.id();
+    }
+
+    private void describeAborted(String prefix, Transaction transaction) {
+        describe(prefix, transaction);
+        String effect = transaction.partition.topic().equals(ConsumerOffsets.TOPIC)
+                ? " Its offset commits are discarded, so their groups read those records again."
+                : " The records are hidden from read_committed consumers. If the transaction was committed before "
+                        + "the restore, send them again.";
+        messages.merge(transaction.id(), effect, String::concat);
+    }
+
+    private void describeUncertain(Transaction transaction) {
         describe(cluster.facts.lossy ? "The restore may have lost the commit of "
                 : "At its deadline, Kafka may have aborted ", transaction);
     }
@@ -99,7 +148,9 @@ final class Transactions {
 
     private Optional<String> attempt(TransactionFinder finder) {
         Set<Transaction> open = finder.findOpen().keySet();
+        open.forEach(transaction -> journal.add(transaction.openEvent()));
         ongoing.clear();
+        stillOpen.clear();
         mayHoldOffsets = open.stream().anyMatch(each -> each.partition.topic().equals(ConsumerOffsets.TOPIC));
         if (open.isEmpty()) {
             return Optional.empty();
@@ -108,6 +159,7 @@ final class Transactions {
         List<TopicPartition> awaited = new ArrayList<>();
         // Ask the leaders again: a coordinator may have ended a transaction between the two calls.
         finder.findOpen().forEach((transaction, request) -> {
+            stillOpen.put(transaction.id(), transaction);
             Optional<String> owner =
                     known.keySet().stream().filter(id -> transaction.willBeEndedBy(known.get(id))).findAny();
             if (owner.isPresent() && known.get(owner.get()).state() == TransactionState.ONGOING) {
@@ -126,7 +178,6 @@ final class Transactions {
 
     private void listOngoing(Transaction transaction, String id, TransactionDescription known) {
         ongoing.add(id);
-        save(transaction);
         long deadline = known.transactionStartTimeMs().orElse(0) + known.transactionTimeoutMs();
         describe("The producer with transactional.id " + id + " may still commit until "
                 + Instant.ofEpochMilli(deadline) + ". Then Kafka aborts ", transaction);
@@ -138,7 +189,9 @@ final class Transactions {
         if (options.abort && mayHideRecords && journal.has("named " + transaction.id())) {
             Calls.get(cluster.admin.abortTransaction(request).all(), "aborting " + transaction);
             aborted.add(transaction.id());
-            describe("Aborted ", transaction);
+            journal.add(abortEvent(transaction));
+            stillOpen.remove(transaction.id());
+            describeAborted("Aborted ", transaction);
         } else {
             undecided.add(transaction.id());
             describe("No coordinator will end ", transaction);
@@ -151,7 +204,7 @@ final class Transactions {
     }
 
     private void describe(String prefix, Transaction transaction) {
-        String location = saved.get(transaction.id())
+        String location = save(transaction)
                 ? "Its records are in " + archive.fileOf(transaction, "")
                 : "Its records are NOT saved for certain. Those that could be read are in "
                         + archive.fileOf(transaction, ".partial");

@@ -47,4 +47,20 @@ public final class TransactionTest {
                 + "[{'key':'a\\'\\\\\\u000a','value':null},{'key':'','value':''}]}",
                 RecordArchive.toJson(record).replace('"', '\''));
     }
+
+    @Test
+    public void aLaterRunReadsAnOpenTransactionFromTheJournal() {
+        Transaction open = new Transaction(new TopicPartition("pay-1", 2), 1000, 12, 14);
+        assertTrue(Transaction.fromOpenEvent(open.openEvent()).get().toString().equals(open.toString()));
+        assertFalse(Transaction.fromOpenEvent("saved pay-1-2-12").isPresent());
+        assertFalse(Transaction.fromOpenEvent("open pay-1 2").isPresent());
+    }
+
+    @Test
+    public void blocksOnlyLaterRecordsOfItsPartition() {
+        Transaction open = new Transaction(new TopicPartition("pay", 0), 1, 12, 14);
+        assertTrue(open.blocks(new Transaction(open.partition, 2, 13, 13)));
+        assertFalse(open.blocks(new Transaction(open.partition, 2, 11, 13)));
+        assertFalse(open.blocks(new Transaction(new TopicPartition("pay", 1), 2, 13, 13)));
+    }
 }

@@ -9,6 +9,9 @@ use serde_json::{Value, json};
 use super::single_node::{SingleNode, assert_stopped};
 use crate::recovery::steps::{self, CLIENTS_MAY_RUN, FINISHED, STILL_OPEN};
 
+const SEND_AGAIN: &str = "hidden from read_committed consumers. If the transaction was committed \
+                          before the restore, send them again";
+
 /// Returns records that a text format would change or confuse, in the form of docs/reference/restore.md.
 fn records() -> Vec<Value> {
     let now = UNIX_EPOCH.elapsed().unwrap().as_secs() * 1000;
@@ -50,10 +53,53 @@ fn save_and_abort(release: Release) {
     assert_stopped(&node.finish("--abort"), 3, "--abort");
     assert_eq!(steps::saved_records(&node.cluster, "payments-0-5"), records);
     node.assert_group_gets("billing", "payments", 5..5);
-    node.finish("--abort").assert_output(0, FINISHED);
+    for flags in ["--abort", ""] {
+        node.finish(flags)
+            .assert_output(0, FINISHED)
+            .assert_output(0, SEND_AGAIN);
+    }
     node.assert_group_gets("billing", "payments", 8..18);
     node.finish_from_a_copy("").assert_output(0, FINISHED);
     assert_eq!(steps::saved_records(&node.cluster, "payments-0-5"), records);
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=recovery"]
+fn every_run_names_a_commit_that_kafka_has_hidden() {
+    let records = records();
+    let mut node = SingleNode::start(Release::V4_4_0, |cluster| {
+        cluster.set_all("transaction.state.log.num.partitions", "1")
+    });
+    node.create("payments");
+    node.write("payments", 0..5);
+    node.commit("billing", "payments", 5);
+    node.call(
+        "beginTransaction",
+        json!({"topic": "payments", "records": records}),
+    );
+    node.back_up("payments");
+    node.back_up("__transaction_state");
+    node.call("commitTransaction", json!({}));
+    node.kill_applications();
+    node.restore("");
+    // The stale coordinator aborts when the producer restarts, as it would at the deadline.
+    node.call(
+        "beginTransaction",
+        json!({"topic": "payments", "records": []}),
+    );
+
+    for output in [
+        node.finish(""),
+        node.finish(""),
+        node.finish_from_a_copy(""),
+    ] {
+        output
+            .assert_output(0, "Kafka has aborted the transaction")
+            .assert_output(0, "in payments-0, from offset 5")
+            .assert_output(0, SEND_AGAIN);
+    }
+    assert_eq!(steps::saved_records(&node.cluster, "payments-0-5"), records);
+    node.assert_group_gets("billing", "payments", 5..5);
 }
 
 #[test]
@@ -79,7 +125,12 @@ fn a_producer_can_still_commit_what_its_coordinator_knows() {
     assert_eq!(steps::saved_records(&node.cluster, "payments-0-5"), records);
     node.finish("--abort").assert_output(3, STILL_OPEN);
     node.call("commitTransaction", json!({}));
-    node.finish("").assert_output(0, FINISHED);
+    let finished = node.finish("");
+    finished.assert_output(0, FINISHED);
+    assert!(
+        !finished.stdout.contains("the transaction of"),
+        "{finished:#?}"
+    );
     let servers = &node.cluster.client()["bootstrap.servers"];
     let committed = node.cluster.run(&format!(
         "timeout 90 kcat -b {servers} -C -e -q -t payments -o 5 -f '%o ' -X isolation.level=read_committed"
