@@ -4,6 +4,7 @@
     reason = "the tests read and change real files themselves"
 )]
 
+mod confluent_server;
 mod divergences;
 mod golden_bytes;
 mod newer_kafka;
@@ -16,6 +17,11 @@ use krabka_format_tests::suite::Suite;
 
 fn main() -> ExitCode {
     Suite::new()
+        .group(
+            "confluent_server",
+            &Form::THIRD_PARTY,
+            confluent_server::cases,
+        )
         .group("divergences", &Form::GUESTS, divergences::cases)
         .group("golden_bytes", &[], golden_bytes::cases)
         .group("newer_kafka", &Form::THIRD_PARTY, newer_kafka::cases)

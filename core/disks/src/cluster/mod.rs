@@ -41,6 +41,7 @@ use alloc::vec::Vec;
 use core::cmp::Reverse;
 use core::fmt;
 
+use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Consequence::{Fails, MayNotStart, Unknown};
 use krabka_format_formatter::diagnostics::{self, Finding};
 use krabka_format_formatter::ids::Uuid;
@@ -265,6 +266,15 @@ impl<'a> Quorum<'a> {
             .is_some_and(|diagnosis| diagnosis.is_flawed)
     }
 
+    /// Returns whether another product has written a node's metadata, which no advice may change.
+    pub(crate) fn has_other_product(&self) -> bool {
+        let mut findings = self
+            .diagnoses
+            .iter()
+            .flat_map(|diagnosis| &diagnosis.findings);
+        findings.any(|finding| finding.code() == Code::UnknownProduct)
+    }
+
     pub(crate) fn has_member(&self, replica: &Replica) -> bool {
         self.members
             .iter()
@@ -362,8 +372,10 @@ impl<'a> Quorum<'a> {
             .iter()
             .flat_map(|diagnosis| &diagnosis.findings);
         let mut findings: Vec<Finding> = per_node.cloned().collect();
-        findings.extend(logs::check(self));
-        findings.extend(brokers::check(self));
+        if !self.has_other_product() {
+            findings.extend(logs::check(self));
+            findings.extend(brokers::check(self));
+        }
         findings
     }
 }

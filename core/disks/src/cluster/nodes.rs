@@ -36,6 +36,12 @@ fn startup_of(replica: &Replica) -> Startup<'_> {
 
 /// Checks a node. `partitions` is the result of scanning its log directories, if it is a broker.
 pub(super) fn diagnose(replica: &Replica, partitions: Option<&Partitions>) -> NodeDiagnosis {
+    if let Some(finding) = replica.node.other_product() {
+        return NodeDiagnosis {
+            findings: [finding].into(),
+            is_flawed: false,
+        };
+    }
     let mut findings = check_metadata_directory(replica);
     // A fatal error in any log directory also keeps the node from voting or leading.
     for fatal in partitions.iter().flat_map(|all| &all.fatal) {

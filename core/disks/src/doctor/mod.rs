@@ -182,6 +182,9 @@ pub(crate) fn examine_for_repair(
         facts.path_source = PathSource::Configuration;
     }
     let node = open.read(facts, ReplayScope::All, output);
+    if let Some(finding) = node.other_product() {
+        return stop_early(question, &finding);
+    }
     let owner = node_user.map(|user| user.owner.user);
     let start = &Startup::infer(
         &node,

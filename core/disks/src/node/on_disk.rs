@@ -3,7 +3,9 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{DirectoryFacts, NodeFacts};
+use krabka_format_formatter::diagnostics::{
+    Consequence, DirectoryFacts, Finding, NodeFacts, other_product,
+};
 use krabka_format_formatter::filesystem::{EntryKind, join};
 use krabka_format_formatter::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_RECORDS, INCARNATION_ID, Layout, METADATA_PARTITION,
@@ -69,6 +71,23 @@ impl NodeOnDisk {
             log,
             bootstrap_checkpoint: None,
         }
+    }
+
+    /// Returns the finding that replaces all others if another product has written the metadata.
+    pub(crate) fn other_product(&self) -> Option<Finding> {
+        let path = &self.facts.directories.first()?.path;
+        let in_bootstrap_file = self
+            .bootstrap_checkpoint
+            .iter()
+            .flat_map(|file| &file.levels);
+        let in_log = self
+            .log
+            .iter()
+            .flat_map(|log| log.records.required_versions.levels.keys());
+        in_bootstrap_file
+            .chain(in_log)
+            .any(|level| other_product::is_its_feature(&level.feature))
+            .then(|| other_product::finding(Consequence::Unknown, path))
     }
 
     pub(crate) fn is_running(&self) -> bool {

@@ -48,7 +48,8 @@ pub(super) fn scan_broker(
     let is_registered = summary.brokers.iter().any(|all| all.contains(&node_id));
     let is_used = replica.node.disks.iter().flatten().any(Disk::is_used);
     let may_be_a_broker = is_registered || is_used || !others.paths.is_empty();
-    if !may_be_a_broker || replica.is_reported || replica.is_krabka() || summary.is_running {
+    let is_apache_kafka = !replica.is_krabka() && replica.node.other_product().is_none();
+    if !may_be_a_broker || replica.is_reported || !is_apache_kafka || summary.is_running {
         return None;
     }
     let mut directories = Vec::from([observe_directory(files, &replica.path, Depth::Seed)]);

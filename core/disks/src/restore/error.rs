@@ -147,6 +147,8 @@ pub(super) enum KitError {
          afterwards."
     )]
     Unfit(String),
+    #[error("{0}. A restore would drop the metadata that only this product has.")]
+    OtherProduct(String),
     #[error("{} has records, but no topic id. Copy partition.metadata from another replica of the topic, \
              and collect again.", Shown(.0))]
     NoTopicId(String),
@@ -234,6 +236,7 @@ impl KitError {
             | Self::MetadataDirLeftOut(_)
             | Self::WrongOwner(_)
             | Self::Unfit(_)
+            | Self::OtherProduct(_)
             | Self::NoTopicId(_)
             | Self::NodeNotInPlan { .. }
             | Self::NotEmpty(_)

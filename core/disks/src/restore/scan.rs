@@ -71,6 +71,9 @@ pub(super) fn scan_replicas(
         let refusal = UnsafeRestore::Krabka(format!("Node {}", report.node_id));
         return Err(PlanRefusal::from(refusal).into());
     }
+    if let Some(finding) = node.other_product() {
+        return Err(KitError::OtherProduct(finding.message()));
+    }
     let given = GivenConfig {
         node_id: Some(report.node_id),
         ..GivenConfig::default()

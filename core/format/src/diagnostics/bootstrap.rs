@@ -7,7 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Consequence::{self, Degraded, MayNotStart, Note};
-use super::Finding;
+use super::{Finding, other_product};
 use crate::diagnostics::bootstrap_files::{BootstrapFiles, MetadataLogState, UnreadReason};
 use crate::diagnostics::facts::DirectoryFacts;
 use crate::diagnostics::problem::{Detail, Problem, problems};
@@ -43,6 +43,10 @@ problems! {
 
 /// Checks the bootstrap files that were read, for a node whose `process.roles` are unknown.
 pub fn check(directory: &DirectoryFacts) -> Vec<Finding> {
+    let records = directory.bootstrap.records().unwrap_or_default();
+    if records.iter().any(other_product::sets_its_feature) {
+        return Vec::from([other_product::finding(Note, &directory.path)]);
+    }
     let mut findings = check_files(directory);
     findings.extend(check_voters_record(directory, Note));
     findings

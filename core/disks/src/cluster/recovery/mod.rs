@@ -89,6 +89,9 @@ fn has_records(replica: &Replica) -> bool {
 /// Returns whether `quorum` should try to plan a recovery: the cluster cannot elect a leader, or
 /// the operator has passed a recovery flag.
 pub(crate) fn is_wanted(quorum: &Quorum<'_>, circumstances: &Circumstances) -> bool {
+    if quorum.has_other_product() {
+        return false;
+    }
     // The snapshot of a broker can lack the voters.
     let lacks_voters =
         quorum.voters.is_empty() && quorum.most_up_to_date().is_some_and(has_records);

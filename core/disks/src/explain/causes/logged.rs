@@ -11,6 +11,7 @@ const TABLES: &[&[Logged]] = &[
     crate::startup::bootstrap_agreement::LOGGED,
     krabka_format_formatter::diagnostics::bootstrap::LOGGED,
     crate::diagnostics::identity::LOGGED,
+    krabka_format_formatter::diagnostics::other_product::LOGGED,
     krabka_format_formatter::diagnostics::partitions::LOGGED,
     krabka_format_formatter::diagnostics::placement::LOGGED,
     crate::cluster::brokers::LOGGED,

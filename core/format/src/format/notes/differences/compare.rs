@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use super::Difference;
 pub(in crate::format::notes) use super::seed::Passwords;
 use super::seed::compare_seed;
+use crate::diagnostics::other_product;
 use crate::diagnostics::{DirectoryFacts, NodeFacts};
 use crate::features::Feature;
 use crate::format::notes::Note;
@@ -210,6 +211,10 @@ fn compare_feature_levels(
     asked: &[Feature],
     records: &[MetadataRecord],
 ) -> Vec<Difference> {
+    // Confluent Server keeps its metadata version in a feature of its own, with other levels.
+    if records.iter().any(other_product::sets_its_feature) {
+        return Vec::new();
+    }
     let stored_level = |feature: Feature| {
         let mut levels = records.iter().filter_map(|record| match record {
             MetadataRecord::FeatureLevel(stored) if stored.name == feature.name() => {

@@ -7,7 +7,8 @@ use crate::records::control_record::ControlRecord;
 use crate::records::kafka::log::{
     self, Batch, ExpectedBatch, Log, LogDamage, Record, Unread, Visitor, Window,
 };
-use crate::records::kafka::schema::{decode_metadata, later_version};
+use crate::records::kafka::schema::metadata_records::is_newer_type;
+use crate::records::kafka::schema::{PayloadError, decode_metadata, later_version};
 use crate::records::kafka::{control, metadata};
 use crate::records::metadata_record::MetadataRecord;
 
@@ -136,9 +137,11 @@ fn control_record(record: &Record<'_>) -> Result<ControlRecord, SnapshotError> {
 fn metadata_record(record: &Record<'_>) -> Result<(MetadataRecord, i16), SnapshotError> {
     let offset = record.offset;
     let message = decode_metadata(record.value).map_err(|source| {
-        match record.value.and_then(later_version) {
-            Some(_) => SnapshotError::OtherRecord(offset),
-            None => SnapshotError::Metadata { offset, source },
+        let has_newer_type = matches!(source, PayloadError::UnknownType(id) if is_newer_type(id));
+        if has_newer_type || record.value.and_then(later_version).is_some() {
+            SnapshotError::OtherRecord(offset)
+        } else {
+            SnapshotError::Metadata { offset, source }
         }
     })?;
     let version = message.version();

@@ -1,0 +1,28 @@
+//! Recognises the metadata of Confluent Server, whose features and record types are not public.
+//! Apache Kafka's rules do not apply to that metadata, and no remedy may change it.
+
+use super::problem::problems;
+use super::remedy::Remedy;
+use super::{Consequence, Finding};
+use crate::records::MetadataRecord;
+
+problems! {
+    confluent_server() => UnknownProduct,
+        "was written by Confluent Server, a product that krabka-format does not know";
+}
+
+/// Returns whether only Confluent Server has this feature. Confluent's community build has none.
+pub fn is_its_feature(name: &str) -> bool {
+    name.starts_with("confluent.")
+}
+
+pub(crate) fn sets_its_feature(record: &MetadataRecord) -> bool {
+    matches!(record, MetadataRecord::FeatureLevel(level) if is_its_feature(&level.name))
+}
+
+/// Reports the metadata log directory at `path`.
+pub fn finding(consequence: Consequence, path: &str) -> Finding {
+    consequence.at(path, confluent_server()).with(Remedy::new(
+        "Keep its metadata as it is, and use Confluent's own tools.",
+    ))
+}
