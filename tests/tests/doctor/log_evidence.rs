@@ -12,7 +12,7 @@ use crate::logs::{
     read_log,
 };
 
-/// The expected output for a log of `server-logs/cases.tsv`.
+/// The expected output for a model-labelled log.
 struct Label {
     name: &'static str,
     verdict: &'static str,
@@ -37,6 +37,17 @@ const LABELS: [Label; 13] = [
     Label { name: "secret-file", verdict: "fails", present: &["/etc/kafka/secrets/"], absent: &["Zq7"] },
 ];
 
+/// The logs in `tests/data/blind-spot-logs`.
+#[rustfmt::skip]
+const BLIND_SPOTS: [Label; 6] = [
+    Label { name: "masked-answer-a", verdict: "fails", present: &["arr2", "listeners"], absent: &["***", "Set the variable"] },
+    Label { name: "masked-answer-b", verdict: "fails", present: &["unexpected token `fi'", "sed"], absent: &["***", "tools"] },
+    Label { name: "start-option-a", verdict: "fails", present: &["D is not", "KAFKA_OPTS"], absent: &["***", "check"] },
+    Label { name: "controller-advertised-a", verdict: "fails", present: &["Remove advertised.listeners", "image"], absent: &[] },
+    Label { name: "quiet-format-a", verdict: "fails", present: &["format has failed", "BITNAMI_DEBUG=true"], absent: &["killed"] },
+    Label { name: "cluster-id-unset-a", verdict: "fails", present: &["Set CLUSTER_ID", "random-uuid", "meta.properties"], absent: &[] },
+];
+
 pub(crate) fn cases(suite: Suite) -> Suite {
     let suite = cases!(suite, [labelled_logs_get_the_expected_diagnosis]);
     cases_in!(
@@ -47,7 +58,10 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             slow_tails_of_real_logs_get_no_wrong_cause,
             reports_no_leader_only_for_a_complete_leaderless_start,
             unserved_data_degrades_only_its_start,
-            fields_are_masked_by_their_types
+            fields_are_masked_by_their_types,
+            advice_points_to_a_visible_name_or_to_the_log,
+            a_quiet_format_fails_only_with_its_exit_code,
+            an_option_of_another_tool_is_no_cause
         ]
     )
 }
@@ -66,14 +80,22 @@ fn labelled_logs_get_the_expected_diagnosis(context: &Context) {
     );
     for label in LABELS {
         let log = read_labelled(context, &format!("{}.log", label.name));
-        let run = pipe_to_doctor(context, log);
-        let is_printed = |text: &&str| run.stdout.contains(text);
-        assert_eq!(run.stdout.lines().next(), Some(label.verdict), "{run:?}");
-        assert!(
-            label.present.iter().all(is_printed) && !label.absent.iter().any(is_printed),
-            "{run:?}"
-        );
+        assert_label(context, &label, log);
     }
+    for label in BLIND_SPOTS {
+        let log = golden::text(&format!("blind-spot-logs/{}.log", label.name));
+        assert_label(context, &label, log);
+    }
+}
+
+fn assert_label(context: &Context, label: &Label, log: String) {
+    let run = pipe_to_doctor(context, log);
+    let is_printed = |text: &&str| run.stdout.contains(text);
+    assert_eq!(run.stdout.lines().next(), Some(label.verdict), "{run:?}");
+    assert!(
+        label.present.iter().all(is_printed) && !label.absent.iter().any(is_printed),
+        "{run:?}"
+    );
 }
 
 fn slow_tails_of_real_logs_get_no_wrong_cause(context: &Context) {
@@ -172,6 +194,13 @@ fn fields_are_masked_by_their_types(context: &Context) {
         "Error: password a VM option 'hunter'",
         "Unrecognized VM option 'Auth=hunter'",
         "run: line 3: hunter: unbound variable",
+        "run: line 3: KAFKA_hunter: unbound variable",
+        "sh: 1: hunter_two: parameter not set",
+        "/opt/bitnami/scripts/libkafka.sh: line 3: Xhunter2: unbound variable",
+        "run: line 3: syntax error near unexpected token `hunter'",
+        "run: line 3: syntax error near unexpected token `fihunter'",
+        "ConfigException: Invalid value hunter for configuration plugin.pin: hunter is short",
+        "Found non argument parameters: hunter",
         "Command [/usr/local/bin/dub path /etc/kafka/secrets/!hunter a#hunter exists] FAILED !",
         "java.nio.file.NoSuchFileException: /etc/kafka/secrets/hunter",
     ] {
@@ -181,4 +210,64 @@ fn fields_are_masked_by_their_types(context: &Context) {
             "{run:?}"
         );
     }
+}
+
+fn advice_points_to_a_visible_name_or_to_the_log(context: &Context) {
+    const READ_THE_LOG: &str = "read it in the log itself";
+    for line in [
+        "/scripts/setup.sh: line 3: MY_POD_NAME: unbound variable",
+        "bash: line 1: STORE_PASSWORD: unbound variable",
+        "start.sh: 4: K8S_NODE: parameter not set",
+        "/etc/kafka/docker/configure: line 18: !1: unbound variable",
+        "/opt/bitnami/scripts/libkafka.sh: line 9: passwords[i]: unbound variable",
+        "KAFKA_SSL_KEYSTORE_CREDENTIALS environment variable not set",
+        "/entrypoint.sh: line 9: syntax error: unexpected end of file",
+        "./run: 7: Syntax error: \"done\" unexpected (expecting \"fi\")",
+    ] {
+        let run = pipe_to_doctor(context, line);
+        assert!(
+            run.stdout.contains(line) && !run.stdout.contains(READ_THE_LOG),
+            "{run:?}"
+        );
+    }
+    pipe_to_doctor(
+        context,
+        "kafka 10:00:00.10 ERROR ==> Set a password in KAFKA_CLIENT_PASSWORDS",
+    )
+    .assert_stdout_contains("KAFKA_CLIENT_PASSWORDS");
+    pipe_to_doctor(
+        context,
+        "ConfigException: Invalid value x for configuration plugin.pin: short",
+    )
+    .assert_stdout_contains("plugin.pin");
+    for secret in ["HUNTER", "X7Q9_K2M4", "hunter_two"] {
+        let run = pipe_to_doctor(context, format!("bash: line 1: {secret}: unbound variable"));
+        assert!(
+            !run.stdout.contains(secret) && run.stdout.contains(READ_THE_LOG),
+            "{run:?}"
+        );
+    }
+}
+
+fn a_quiet_format_fails_only_with_its_exit_code(context: &Context) {
+    let log = golden::text("blind-spot-logs/quiet-format-a.log");
+    let exit = "bus-1 exited with code 1";
+    for end in ["", "bus-1 exited with code 137"] {
+        assert_diagnosis(
+            context,
+            log.replace(exit, end),
+            "unknown",
+            "no-cause-in-log",
+        );
+        pipe_to_doctor(context, log.replace(exit, end)).assert_stdout_contains("BITNAMI_DEBUG");
+    }
+    let later = format!("bus-1  | kafka 10:00:04.00 INFO  ==> ** Starting Kafka **\n{exit}");
+    let run = pipe_to_doctor(context, log.replace(exit, &later));
+    assert!(!run.stdout.contains("format has failed"), "{run:?}");
+}
+
+fn an_option_of_another_tool_is_no_cause(context: &Context) {
+    let log = "joptsimple.UnrecognizedOptionException: zookeeper is not a recognized option\n\
+               \tat kafka.admin.TopicCommand.main(TopicCommand.scala)\n";
+    assert_diagnosis(context, log, "unknown", "no-cause-in-log");
 }

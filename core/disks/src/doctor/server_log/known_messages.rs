@@ -5,7 +5,7 @@
 
 use core::ops::Range;
 
-use Token::{Address, Host, Name, Number, Path, Text};
+use Token::{Address, Host, Name, Number, OneOf, Path, ScriptVariable, Text, Variable};
 
 use crate::mask::known::is_setting_name_char;
 
@@ -14,6 +14,12 @@ use crate::mask::known::is_setting_name_char;
 enum Token {
     /// Literal text.
     Text(&'static str),
+    /// One of several literal texts.
+    OneOf(&'static [&'static str]),
+    /// A name for which [`is_variable_name`] holds.
+    Variable,
+    /// A lower-case variable in an image's script, or an element of an array: `arr2[1]`.
+    ScriptVariable,
     /// A host name at the end of a clause, which rules out `user:password@host`.
     Host,
     /// A socket address as Java prints it: `host/127.0.0.1:9093`.
@@ -24,6 +30,27 @@ enum Token {
     /// A path that Kafka has found on a disk.
     Path,
 }
+
+/// The words that a shell's grammar reserves. A word precedes its own prefixes.
+const SHELL_KEYWORD: Token = OneOf(&[
+    "done",
+    "do",
+    "elif",
+    "else",
+    "end of file",
+    "esac",
+    "fi",
+    "in",
+    "newline",
+    "then",
+]);
+
+/// The words of bash, dash and ash for a variable that is not set.
+const NOT_SET: Token = OneOf(&[
+    ": unbound variable",
+    ": parameter not set",
+    ": parameter null or not set",
+]);
 
 /// Each template must start with `Text`.
 #[rustfmt::skip]
@@ -49,6 +76,19 @@ const MESSAGES: &[&[Token]] = &[
     &[Text("Missing required configuration `"), Name, Text("` which has no default value")],
     &[Text("environment variable \""), Name, Text("\" is not set")],
     &[Text("dub ensure "), Name, Text("] FAILED")],
+    &[Text(" for configuration "), Name, Text(": ")],
+    &[Text(": line "), Number, Text(": "), Variable, NOT_SET],
+    &[Text("sh: "), Variable, NOT_SET],
+    &[Text("sh: "), Number, Text(": "), Variable, NOT_SET],
+    &[Text("/opt/bitnami/scripts/lib"), Name, Text(": line "), Number, Text(": "), ScriptVariable, NOT_SET],
+    // Shell syntax
+    &[Text("syntax error near unexpected token")],
+    &[Text("unexpected token `"), SHELL_KEYWORD, Text("'")],
+    &[Text("syntax error: "), OneOf(&["unexpected end of file", "unexpected", "unterminated quoted string"])],
+    &[Text("Syntax error: "), OneOf(&["end of file unexpected", "Unterminated quoted string"])],
+    &[Text("Syntax error: \""), SHELL_KEYWORD, Text("\" unexpected")],
+    &[Text("unexpected \""), SHELL_KEYWORD, Text("\"")],
+    &[Text("(expecting \""), SHELL_KEYWORD, Text("\")")],
     // Listeners, mechanisms and key stores
     &[Text("Could not find a 'KafkaServer' or '"), Name, Text("' entry in the JAAS configuration. System property")],
     &[Text("Could not find a '"), Name, Text("' entry in the JAAS configuration. System property")],
@@ -99,6 +139,14 @@ impl Token {
     fn strip(self, text: &str) -> Option<&str> {
         let rest = match self {
             Text(words) => text.strip_prefix(words)?,
+            OneOf(texts) => texts.iter().find_map(|words| text.strip_prefix(words))?,
+            Variable => {
+                let rest = text.trim_start_matches(is_setting_name_char);
+                is_variable_name(text.strip_suffix(rest)?).then_some(rest)?
+            }
+            ScriptVariable => text.trim_start_matches(
+                |next| matches!(next, 'a'..='z' | '0'..='9' | '_' | '[' | ']' | '$' | '@'),
+            ),
             Host | Name => text.trim_start_matches(is_setting_name_char),
             Number => text.trim_start_matches(|next: char| next.is_ascii_digit() || next == '-'),
             Address => text
@@ -115,6 +163,17 @@ impl Token {
     }
 }
 
+/// Returns whether a name consists of upper-case words with underscores, as in `LOG4J_OPTS`. The
+/// part of a password after a `$` rarely has that form.
+pub(super) fn is_variable_name(name: &str) -> bool {
+    let is_word = |word: &str| {
+        word.bytes()
+            .all(|byte| byte.is_ascii_uppercase() || byte.is_ascii_digit())
+            && word.bytes().filter(u8::is_ascii_digit).count() <= 1
+    };
+    name.contains('_') && name.split('_').all(is_word)
+}
+
 /// Finds the known messages in a line.
 pub(super) fn known_messages(line: &str) -> impl Iterator<Item = KnownMessage> {
     MESSAGES.iter().filter_map(|tokens| {
@@ -127,7 +186,9 @@ pub(super) fn known_messages(line: &str) -> impl Iterator<Item = KnownMessage> {
             .try_fold(line.get(start..)?, |rest, token| token.strip(rest))?;
         Some(KnownMessage {
             range: start..line.len().saturating_sub(rest.len()),
-            has_fields: tokens.len() > 1,
+            has_fields: !tokens
+                .iter()
+                .all(|token| matches!(token, Text(_) | OneOf(_))),
         })
     })
 }

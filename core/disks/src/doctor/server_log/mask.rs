@@ -11,14 +11,14 @@ use core::ops::Range;
 use krabka_format_formatter::mask::HIDDEN;
 use krabka_format_formatter::shown::Shown;
 
-use super::known_messages::{directory_of_secret, known_messages};
+use super::known_messages::{directory_of_secret, is_variable_name, known_messages};
 use crate::mask::known::{is_harmless, is_known, is_setting_name_char};
 
 /// The maximum number of characters to quote, so that the result fits on a screen.
 const MAX_SHOWN_CHARS: usize = 280;
 
 /// If a line contains one of these, any other word in it may be a secret.
-const SECRET_KEYWORDS: [&str; 17] = [
+const SECRET_KEYWORDS: [&str; 19] = [
     "passw",
     "passphrase",
     "pwd",
@@ -35,6 +35,8 @@ const SECRET_KEYWORDS: [&str; 17] = [
     "access.key",
     // A shell has read the part of a password after a `$` or a space as a variable.
     "unbound variable",
+    "parameter not set",
+    "parameter null",
     "bad substitution",
     "not a valid identifier",
 ];
@@ -88,6 +90,9 @@ const SAFE_PREFIXES: [&str; 31] = [
     "/bitnami/",
     "/srv/",
 ];
+
+/// The prefixes of the variables that images define.
+const VARIABLE_PREFIXES: [&str; 4] = ["ALLOW_", "BITNAMI_", "CONFLUENT_", "KAFKA_"];
 
 /// The tools that the command of a container may call.
 const TOOLS: [&str; 8] = [
@@ -170,10 +175,7 @@ pub(crate) fn masked_log_line(line: &str, fragments: &[&str], trust: Trust) -> S
         let message_end = end_of_enclosing(&harmless, before.len()..end);
         let is_shown = match trust {
             _ if message_end.is_some() => true,
-            _ if is_literal
-                || is_safe_name(word)
-                || (before.ends_with(": line ") && is_number(word)) =>
-            {
+            _ if is_literal || is_safe_name(word) || is_script_location(before, word, after) => {
                 true
             }
             Trust::Sensitive => false,
@@ -272,6 +274,23 @@ fn is_in_fragment(line: &str, word: Range<usize>, fragments: &[&str]) -> bool {
     })
 }
 
+/// Returns whether a word is the script or the line number with which a shell begins an error:
+/// `run.sh: line 3: ` in bash, and `run.sh: 3: ` in dash.
+fn is_script_location(before: &str, word: &str, after: &str) -> bool {
+    if is_number(word) {
+        return before.ends_with(": line ")
+            || (before.strip_suffix(": ").is_some_and(is_script) && after.starts_with(": "));
+    }
+    let place = after.strip_prefix(": ").unwrap_or_default();
+    let number = place.trim_start_matches("-c: ").trim_start_matches("line ");
+    before.is_empty() && is_script(word) && number.starts_with(|next: char| next.is_ascii_digit())
+}
+
+fn is_script(word: &str) -> bool {
+    word.chars().all(is_word_char)
+        && (word.starts_with(['/', '.']) || matches!(word.rsplit('.').next(), Some("sh" | "bash")))
+}
+
 fn is_log_field(name: &str) -> bool {
     LOG_PREFIX_KEYS.contains(&name)
         || ["Id", "Epoch", "Level", "Offset", "Version"]
@@ -323,6 +342,10 @@ fn is_safe_name(word: &str) -> bool {
     SAFE_WORDS.contains(&word)
         || TOOLS.contains(&word.strip_suffix(".sh").unwrap_or(word))
         || is_known(word)
+        || (VARIABLE_PREFIXES
+            .iter()
+            .any(|start| word.starts_with(start))
+            && is_variable_name(word))
         || SAFE_PREFIXES.iter().any(|start| word.starts_with(start))
 }
 

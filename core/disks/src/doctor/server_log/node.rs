@@ -12,7 +12,7 @@ use super::entry::{CauseMatch, LogEntry, Quote, is_in_stack_frame};
 use super::line::{Level, Line, Origin};
 use super::matcher::Matcher;
 use super::start::{Outcome, StartAttempt};
-use crate::explain::causes::{Mark, STRIMZI_BANNER};
+use crate::explain::causes::{FormatScript, Mark, STRIMZI_BANNER};
 
 /// A service whose name ends in one of these words is taken for a Kafka node.
 const NODE_NAMES: [&str; 5] = ["kafka", "broker", "controller", "kraft", "node"];
@@ -25,8 +25,8 @@ pub(super) struct Node {
     has_kafka_output: bool,
     /// True if any line has a known layout, or a known startup message.
     pub(super) is_understood: bool,
-    /// True if the previous line has [`Mark::Formats`].
-    follows_format: bool,
+    /// The format that the previous line has announced.
+    format: Option<AnnouncedFormat>,
     entry: LogEntry,
     start: StartAttempt,
     /// The outcome of the previous start attempt.
@@ -34,8 +34,15 @@ pub(super) struct Node {
     earlier_starts: u64,
 }
 
+/// A format that a script has announced, with no output after it.
+#[derive(Clone, Copy)]
+pub(super) struct AnnouncedFormat {
+    pub(super) script: FormatScript,
+    /// True if the container has exited with the code of a failed format.
+    pub(super) has_failed: bool,
+}
+
 /// The result of reading one node's log.
-#[expect(clippy::struct_excessive_bools, reason = "each is a separate fact")]
 pub(super) struct NodeSummary {
     pub(super) last: Outcome,
     pub(super) note: Option<CauseMatch>,
@@ -44,8 +51,8 @@ pub(super) struct NodeSummary {
     pub(super) has_beginning: bool,
     /// True if the last start has formatted a directory.
     pub(super) has_formatted: bool,
-    /// True if the last line says that an image's script runs the format.
-    pub(super) ends_at_format: bool,
+    /// The format at which the log ends.
+    pub(super) final_format: Option<AnnouncedFormat>,
     /// The version that the last start has logged. An earlier start may have run another one.
     pub(super) version: Option<KafkaVersion>,
     pub(super) previous: Option<Outcome>,
@@ -59,7 +66,7 @@ impl Node {
             operator: None,
             has_kafka_output: false,
             is_understood: false,
-            follows_format: false,
+            format: None,
             entry: LogEntry::default(),
             start: StartAttempt::default(),
             previous: None,
@@ -93,8 +100,11 @@ impl Node {
         }
         // An image prints the failed format's whole output as one line. It may start with `INFO`
         // and end with the error, so its level is ignored.
-        if self.follows_format && !line.message.trim_ascii().is_empty() {
-            self.follows_format = false;
+        if let Some(format) = self
+            .format
+            .take_if(|_| !line.message.trim_ascii().is_empty())
+            && format.script == FormatScript::ApacheOrConfluent
+        {
             return self.add(
                 line_number,
                 &Line {
@@ -167,13 +177,21 @@ impl Node {
             let origin = Origin::Node;
             self.add(line_number, &Line { origin, ..*line }, matcher);
         }
+        if let Some(format) = &mut self.format {
+            format.has_failed |= is_error_exit(line.message);
+        }
         self.close_entry(matcher);
         self.start.exit();
     }
 
     fn add_mark(&mut self, mark: Mark, line_number: u64, line: &Line<'_>, matcher: &Matcher) {
         self.is_understood = true;
-        self.follows_format |= mark == Mark::Formats;
+        if let Mark::Formats(script) = mark {
+            self.format = Some(AnnouncedFormat {
+                script,
+                has_failed: false,
+            });
+        }
         if mark == Mark::Harmless && line.level.is_some() {
             self.entry.begin(Some(Level::Info));
         }
@@ -214,13 +232,20 @@ impl Node {
             is_understood: self.is_understood,
             has_beginning: self.start.has_beginning(),
             has_formatted: self.start.has_formatted,
-            ends_at_format: self.follows_format,
+            final_format: self.format,
             version: self.start.version,
             last: self.start.outcome(),
             previous: self.previous,
             earlier_starts: self.earlier_starts,
         }
     }
+}
+
+/// Returns whether Compose reports exit code 1. A killed container has another code.
+fn is_error_exit(message: &[u8]) -> bool {
+    let text = str::from_utf8(message).unwrap_or_default();
+    text.split_once("with code 1")
+        .is_some_and(|(_, rest)| !rest.starts_with(|next: char| next.is_ascii_digit()))
 }
 
 /// Parses the version that begins at `position`, as in `4.1.1.jar:?]`.

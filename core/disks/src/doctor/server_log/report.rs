@@ -8,16 +8,17 @@ use alloc::vec::Vec;
 use krabka_format_formatter::features::KafkaVersion;
 use krabka_format_formatter::filesystem::Fault;
 use krabka_format_formatter::format::SCHEMA;
+use krabka_format_formatter::mask::HIDDEN;
 use krabka_format_formatter::shown::{Shown, counted, joined};
 use krabka_format_formatter::{Code, ExitCode};
 
 use super::entry::{CauseMatch, Quote};
 use super::matcher::Matcher;
-use super::node::{Node, NodeSummary};
+use super::node::{AnnouncedFormat, Node, NodeSummary};
 use super::start::Outcome;
 use crate::doctor::server_log::mask::{Trust, masked_log_line};
 use crate::doctor::{Effect, Entry, Examination, Verdict};
-use crate::explain::causes::{Advice, Cause, CauseKind};
+use crate::explain::causes::{Advice, Cause, CauseKind, FormatScript};
 
 const SEARCH_FOR_ERROR: &str = "doctor does not know this error, and cannot tell whether it \
     matters. If the node misbehaves, search Kafka's issue tracker for its text. Delete nothing.";
@@ -35,6 +36,11 @@ const ENDS_AT_FORMAT: &str = "The log ends where the image's start script runs t
 const SHOW_FORMAT_ERROR: &str = "In Confluent 7.9.0, a common cause is a controller listener on \
     0.0.0.0: leave its host empty. Otherwise, run krabka-format check{version} on the container's \
     definition, or run kafka-storage format in the container to see the error.";
+const FORMAT_FAILED: &str =
+    "The format has failed, and the image's start script has hidden its error.";
+const SHOW_BITNAMI_ERROR: &str = "Set BITNAMI_DEBUG=true to see the error, or run krabka-format \
+    check{version} on the container's definition.";
+const READ_MASKED_LINE: &str = "The masked text may be a secret: read it in the log itself.";
 const ONLY_FORMAT: &str = "The log shows a format without an error, and no start of the node.";
 const START_THE_NODE: &str = "Start the node. If that fails, pass its log.";
 const NOT_UNDERSTOOD: &str = "No line was understood: the input is empty, or is not a Kafka log in a \
@@ -215,8 +221,10 @@ impl<'a> ReportBuilder<'a> {
                 },
                 previous,
             ) => {
-                if error.is_none() && summary.ends_at_format {
-                    unknown_finding(ENDS_AT_FORMAT, Some(Advice::Text(SHOW_FORMAT_ERROR)), None)
+                if error.is_none()
+                    && let Some(format) = summary.final_format
+                {
+                    hidden_error_finding(format)
                 } else if error.is_none() && !summary.is_understood {
                     unknown_finding(NOT_UNDERSTOOD, Some(Advice::Text(USE_KNOWN_FORMAT)), None)
                 } else if started.is_none() && previous.is_none() && !summary.has_beginning {
@@ -322,6 +330,14 @@ impl<'a> ReportBuilder<'a> {
                 Trust::Known
             };
             set_log_line(&mut entry, &hit.quote, &texts, trust);
+            // Some names look like part of a password. The advice must then say where to find them.
+            let is_masked = entry
+                .kafka_logs
+                .as_ref()
+                .is_some_and(|line| line.contains(HIDDEN));
+            if is_masked && matches!(advice.first(), Some(Advice::AboutLine(_))) {
+                advice.insert(1, Advice::Text(READ_MASKED_LINE));
+            }
         }
         let is_secondary = matches!(hit.kind, CauseKind::Waiting | CauseKind::GaveUp);
         RankedEntry {
@@ -397,6 +413,22 @@ fn format_node_names(nodes: &[String]) -> String {
     match nodes.len().saturating_sub(MAX_NAMES) {
         0 => named,
         more => format!("{named} and {more} more"),
+    }
+}
+
+/// Describes a start whose log ends where a script runs the format.
+fn hidden_error_finding(format: AnnouncedFormat) -> RankedEntry {
+    let advice = Advice::Text(match format.script {
+        FormatScript::ApacheOrConfluent => SHOW_FORMAT_ERROR,
+        FormatScript::Bitnami => SHOW_BITNAMI_ERROR,
+    });
+    if !format.has_failed {
+        return unknown_finding(ENDS_AT_FORMAT, Some(advice), None);
+    }
+    RankedEntry {
+        entry: Entry::without_path(Code::StartScript, Effect::Fails, FORMAT_FAILED.into()),
+        advice: Vec::from([advice]),
+        is_secondary: false,
     }
 }
 

@@ -198,7 +198,7 @@ impl StartAttempt {
             Mark::Initializes => self.has_initialized = true,
             Mark::DirectoryError => self.directory_error_entry = Some(self.now.entries),
             Mark::Formatted => self.has_formatted = true,
-            Mark::Formats | Mark::Uncaught | Mark::Harmless => {}
+            Mark::Formats(_) | Mark::Uncaught | Mark::Harmless => {}
             // Threads may log `LacksLeader` and `HasLeader` in either order.
             Mark::LacksLeader => self.has_leader = self.has_leader.or(Some(false)),
             Mark::HasLeader => {

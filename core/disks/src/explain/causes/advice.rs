@@ -8,6 +8,8 @@ use alloc::string::String;
 pub(crate) enum Advice {
     /// `{version}` is the slot for `--kafka-version`.
     Text(&'static str),
+    /// Advice that the reader can follow only with a name from the quoted line.
+    AboutLine(&'static str),
     RunCheck,
     RunCheckAndDoctor,
 }
@@ -36,7 +38,9 @@ impl Advice {
             format!("Review the {name} resources from which the configuration is generated.")
         });
         match (self, review) {
-            (Self::Text(template), _) => template.replace("{version}", version),
+            (Self::Text(template) | Self::AboutLine(template), _) => {
+                template.replace("{version}", version)
+            }
             (Self::RunCheck, Some(review)) => review,
             (Self::RunCheck, None) => format!(
                 "Run krabka-format check{version} on the server.properties, compose file or \

@@ -2,7 +2,18 @@
 //!
 //! Each row is `Kind Codes, patterns, meaning, advice;`. The parent module defines the syntax.
 
-use super::{KEEP_FILES, RUN_CHECK, RUN_DOCTOR};
+use super::{Advice, KEEP_FILES, RUN_CHECK, RUN_DOCTOR};
+
+const SET_KEY: Advice = Advice::AboutLine(
+    "Set the key that the line names. In an image, node.id is the variable KAFKA_NODE_ID.",
+);
+const CORRECT_VALUE: Advice = Advice::AboutLine(
+    "Correct the value of the key that the line names, or of its KAFKA_ variable.",
+);
+const IMAGE_MAY_ADVERTISE: Advice = Advice::Text(
+    "If your files do not set the key, the image or chart does: read the server.properties in the \
+     container, and use a newer image or mount your own file.",
+);
 
 causes! {
     // The file, and the roles
@@ -56,9 +67,14 @@ causes! {
         "Each listener must have a different" | "two listeners on the same port",
         "Two listeners have the same name or the same port.", "Give each listener a unique name and \
                                                                port.";
+    Fatal ServerProperties, "advertised.listeners config must be empty",
+        "This Kafka version rejects advertised.listeners on a dedicated controller.",
+        "Remove advertised.listeners, or its KAFKA_ variable, from the controller.", IMAGE_MAY_ADVERTISE;
+    Fatal ServerProperties, "must not contain KRaft controller listeners",
+        "This Kafka version rejects a controller listener in advertised.listeners.",
+        "Remove the controller listener from advertised.listeners.", IMAGE_MAY_ADVERTISE, RUN_CHECK;
     Fatal ServerProperties,
         "controller.listener.names must" | "must only contain KRaft controller listeners"
-            | "must not contain KRaft controller listeners" | "advertised.listeners config must be empty"
             | "advertised.listeners listener names must be" | "at least one broker advertised listener"
             | "at least one advertised listener",
         "listeners, advertised.listeners and controller.listener.names are inconsistent with \
@@ -74,7 +90,7 @@ causes! {
         "Start the previous Kafka version again, and change the setting there.", RUN_DOCTOR, KEEP_FILES;
     Fatal ServerProperties, "Missing required configuration",
         "A key that Kafka needs is not set.",
-        "Set the key that the line names. In an image, node.id is the variable KAFKA_NODE_ID.", RUN_CHECK;
+        SET_KEY, RUN_CHECK;
     Fatal ServerProperties,
         "Invalid value…for configuration" | ".ConfigException"
             | "KafkaConfig…requirement failed" | "KafkaConfig…IllegalArgumentException"
@@ -82,5 +98,5 @@ causes! {
             | "Invalid rule" | "PatternSyntaxException" | "principalType:principalName"
             | "No enum constant" | "Malformed \\uxxxx encoding",
         "Kafka rejects a configuration value.",
-        "Correct the value of the key that the line names, or of its KAFKA_ variable.", RUN_CHECK;
+        CORRECT_VALUE, RUN_CHECK;
 }

@@ -1,7 +1,14 @@
-//! Log patterns for failures before Kafka has its configuration: in systemd, the Windows scripts or
-//! a config provider. `check` detects none of them, so no row recommends it.
+//! Log patterns for failures before Kafka has its configuration: in systemd, the command line, the
+//! Windows scripts or a config provider. `check` detects none of them, so no row recommends it.
 //!
 //! Each row is `Kind Codes, patterns, meaning, advice;`. The parent module defines the syntax.
+
+use super::Advice;
+
+const START_SYNTAX: Advice = Advice::Text(
+    "Write kafka-server-start [-daemon] server.properties [--override KEY=VALUE]. Move Java options \
+     such as -D to KAFKA_OPTS, and -Xmx to KAFKA_HEAP_OPTS.",
+);
 
 causes! {
     // systemd
@@ -16,6 +23,13 @@ causes! {
     Fatal CommandFails, "Failed at step CHDIR" | "status=200/CHDIR",
         "systemd cannot enter the unit's working directory, so Kafka has not run.",
         "Correct WorkingDirectory=, or let the unit's user enter that directory.";
+
+    // The command line. Kafka's other tools use the same parser, and their errors stop no node.
+    Fatal CommandFails,
+        "Exiting Kafka…joptsimple." | "getPropsFromArgs…joptsimple." | "Utils.loadProps…NoSuchFileException: -",
+        "kafka-server-start rejects an option.", START_SYNTAX;
+    FatalWithInput CommandFails, "Found non argument parameters",
+        "kafka-server-start rejects an argument after server.properties.", START_SYNTAX;
 
     // The Windows scripts
     Fatal CommandFails, "The input line is too long",

@@ -11,14 +11,23 @@ pub(crate) enum Stage {
     Node,
 }
 
+/// A start script that runs the format, and may hide its error.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum FormatScript {
+    /// If the format fails, the next line is its whole output, if there is any.
+    ApacheOrConfluent,
+    /// Discards the format's output, unless `BITNAMI_DEBUG` is set.
+    Bitnami,
+}
+
 /// The event that a log line reports.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Mark {
     Begins(Stage),
     /// The server initializes. An embedded node logs nothing before this line.
     Initializes,
-    /// An image runs the format. If the format fails, the next line is its whole output.
-    Formats,
+    /// An image runs the format.
+    Formats(FormatScript),
     /// The format has accepted its input, and writes a directory.
     Formatted,
     /// The line is logged at `ERROR`, but stops nothing.
@@ -60,7 +69,14 @@ pub(crate) const MARKS: &[(&str, Mark)] = &[
     ("Registered signal handlers", Mark::Begins(Stage::Node)),
     ("Starting controller", Mark::Initializes),
     ("Starting SharedServer", Mark::Initializes),
-    ("Using provided cluster id", Mark::Formats),
+    (
+        "Using provided cluster id",
+        Mark::Formats(FormatScript::ApacheOrConfluent),
+    ),
+    (
+        "Formatting storage directories to add",
+        Mark::Formats(FormatScript::Bitnami),
+    ),
     ("Formatting metadata directory", Mark::Formatted),
     ("Formatting dynamic metadata voter", Mark::Formatted),
     (

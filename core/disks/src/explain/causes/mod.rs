@@ -46,7 +46,7 @@ mod scripts;
 mod security;
 
 pub(crate) use advice::Advice;
-pub(crate) use marks::{MARKS, Mark, STRIMZI_BANNER, Stage, VERSION_PREFIXES};
+pub(crate) use marks::{FormatScript, MARKS, Mark, STRIMZI_BANNER, Stage, VERSION_PREFIXES};
 
 /// Predicted log lines that are not used as patterns, because other failures or healthy nodes log
 /// them too.

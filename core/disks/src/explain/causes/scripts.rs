@@ -5,6 +5,20 @@
 use super::{Advice, KEEP_IDENTITY, RUN_CHECK};
 
 const NO_LINKS: Advice = Advice::Text("Set enableServiceLinks: false in the pod.");
+const SET_VARIABLE: Advice =
+    Advice::AboutLine("Set the variable that the line names in the container's environment.");
+const CHANGE_VARIABLE: Advice = Advice::AboutLine("Change the variable as the line says.");
+const CORRECT_SCRIPT: Advice = Advice::AboutLine(
+    "Correct the script at or before the place that the line names. If the script is the image's, \
+     remove the sed command or the mount that changes it.",
+);
+const CORRECT_COMMAND: Advice = Advice::AboutLine(
+    "Correct the command. The names and paths of Kafka's tools differ between images.",
+);
+const CHOOSE_CLUSTER_ID: Advice = Advice::Text(
+    "For a new cluster, generate an id with krabka-format random-uuid, and use it on all nodes. For \
+     an existing cluster, use the cluster.id in meta.properties.",
+);
 
 causes! {
     // The variables of Kubernetes
@@ -25,11 +39,27 @@ causes! {
         "Set KAFKA_PROCESS_ROLES, or KAFKA_CFG_PROCESS_ROLES for Bitnami, and use an image that \
          supports KRaft.", RUN_CHECK;
     Fatal StartScript,
+        "CLUSTER_ID is required" | "ensure CLUSTER_ID…FAILED" | "\"CLUSTER_ID\" is not set"
+            | "CLUSTER_ID environment variable not set" | ": CLUSTER_ID: unbound variable",
+        "The start script needs a cluster id.",
+        "Set CLUSTER_ID in the container's environment.", CHOOSE_CLUSTER_ID;
+    Fatal StartScript, "!1: unbound variable",
+        "A variable that the image requires is not set, and the script fails before it prints the name.",
+        "An SSL listener needs KAFKA_SSL_KEYSTORE_FILENAME, KAFKA_SSL_KEYSTORE_CREDENTIALS and \
+         KAFKA_SSL_KEY_CREDENTIALS. A SASL listener needs KAFKA_OPTS.", RUN_CHECK;
+    Fatal StartScript, ": KAFKA_…: unbound variable",
+        "A variable that the start script needs is not set.", SET_VARIABLE, RUN_CHECK;
+    Fatal StartScript, "libkafka.sh: line…: unbound variable",
+        "Bitnami's start script cannot parse a value. The unbound variable is the script's own.",
+        "Look for a malformed or empty entry in the listeners (NAME://HOST:PORT) and their protocol \
+         map (NAME:PROTOCOL), and for lists of users and passwords that differ in length.", RUN_CHECK;
+    Fatal StartScript,
         "environment variable…is not set" | "environment variable not set" | "dub ensure…FAILED"
-            | "CLUSTER_ID is required" | "KRaft requires KAFKA_" | "KRaft mode requires"
-            | "requires at least one process role" | ": unbound variable",
+            | "KRaft requires KAFKA_" | "KRaft mode requires"
+            | "requires at least one process role" | ": unbound variable" | ": parameter not set"
+            | ": parameter null or not set",
         "A variable that the start script needs is not set, or cannot be parsed.",
-        "Set the variable that the line names in the container's environment.", RUN_CHECK;
+        SET_VARIABLE, RUN_CHECK;
     Fatal StartScript, "is not supported on a KRaft controller",
         "The image rejects KAFKA_ADVERTISED_LISTENERS on a dedicated controller.",
         "Remove the variable from the controller.";
@@ -50,7 +80,7 @@ causes! {
          nodes.";
     Fatal StartScript, "argument --cluster-id",
         "The format command received no cluster id.",
-        "Set the cluster id variable. If the id begins with a dash, write --cluster-id=ID.";
+        "Set the cluster id variable. If the id begins with a dash, write --cluster-id=ID.", CHOOSE_CLUSTER_ID;
     Fatal QuorumModeMismatch | StartScript,
         "you must specify one of the following" | "You cannot specify controller.quorum.voters"
             | "Cannot set kraft.version to",
@@ -64,7 +94,7 @@ causes! {
         "The format command runs at each start, and fails because the directory is already \
          formatted.",
         "Add --ignore-formatted.", KEEP_IDENTITY;
-    FatalWithInput CommandFails, "kafka-storage: error:" | "Found non argument parameters" | "USAGE: ",
+    FatalWithInput CommandFails, "kafka-storage: error:" | "USAGE: ",
         "A Kafka command rejects its arguments.", "Correct the command.", RUN_CHECK;
 
     // Shells and runtimes
@@ -82,10 +112,13 @@ causes! {
         "apache/kafka has /etc/kafka/docker/run, and cp-kafka has /etc/confluent/docker/run. In \
          Testcontainers, use KafkaContainer for Apache's image, and ConfluentKafkaContainer for Confluent's.";
     FatalWithInput CommandFails,
-        "command not found" | "sh: …: not found" | "executable file not found" | "syntax error",
+        "syntax error" | ": Syntax error: " | "unexpected EOF while looking for matching",
+        "The shell cannot parse a script or the container's command.", CORRECT_SCRIPT, RUN_CHECK;
+    FatalWithInput CommandFails,
+        "command not found" | "sh: …: not found" | "executable file not found",
         "The container's command does not run.",
-        "Correct the command. The names and paths of Kafka's tools differ between images.", RUN_CHECK;
+        CORRECT_COMMAND, RUN_CHECK;
     Fatal StartScript, "ERROR ==> ",
         "Bitnami's start script refuses the container's variables.",
-        "Change the variable as the line says.", RUN_CHECK;
+        CHANGE_VARIABLE, RUN_CHECK;
 }
