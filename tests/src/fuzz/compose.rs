@@ -41,7 +41,12 @@ pub(super) fn check(bytes: &[u8]) {
 
 /// Asserts that a finding points to a line of one of `files`, or just past its end.
 pub(super) fn assert_location_exists(finding: &Value, files: &[(&str, &[u8])]) {
-    let file = files.iter().find(|(path, _)| finding["file"] == *path);
+    // The JSON for a single file of flags has only lines.
+    let name = match finding["file"].as_str() {
+        None if finding["rule"].is_null() => files[0].0,
+        name => name.unwrap_or_default(),
+    };
+    let file = files.iter().find(|(path, _)| name == *path);
     let (_, content) = file.expect("the finding names a file");
     let line_ends = content.iter().filter(|byte| b"\r\n".contains(byte)).count();
     let line = finding["line"].as_u64().expect("a number");
