@@ -71,13 +71,13 @@ pub enum SandboxError {
     AddressSpace,
     /// wasmtime could not be set up.
     #[error("the sandbox can't be set up: {0:#}")]
-    Setup(wasmtime::Error),
+    Setup(anyhow::Error),
     /// The guest exceeded a limit.
     #[error("stopped in the sandbox: {0}")]
     Limit(Limit),
     /// The guest trapped.
     #[error("stopped in the sandbox: {0}")]
-    Trapped(wasmtime::Error),
+    Trapped(anyhow::Error),
     /// The guest ended with a number that is not an exit code of the formatter.
     #[error("stopped in the sandbox: unexpected exit code {0}")]
     ExitCode(i32),
@@ -329,7 +329,7 @@ fn run_with_streams(
     streams: Streams,
 ) -> Result<ExitCode, SandboxError> {
     let guest = guest::load().ok_or(SandboxError::NoGuest)?;
-    let guest = guest.map_err(SandboxError::Setup)?;
+    let guest = guest.map_err(setup_error)?;
     let time = TimeLimit::for_work(Work {
         bytes_to_read: resources.opened.bytes_to_read(),
         credentials: u64::try_from(resources.credentials).unwrap_or(u64::MAX),
@@ -411,8 +411,8 @@ fn add_preopens(
 /// Runs a guest to its end, and returns the number that it ended with.
 fn execute(services: Services, guest: &Module, time: TimeLimit) -> Result<u8, SandboxError> {
     let engine = guest.engine();
-    let mut store = engine::store(engine, services, time).map_err(SandboxError::Setup)?;
-    let linker = linker(engine).map_err(SandboxError::Setup)?;
+    let mut store = engine::store(engine, services, time).map_err(setup_error)?;
+    let linker = linker(engine).map_err(setup_error)?;
     let instance = linker
         .instantiate(&mut store, guest)
         .map_err(instantiation_error)?;
@@ -442,8 +442,13 @@ fn instantiation_error(error: wasmtime::Error) -> SandboxError {
     }
     match error.downcast_ref() {
         Some(&Errno::NOMEM) => SandboxError::AddressSpace,
-        _ => SandboxError::Setup(error),
+        _ => setup_error(error),
     }
+}
+
+/// The released variants of [`SandboxError`] hold anyhow's error, not wasmtime's.
+fn setup_error(error: wasmtime::Error) -> SandboxError {
+    SandboxError::Setup(error.into())
 }
 
 /// Returns the number that the guest ended with, or the error that stopped the guest.
@@ -451,7 +456,10 @@ fn exit_code(error: wasmtime::Error) -> Result<u8, SandboxError> {
     if let Some(I32Exit(code)) = error.downcast_ref() {
         return u8::try_from(*code).map_err(|_| SandboxError::ExitCode(*code));
     }
-    Err(limit(&error).map_or(SandboxError::Trapped(error), SandboxError::Limit))
+    match limit(&error) {
+        Some(limit) => Err(SandboxError::Limit(limit)),
+        None => Err(SandboxError::Trapped(error.into())),
+    }
 }
 
 /// Returns the limit that the guest exceeded, if the error is about a limit.

@@ -66,7 +66,7 @@ const SECONDS_PER_CREDENTIAL: u64 = 1;
 /// second, even if they decompress to a thousand times their size.
 const BYTES_PER_SECOND: u64 = 256 << 10;
 
-/// The maximum number of buffers or events in one call. Linux has the same limit for
+/// The maximum number of buffers in one call. Linux has the same limit for
 /// buffers. The formatter passes one buffer at a time.
 pub(crate) const BUFFER_LIMIT: u32 = 1024;
 
@@ -139,7 +139,7 @@ pub enum Limit {
     /// The guest wrote too many bytes to files.
     #[error("it writes more than {} MiB", .0 >> 20)]
     Written(u64),
-    /// The guest passed too many buffers or events in one call.
+    /// The guest passed too many buffers in one call.
     #[error("it passes more than {BUFFER_LIMIT} buffers at once")]
     Buffers,
     /// The guest has too many files and directories open.

@@ -62,7 +62,7 @@ fn the_wasm_imports_only_allowed_functions() {
     let mut found = Vec::new();
     for payload in Parser::new(0).parse_all(&module) {
         if let Payload::ImportSection(section) = payload.unwrap() {
-            for import in section {
+            for import in section.into_imports() {
                 let import = import.unwrap();
                 found.push(format!("{} {}", import.module, import.name));
             }

@@ -66,20 +66,8 @@
     (func $path_symlink (param i32 i32 i32 i32 i32) (result i32)))
   (import "wasi_snapshot_preview1" "path_unlink_file"
     (func $path_unlink_file (param i32 i32 i32) (result i32)))
-  (import "wasi_snapshot_preview1" "poll_oneoff"
-    (func $poll_oneoff (param i32 i32 i32 i32) (result i32)))
   (import "wasi_snapshot_preview1" "proc_exit" (func $proc_exit (param i32)))
-  (import "wasi_snapshot_preview1" "proc_raise" (func $proc_raise (param i32) (result i32)))
   (import "wasi_snapshot_preview1" "random_get" (func $random_get (param i32 i32) (result i32)))
-  (import "wasi_snapshot_preview1" "sched_yield" (func $sched_yield (result i32)))
-  (import "wasi_snapshot_preview1" "sock_accept"
-    (func $sock_accept (param i32 i32 i32) (result i32)))
-  (import "wasi_snapshot_preview1" "sock_recv"
-    (func $sock_recv (param i32 i32 i32 i32 i32 i32) (result i32)))
-  (import "wasi_snapshot_preview1" "sock_send"
-    (func $sock_send (param i32 i32 i32 i32 i32) (result i32)))
-  (import "wasi_snapshot_preview1" "sock_shutdown"
-    (func $sock_shutdown (param i32 i32) (result i32)))
   (memory (export "memory") 2)
   (func (export "args_get") (param i32 i32) (result i32)
     (call $args_get (local.get 0) (local.get 1)))
@@ -156,19 +144,6 @@
     (call $path_symlink (local.get 0) (local.get 1) (local.get 2) (local.get 3) (local.get 4)))
   (func (export "path_unlink_file") (param i32 i32 i32) (result i32)
     (call $path_unlink_file (local.get 0) (local.get 1) (local.get 2)))
-  (func (export "poll_oneoff") (param i32 i32 i32 i32) (result i32)
-    (call $poll_oneoff (local.get 0) (local.get 1) (local.get 2) (local.get 3)))
   (func (export "proc_exit") (param i32) (call $proc_exit (local.get 0)))
-  (func (export "proc_raise") (param i32) (result i32) (call $proc_raise (local.get 0)))
   (func (export "random_get") (param i32 i32) (result i32)
-    (call $random_get (local.get 0) (local.get 1)))
-  (func (export "sched_yield") (result i32) (call $sched_yield))
-  (func (export "sock_accept") (param i32 i32 i32) (result i32)
-    (call $sock_accept (local.get 0) (local.get 1) (local.get 2)))
-  (func (export "sock_recv") (param i32 i32 i32 i32 i32 i32) (result i32)
-    (call $sock_recv (local.get 0) (local.get 1) (local.get 2) (local.get 3) (local.get 4)
-      (local.get 5)))
-  (func (export "sock_send") (param i32 i32 i32 i32 i32) (result i32)
-    (call $sock_send (local.get 0) (local.get 1) (local.get 2) (local.get 3) (local.get 4)))
-  (func (export "sock_shutdown") (param i32 i32) (result i32)
-    (call $sock_shutdown (local.get 0) (local.get 1))))
+    (call $random_get (local.get 0) (local.get 1))))

@@ -1,10 +1,9 @@
 ;; Passes a huge list or path to the host in one call, and ends with the error number of
 ;; this call. Its argument is the letter of the call:
 ;;
-;; - w: write many empty buffers; P: write them at an offset; s: send them
-;; - r: read into many empty buffers; p: read at an offset; S: receive into them
+;; - w: write many empty buffers; P: write them at an offset
+;; - r: read into many empty buffers; p: read at an offset
 ;; - W: write two large buffers
-;; - o: wait for many events
 ;; - n: open a path of many names; i: inspect such a path
 (module
   (import "wasi_snapshot_preview1" "args_sizes_get" (func $args_sizes (param i32 i32) (result i32)))
@@ -17,10 +16,6 @@
   (import "wasi_snapshot_preview1" "fd_write" (func $write (param i32 i32 i32 i32) (result i32)))
   (import "wasi_snapshot_preview1" "fd_pread" (func $pread (param i32 i32 i32 i64 i32) (result i32)))
   (import "wasi_snapshot_preview1" "fd_pwrite" (func $pwrite (param i32 i32 i32 i64 i32) (result i32)))
-  (import "wasi_snapshot_preview1" "poll_oneoff" (func $poll (param i32 i32 i32 i32) (result i32)))
-  (import "wasi_snapshot_preview1" "sock_recv"
-    (func $receive (param i32 i32 i32 i32 i32 i32) (result i32)))
-  (import "wasi_snapshot_preview1" "sock_send" (func $send (param i32 i32 i32 i32 i32) (result i32)))
   ;; Addresses in the memory of 256 MiB: 0 for the numbers that calls return, 64 for the
   ;; pointers to the arguments, 256 for the arguments, 1024 for a name, and 4096 for the
   ;; list or the path.
@@ -70,15 +65,6 @@
     (if (call $is (i32.const 80)) ;; P
       (then (call $exit (call $pwrite (i32.const 1)
         (global.get $rest) (global.get $buffers) (i64.const 0) (i32.const 0)))))
-    (if (call $is (i32.const 111)) ;; o
-      (then (call $exit (call $poll
-        (global.get $rest) (global.get $rest) (i32.const 5592000) (i32.const 0)))))
-    (if (call $is (i32.const 115)) ;; s
-      (then (call $exit (call $send (i32.const 1)
-        (global.get $rest) (global.get $buffers) (i32.const 0) (i32.const 0)))))
-    (if (call $is (i32.const 83)) ;; S
-      (then (call $exit (call $receive (call $file)
-        (global.get $rest) (global.get $buffers) (i32.const 0) (i32.const 0) (i32.const 4)))))
     (call $names)
     (if (call $is (i32.const 110)) ;; n
       (then (call $exit (call $path_open (i32.const 3) (i32.const 0) (global.get $rest)

@@ -1,4 +1,4 @@
-;; Tries to sleep for an hour, and ends with the error number of the call.
+;; Tries to sleep for an hour.
 (module
   (import "wasi_snapshot_preview1" "poll_oneoff"
     (func $poll_oneoff (param i32 i32 i32 i32) (result i32)))

@@ -32,6 +32,6 @@ pub(crate) fn config() -> Config {
         // Nobody reads a stack trace of the guest.
         .generate_address_map(false)
         .native_unwind_info(cfg!(windows))
-        .wasm_backtrace(false);
+        .wasm_backtrace_max_frames(None);
     config
 }

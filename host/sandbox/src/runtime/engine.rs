@@ -36,10 +36,6 @@ pub(super) fn memory_and_wasi<'a>(
 /// Creates the engine.
 pub(crate) fn engine() -> wasmtime::Result<Engine> {
     let mut config = config();
-    // wasi-common enables wasmtime's Cargo feature `component-model`, which turns the component
-    // model on. The build script compiles the guest without this Cargo feature. wasmtime loads a
-    // compiled guest only into an engine with the same WebAssembly features.
-    config.wasm_component_model(false);
     config.with_custom_code_memory(Some(Arc::new(ExecutableAlready)));
     Engine::new(&config)
 }

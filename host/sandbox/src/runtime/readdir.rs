@@ -31,8 +31,8 @@ pub(crate) fn fd_readdir(
         GuestPtr::new(0),
         length,
         cookie,
-    ))?;
-    match listed {
+    ));
+    match listed.map_err(wasmtime::Error::from_anyhow)? {
         Ok(used) => {
             clear_padding(buffer.get_mut(..used.try_into()?).unwrap_or_default());
             // This comes last, because the guest may point the result at a name's length.
@@ -42,7 +42,8 @@ pub(crate) fn fd_readdir(
         Err(error) => {
             // An unknown number of entries was copied before the error.
             buffer.fill(0);
-            Ok(u16::from(error.downcast()?).into())
+            let errno = error.downcast().map_err(wasmtime::Error::from_anyhow)?;
+            Ok(u16::from(errno).into())
         }
     }
 }

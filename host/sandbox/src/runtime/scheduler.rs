@@ -5,8 +5,8 @@ use std::time::Duration;
 use async_trait::async_trait;
 use wasi_common::{Error, ErrorExt, Poll, WasiSched};
 
-/// A scheduler that refuses to sleep. The formatter never sleeps. The time limit could not end
-/// a sleep, because the limit is checked only when the call returns.
+/// wasi-common needs a scheduler, although the linker binds no call that uses one. The time limit
+/// could not end a sleep, because the limit is checked only when a call returns.
 pub(crate) struct NoSleep;
 
 #[async_trait]

@@ -14,6 +14,8 @@ mod resource_limits;
 mod restore_access;
 mod sealed;
 
+use std::collections::BTreeSet;
+
 use krabka_format_formatter::layout::Layout;
 
 use super::*;
@@ -89,6 +91,21 @@ fn reports_an_unknown_exit_code() {
     let expected = "stopped in the sandbox: unexpected exit code 7";
     assert_eq!(error.to_string(), expected);
     assert_eq!(error.code(), Code::SandboxDefect);
+}
+
+/// A call that is not bound cannot be imported. So no guest has a socket, a signal or a sleep.
+#[test]
+fn binds_exactly_the_allowed_calls() {
+    let list = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../../tests/wasm-imports.allow"
+    );
+    let list = std::fs::read_to_string(list).expect("the list is in the repository");
+    let lines = list.lines();
+    let allowed = lines.filter(|line| !line.is_empty() && !line.starts_with('#'));
+    let allowed: BTreeSet<String> = allowed.map(str::to_owned).collect();
+
+    assert_eq!(puppet::Puppet::for_format(&[]).bound_calls(), allowed);
 }
 
 #[test]

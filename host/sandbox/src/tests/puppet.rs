@@ -69,6 +69,15 @@ impl Puppet {
         )
     }
 
+    /// Returns the module and the name of each call that the linker binds.
+    pub(super) fn bound_calls(mut self) -> BTreeSet<String> {
+        let linker = linker(self.store.engine()).expect("it is linked");
+        let calls = linker.iter(&mut self.store);
+        calls
+            .map(|(module, name, _)| format!("{module} {name}"))
+            .collect()
+    }
+
     /// Makes a call, and returns its error number.
     ///
     /// # Errors

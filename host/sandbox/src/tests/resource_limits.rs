@@ -48,7 +48,7 @@ fn handles_are_bounded() {
 /// these buffers would be several times as large as the guest's list.
 #[test]
 fn buffers_of_one_call_are_bounded() {
-    for call in ["w", "r", "p", "P", "o", "s", "S"] {
+    for call in ["w", "r", "p", "P"] {
         let (line, printed) = run_until_stopped(&["scatterer", call], TimeLimit::default());
         assert_eq!(
             line, "stopped in the sandbox: it passes more than 1024 buffers at once",
@@ -199,9 +199,10 @@ fn time_does_not_count_while_the_output_is_read() {
 
 #[test]
 fn a_guest_cannot_sleep() {
-    let not_supported = 58;
     let (ended, _) = run_hostile(&["sleeper"], &[], TimeLimit::default());
-    assert_eq!(ended.expect("it gives up"), not_supported);
+    let error = ended.expect_err("it does not start");
+    assert_eq!(error.code(), Code::SandboxSetup);
+    assert!(error.to_string().contains("poll_oneoff"), "{error}");
 }
 
 #[test]

@@ -43,8 +43,8 @@ const fn call(name: &'static str, weight: u64, parameters: &'static [Parameter])
     }
 }
 
-/// All calls of preview 1.
-pub(super) const CALLS: [Call; 46] = [
+/// All calls that a guest can import.
+pub(super) const CALLS: [Call; 39] = [
     call("args_get", 2, &[Pointer, Pointer]),
     call("args_sizes_get", 2, &[Pointer, Pointer]),
     call("environ_get", 2, &[Pointer, Pointer]),
@@ -92,21 +92,14 @@ pub(super) const CALLS: [Call; 46] = [
     call("path_rename", 40, &[Directory, Path, Directory, Path]),
     call("path_symlink", 12, &[Path, Directory, Path]),
     call("path_unlink_file", 60, &[Directory, Path]),
-    call("poll_oneoff", 2, &[Pointer, Pointer, U32, Pointer]),
     call("proc_exit", 1, &[U32]),
-    call("proc_raise", 1, &[U32]),
     call("random_get", 2, &[Buffer]),
-    call("sched_yield", 2, &[]),
-    call("sock_accept", 2, &[File, Flags, Pointer]),
-    call("sock_recv", 2, &[File, ReadBuffers, U32, Pointer, Pointer]),
-    call("sock_send", 2, &[File, WriteBuffers, U32, Pointer]),
-    call("sock_shutdown", 2, &[File, U32]),
 ];
 
 const CLOSE: Call = call("fd_close", 0, &[File]);
 
 /// The calls that never succeed.
-pub(super) const REFUSED: [&str; 20] = [
+pub(super) const REFUSED: [&str; 14] = [
     "fd_advise",
     "fd_allocate",
     "fd_fdstat_set_flags",
@@ -120,13 +113,7 @@ pub(super) const REFUSED: [&str; 20] = [
     "path_link",
     "path_readlink",
     "path_symlink",
-    "poll_oneoff",
     "proc_exit",
-    "proc_raise",
-    "sock_accept",
-    "sock_recv",
-    "sock_send",
-    "sock_shutdown",
 ];
 
 /// The names with which a call can succeed, in a log directory or in a directory above it. The
