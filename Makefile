@@ -4,7 +4,7 @@
 .PHONY: test-tools test-programs test-kafka test-krabka test-nodes test-platforms check-compatible advisories
 .PHONY: rehearsal-programs test-packages
 .PHONY: init-container npm image deb wheel
-.PHONY: dist check-dist check-release wasm bench size fuzz reference troubleshooting
+.PHONY: dist check-dist check-release wasm bench size fuzz mutants reference troubleshooting
 
 CARGO ?= cargo
 # The latest release.
@@ -55,6 +55,7 @@ Now and then:
   make size               list what the .wasm and the binary consist of
   make wasm               copy the guest that the binary embeds to $(TARGET)/krabka-format.wasm
   make fuzz FUZZ=…        run this target of tests/fuzz with random bytes, for SECONDS=…
+  make mutants MODULE=…   disable each condition of a core module, or of a SAMPLE=…, and list those that no test notices
 endef
 
 help:
@@ -183,3 +184,7 @@ FUZZ := runs
 SECONDS := 600
 fuzz:
 	tests/fuzz/run $(FUZZ) $(SECONDS)
+
+MODULE := core/format
+mutants: test-tools
+	tests/mutants/run $(MODULE) $(if $(SAMPLE),--sample $(SAMPLE)) $(if $(SEED),--seed $(SEED)) $(if $(SLOW),--slow) $(ARGS)
