@@ -141,6 +141,31 @@ fn undoes_an_interrupted_apply_and_applies_again() {
     }
 }
 
+/// A log that is resumed on other directories would assign partitions to a disk that the node lacks.
+#[test]
+fn resumes_an_apply_only_on_the_same_directories() {
+    let apply = STEPS[5];
+    let undisturbed = disk_with(&STAGES[5]);
+    restore(&undisturbed, apply);
+    for step in (0..undisturbed.steps().len()).step_by(7) {
+        for directories in ["/n2", "/n2 /new/n2 /third"] {
+            let disk = disk_with(&STAGES[5]);
+            disk.crash_at(step);
+            restore(&disk, apply);
+            disk.restart_process();
+            let before = visible(&disk.contents(), "/");
+
+            let (code, output) = restore(&disk, &format!("apply /kit --node-id 2 {directories}"));
+
+            assert_eq!(code, 3, "{directories} at {step}: {output}");
+            assert!(
+                visible(&disk.contents(), "/") == before,
+                "{directories} at {step}"
+            );
+        }
+    }
+}
+
 #[test]
 fn refuses_a_running_node() {
     for at in [0, 3] {

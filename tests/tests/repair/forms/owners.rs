@@ -10,8 +10,9 @@ use krabka_format_tests::suite::{Context, Suite};
 pub(crate) fn cases(suite: Suite) -> Suite {
     let root = require_root("only root can change owners");
     let reason = "only this form repairs";
-    let cases: [(&str, Case); 2] = [
+    let cases: [(&str, Case); 3] = [
         ("the_undo_script_runs_as_its_owner", undo_script),
+        ("every_copy_belongs_to_the_node", copies),
         ("a_refused_chown_is_a_warning", refused_chown),
     ];
     cases.into_iter().fold(suite, |suite, (name, case)| {
@@ -41,6 +42,19 @@ fn undo_script(context: &Context) {
     assert!(!context.dir().join("d2/50").exists());
     shell(undo, context.dir());
     assert!(context.dir().join("d2/50").exists());
+}
+
+/// A repair copies a file before it changes the file. The node's user runs the undo script, and so
+/// must own that copy.
+fn copies(context: &Context) {
+    node_state("topic-torn-tail-clean", context.dir());
+    shell("chmod 755 .; chown -R 1000:2000 d1 d2", context.dir());
+    let answer = json(context, &["d1", "d2"]);
+    let command = answer["command"].as_str().unwrap();
+    run_line(context, command.trim_start_matches("krabka-format ")).assert_code(0);
+    let script = "find d1 d2 -path '*/copied/*' -type f | grep -q .
+        ! find d1 d2 ! -user 1000 -o ! -group 2000 | grep .";
+    shell(script, context.dir());
 }
 
 fn refused_chown(context: &Context) {
