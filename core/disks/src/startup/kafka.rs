@@ -23,7 +23,7 @@ use super::{
     unclean_stop,
 };
 use crate::node::search::Search;
-use crate::node::{PartitionFacts, PartitionFiles};
+use crate::node::{CheckpointedOffsets, PartitionFacts, PartitionFiles};
 
 /// The state of the checks for one node.
 pub(crate) struct KafkaChecker<'a> {
@@ -183,8 +183,8 @@ impl<'a> KafkaChecker<'a> {
         let becomes_stray = inventory_finding
             .as_ref()
             .is_some_and(|found| found.code() == Code::StrayPartition);
-        let is_needed_stray =
-            becomes_stray && inventory_finding.as_ref().map(Finding::consequence) != Some(Note);
+        let is_fault = |finding: &Finding| finding.consequence() != Note;
+        let is_needed_stray = becomes_stray && inventory_finding.as_ref().is_some_and(is_fault);
         // Checkpoint entries belong to the live log, not to other directories of the partition.
         let is_live = state == PartitionState::Live && !becomes_stray;
         let checkpointed = self.inventory.checkpointed(startup, directory);
@@ -195,20 +195,8 @@ impl<'a> KafkaChecker<'a> {
             checkpointed: checkpointed.filter(|_| is_live).unwrap_or_default(),
             is_clean: directory.log_dir.disk.was_shut_down_cleanly,
         };
-        // An interrupted copy lacks segments as well as the topic id. Completing the copy fixes both,
-        // so that advice precedes the offer to serve the part that is here.
-        if is_needed_stray
-            && state == PartitionState::Live
-            && folder.replica.is_some()
-            && !facts.files.has_partition_metadata
-            && let Some(checkpointed) = checkpointed
-        {
-            let bounds = PartitionLog {
-                checkpointed,
-                ..log
-            }
-            .check_bounds();
-            findings.extend(bounds.filter(|found| found.code() == Code::PartitionShort));
+        if is_needed_stray && state == PartitionState::Live {
+            findings.extend(check_interrupted_copy(&log, checkpointed));
         }
         findings.extend(inventory_finding);
         if is_live {
@@ -220,9 +208,7 @@ impl<'a> KafkaChecker<'a> {
         }
         // A broker also loads the logs that it does not serve, so their fatal errors count too.
         let mut log_findings = log.check();
-        let faults = log_findings
-            .iter()
-            .filter(|finding| finding.consequence() != Note);
+        let faults = log_findings.iter().filter(|finding| is_fault(finding));
         let faults: Vec<Code> = faults.map(Finding::code).collect();
         // An emptied directory without a topic id would also count as a missing partition.
         if is_live && faults.contains(&Code::PartitionShort) {
@@ -230,11 +216,7 @@ impl<'a> KafkaChecker<'a> {
         }
         log_findings.retain(|finding| is_live || finding.consequence() == Fails);
         // Look for an outdated directory only if the log has no more specific error.
-        if is_live
-            && log_findings
-                .iter()
-                .all(|finding| finding.consequence() == Note)
-        {
+        if is_live && faults.is_empty() {
             let name = directory.parsed;
             self.leader_epochs
                 .add(startup, name.topic, name.partition, &folder);
@@ -336,6 +318,23 @@ fn most_severe(sorted: Vec<Finding>, accepted: &[Code]) -> Vec<Finding> {
         }
     }
     chosen
+}
+
+/// Checks an assigned partition without a topic id. An interrupted copy lacks segments as well, and
+/// completing the copy fixes both. So that advice precedes the offer to serve the part that is here.
+fn check_interrupted_copy(
+    log: &PartitionLog<'_>,
+    checkpointed: Option<CheckpointedOffsets>,
+) -> Option<Finding> {
+    if log.folder.replica.is_none() || log.folder.files.has_partition_metadata {
+        return None;
+    }
+    let with_checkpoints = PartitionLog {
+        checkpointed: checkpointed?,
+        ..*log
+    };
+    let finding = with_checkpoints.check_bounds()?;
+    (finding.code() == Code::PartitionShort).then_some(finding)
 }
 
 #[cfg(test)]

@@ -68,7 +68,7 @@ fn save_and_abort(release: Release) {
 fn every_run_names_a_commit_that_kafka_has_hidden() {
     let records = records();
     let mut node = SingleNode::start(Release::V4_4_0, |cluster| {
-        cluster.set_all("transaction.state.log.num.partitions", "1")
+        cluster.set_all("transaction.state.log.num.partitions", "1");
     });
     node.create("payments");
     node.write("payments", 0..5);
