@@ -59,6 +59,20 @@ fn has_compacted(disk: &Disk) -> bool {
     (text("d1") + &text("d2")).contains("compaction")
 }
 
+/// Kafka ends a move between disks with two renames. After a kill between them, both disks have the
+/// partition, and Kafka does not start: "Duplicate log directories". That disk is not healthy.
+fn repair_interrupted_move(runner: &NodeRunner, disk: &Disk) {
+    let has_partition = |log_dir: &str| disk.path().join(log_dir).join("moves-0").exists();
+    if has_partition("d1") && has_partition("d2") {
+        let report = Report::run(disk, &[]);
+        assert_eq!(report.verdict(), Some(Verdict::Fails), "{report}");
+        assert!(report.codes().contains(&"duplicate-partition"), "{report}");
+        println!("the kill has interrupted a move: doctor says {report}");
+        let rounds = runner.operator(disk).follow_remedies();
+        assert!(rounds.failures.is_empty(), "{:?}", rounds.failures);
+    }
+}
+
 /// Each start shows that the disk of the kill before it was healthy.
 fn assert_no_alarm_under_load(release: Release) {
     let disk = Disk::empty();
@@ -80,6 +94,7 @@ fn assert_no_alarm_under_load(release: Release) {
         count += count_alarms(&disk, &format!("{release} running under load"));
         if round < KILLS {
             runner.host.kill();
+            repair_interrupted_move(&runner, &disk);
             count += count_alarms(&disk, &format!("{release} after a kill"));
         }
     }
