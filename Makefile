@@ -187,4 +187,4 @@ fuzz:
 
 MODULE := core/format
 mutants: test-tools
-	tests/mutants/run $(MODULE) $(if $(SAMPLE),--sample $(SAMPLE)) $(if $(SEED),--seed $(SEED)) $(if $(SLOW),--slow) $(ARGS)
+	tests/mutants/find-survivors $(MODULE) $(if $(SAMPLE),--sample $(SAMPLE)) $(if $(SEED),--seed $(SEED)) $(if $(SLOW),--slow) $(ARGS)
