@@ -68,7 +68,7 @@ fn copied_partitions_without_log_start_offsets_are_degraded() {
     let home = unpack_disks("folders-only");
     let doctor = "krabka-format doctor -c server.properties";
     let output = home.bash(doctor);
-    output.assert_output(3, "erased-0 begins at offset 15");
+    output.assert_output(3, "erased-0, whose first leader epoch begins at offset 15");
     assert!(
         !output.stdout.contains("krabka-format repair"),
         "{output:?}"
