@@ -267,9 +267,15 @@ impl<'a> CaseDirectory<'a> {
         assert!(!format!("{output:?}").contains(SECRET), "{output:?}");
         let report = output.json();
         let findings = report["findings"].as_array().into_iter().flatten();
-        // A static controller that has never run looks like one that has lost its log, and gets a note.
-        let findings = findings
-            .filter(|item| item["code"] != "metadata-log-missing" || item["consequence"] != "note");
+        // A static controller that has never run looks like one that has lost its log, and gets a
+        // note from `doctor`. Any other node with that finding is a mismatch.
+        let is_static = self.case.nodes[0].contains_key("controller.quorum.voters");
+        let may_lack_log = command == "doctor" && is_static && self.case.earlier.is_none();
+        let findings = findings.filter(|item| {
+            !(may_lack_log
+                && item["code"] == "metadata-log-missing"
+                && item["consequence"] == "note")
+        });
         let mut found: BTreeSet<&str> = findings.filter_map(|item| item["code"].as_str()).collect();
         // Tests always run in a temporary directory.
         found.remove("temporary-log-directory");
