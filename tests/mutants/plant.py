@@ -4,6 +4,7 @@ A mutant disables the condition of an `if` or a match arm, or drops a statement 
 """
 
 import json
+import os
 import re
 import shutil
 import subprocess
@@ -87,15 +88,27 @@ def with_mutants(source: bytes, mutants: dict[int, Mutant]) -> bytes:
     return source
 
 
+def remove_other_files(copy: Path, names: set[str]) -> None:
+    """Cargo would still build a deleted suite, and a deleted fixture would still be found."""
+    for directory, subdirectories, files in os.walk(copy):
+        if Path(directory) == copy and "target" in subdirectories:
+            subdirectories.remove("target")
+        for file in files:
+            path = Path(directory, file)
+            if str(path.relative_to(copy)) not in names:
+                path.unlink()
+
+
 def write_copy(copy: Path, crates: list[str], mutants: list[Mutant]) -> None:
     """Brings the copy up to date. Unchanged files keep their times, so cargo rebuilds little."""
     by_file: dict[str, dict[int, Mutant]] = {}
     for switch, mutant in enumerate(mutants):
         by_file.setdefault(mutant.file, {})[switch] = mutant
     listing = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
-    for name in subprocess.check_output(listing, cwd=ROOT, text=True).split("\0"):
-        if not (ROOT / name).is_file():
-            continue
+    listed = subprocess.check_output(listing, cwd=ROOT, text=True).split("\0")
+    names = {name for name in listed if (ROOT / name).is_file()}
+    remove_other_files(copy, names)
+    for name in names:
         content = with_mutants((ROOT / name).read_bytes(), by_file.get(name, {}))
         if name.removesuffix("/src/lib.rs") in crates:
             features = (
