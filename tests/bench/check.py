@@ -6,7 +6,7 @@ from pathlib import Path
 from statistics import mean, median
 
 from inputs import KAFKAS_RERUN, kafkas_format
-from timing import Bound, in_turn, ratio
+from timing import Bound, Refused, count_instructions, in_turn, ratio
 
 
 def keys(node: int) -> dict[str, str]:
@@ -140,18 +140,21 @@ def among_unrelated_files(binary: str, folder: Path) -> list[Bound]:
 
 
 def unclosed_substitutions(binary: str, folder: Path) -> list[Bound]:
-    """Kubernetes reads `$(` in an argument as a variable, and then the shell as a command."""
-    commands = {}
+    """Kubernetes reads `$(` in an argument as a variable, and then the shell as a command.
+
+    Four times the input costs four times the instructions if the work is linear, and sixteen times
+    if it is quadratic. The times of such short runs vary too much for a bound of five.
+    """
+    instructions = []
     for count in (100_000, 400_000):
         (folder / f"unclosed-{count}").mkdir()
         (path,) = manifests(folder / f"unclosed-{count}", 1)
         script = f"    command: [sh, -c, '{'$(' * count}']\n    env:\n"
         Path(path).write_text(Path(path).read_text().replace("    env:\n", script))
-        # A fault and a gap are both right, so only a crash fails.
-        tolerant = ["sh", "-c", '"$0" check "$1"; [ $? -le 5 ]']
-        commands[f"{count:,} unclosed $("] = [*tolerant, binary, path]
-    costs = in_turn(commands, 7, median)
-    return [ratio(costs, "400,000 unclosed $(", "100,000 unclosed $(", "<=", 5)]
+        command = Refused([binary, "check", path], "[not-checked]")
+        instructions.append(count_instructions(command))
+    growth = instructions[1] / instructions[0]
+    return [Bound("instructions of 400,000 unclosed $( / 100,000", growth, "<=", 5)]
 
 
 def run(binary: str, folder: Path) -> list[Bound]:

@@ -1,13 +1,12 @@
 """The processor instructions of typical runs, which valgrind counts. They vary far less than times.
 If a change justifies an increase, record the new numbers."""
 
-import re
 import shutil
 from pathlib import Path
 
 from check import compose, manifests
 from inputs import ROOT, ZERO, long_log
-from timing import Bound, call
+from timing import Bound, count_instructions
 
 RECORDED = ROOT / "tests/data/instructions.tsv"
 TOLERANCE = 1.05
@@ -15,30 +14,28 @@ TOLERANCE = 1.05
 SLACK = 50_000
 
 
-def count(command: list[str]) -> int:
-    tool = ["valgrind", "--tool=cachegrind", "--cache-sim=no"]
-    said = call(command, [*tool, "--cachegrind-out-file=/dev/null"])
-    (number,) = re.findall(r"I\s+refs:\s+([\d,]+)", said)
-    return int(number.replace(",", ""))
-
-
 def counts(binary: str, folder: Path) -> dict[str, int]:
     node, log = folder / "node", folder / f"{ZERO}.log"
     long_log(log, 1_000_000)
     ours = [binary, "--log-dir", str(node), "--node-id", "1"]
     ours += ["-t", "AQIDBAUGBwgJCgsMDQ4PEA"]
-    found = {"format": count(ours), "run again": count([*ours, "--ignore-formatted"])}
+    found = {
+        "format": count_instructions(ours),
+        "run again": count_instructions([*ours, "--ignore-formatted"]),
+    }
     shutil.rmtree(node)
     scram = "--add-scram=SCRAM-SHA-256=[name=a,password=p,salt=c2FsdA==]"
-    found["format, one credential"] = count([*ours, scram])
-    found["dump of 1 MB"] = count([binary, "dump", str(log)])
-    found["dump --verify of 1 MB"] = count([binary, "dump", "--verify", str(log)])
+    found["format, one credential"] = count_instructions([*ours, scram])
+    found["dump of 1 MB"] = count_instructions([binary, "dump", str(log)])
+    found["dump --verify of 1 MB"] = count_instructions(
+        [binary, "dump", "--verify", str(log)]
+    )
     check = [binary, "check", "--kafka-version=4.3.1"]
-    found["check, 1,000 services"] = count(check + compose(folder, 1000))
-    found["check, 1,000 pods"] = count(check + manifests(folder, 1000))
+    found["check, 1,000 services"] = count_instructions(check + compose(folder, 1000))
+    found["check, 1,000 pods"] = count_instructions(check + manifests(folder, 1000))
     # The instructions that start the program depend on the system. `help` parses no flags, so
     # their cost stays in each count.
-    start = count([binary, "help"])
+    start = count_instructions([binary, "help"])
     return {name: number - start for name, number in found.items()}
 
 

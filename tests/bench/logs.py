@@ -11,6 +11,8 @@ from timing import Bound, Refused, in_turn, ratio
 # rounds give each program a run at full speed.
 SIZE = 10**8
 ROUNDS = 30
+# The aim is five times `grep`. The margin for noise is the same as in a comparison of two releases.
+MOST_TIMES_GREP = 5 * released.MOST_TIME
 DOCTOR = ["sh", "-c", '"$0" doctor "$1"; [ $? -ge 3 ]']
 KEPT = "processes-4.4.0/{}.log"
 
@@ -42,7 +44,7 @@ def run(binary: str, folder: Path) -> list[Bound]:
             "grep": ["sh", "-c", 'grep -c ERROR "$0" | cat', path],
         }
         costs = in_turn(commands, ROUNDS, min)
-        bounds.append(ratio(costs, what, "grep", "<=", 5))
+        bounds.append(ratio(costs, what, "grep", "<=", MOST_TIMES_GREP))
         bounds.append(Bound(f"MiB, {what}", costs[what].mib, "<=", 32))
         bounds.extend(released.no_worse(costs, what, "latest release"))
     return bounds

@@ -1,5 +1,6 @@
 """Times whole processes, and compares the figures with their bounds."""
 
+import re
 import resource
 import subprocess
 import sys
@@ -54,6 +55,14 @@ def call(command: list[str] | Refused, prefix: Iterable[str] = ()) -> str:
     if done.returncode != code or words not in errors:
         sys.exit(f"bench: exit code {done.returncode} of {command[:8]}\n{errors}")
     return errors
+
+
+def count_instructions(command: list[str] | Refused) -> int:
+    """Counts the processor instructions of a command with valgrind. Load does not affect them."""
+    tool = ["valgrind", "--tool=cachegrind", "--cache-sim=no"]
+    said = call(command, [*tool, "--cachegrind-out-file=/dev/null"])
+    (number,) = re.findall(r"I\s+refs:\s+([\d,]+)", said)
+    return int(number.replace(",", ""))
 
 
 def processor_seconds() -> float:
