@@ -111,6 +111,8 @@ impl Kit {
             handle: opened.directory,
             path: opened.path,
         };
+        // An interrupted run may have created this directory, without syncing its parent.
+        folder.sync_own_entry()?;
         for name in &opened.missing {
             folder = create_private_folder(&folder, name)?;
         }
