@@ -131,10 +131,8 @@ impl<'a> LiveLogs<'a> {
         self.startup.known_topics()
     }
 
+    /// Returns the topic id of a partition that is assigned to the node.
     pub(super) fn topic_id(&self, log: LogName<'_>) -> Option<Uuid> {
-        if log == METADATA {
-            return Some(METADATA_TOPIC_ID);
-        }
         Some(self.startup.replica(log.topic, log.partition)?.topic.id)
     }
 
