@@ -12,6 +12,7 @@ mod log_formats;
 mod logs;
 mod misplaced_records;
 mod next_steps;
+mod offers;
 mod old_records;
 mod stale_state;
 mod tables;
@@ -38,6 +39,7 @@ fn main() -> ExitCode {
         .group("consistency", &Form::THIRD_PARTY, consistency::cases)
         .group("stale_state", &Form::THIRD_PARTY, stale_state::cases)
         .group("next_steps", &Form::THIRD_PARTY, next_steps::cases)
+        .group("offers", &[], offers::cases)
         .group("old_records", &Form::THIRD_PARTY, old_records::cases)
         .group("used_disks", &Form::THIRD_PARTY, used_disks::cases)
         .group("verdicts", &Form::THIRD_PARTY, verdicts::cases)

@@ -109,3 +109,27 @@ fn doctor_takes_the_directories_and_the_id_from_the_file() {
     home.bash(&format!("sed -i s/=1/=2/ server.properties; {doctor}"))
         .assert_output(3, "node id 1");
 }
+
+/// A second set of bootstrap records would contradict the log.
+#[test]
+fn writes_only_meta_properties_beside_a_used_metadata_log() {
+    const LOG: &str = "d1/__cluster_metadata-0";
+    let home = node(&[DYNAMIC]);
+    home.write(&format!("{LOG}/00000000000000000000.log"), "");
+    let output = home.bash(&format!("{FORMAT} -s --json"));
+    assert_eq!(output.assert_output(0, "").json()["seeded"]["records"], 0);
+    let files = home.bash("find d1 -type f | sort").stdout;
+    assert_eq!(
+        files,
+        format!("{LOG}/00000000000000000000.log\nd1/meta.properties\n")
+    );
+}
+
+#[test]
+fn keeps_a_foreign_file_in_the_directory_of_the_metadata_log() {
+    let home = node(&[DYNAMIC]);
+    home.write("d1/__cluster_metadata-0/notes", "mine");
+    home.bash(&format!("{FORMAT} -s")).assert_output(1, "");
+    home.bash("cat d1/__cluster_metadata-0/notes")
+        .assert_output(0, "mine");
+}

@@ -13,12 +13,12 @@ use krabka_format_tests::tree::Tree;
 use serde_json::Value;
 
 /// A script that damages a clean node, and the log directories to diagnose.
-struct Damage {
+pub(crate) struct Damage {
     script: &'static str,
     directories: &'static str,
 }
 
-const fn damage(script: &'static str) -> Damage {
+pub(crate) const fn damage(script: &'static str) -> Damage {
     let directories = "d1 d2";
     Damage {
         script,
@@ -27,7 +27,16 @@ const fn damage(script: &'static str) -> Damage {
 }
 
 const TWO_DUPLICATES: Damage = damage("cp -a d1/orders-0 d2/; cp -a d2/users-0 d1/");
-const EMPTY_PROPERTIES: Damage = damage(": > d2/meta.properties");
+pub(crate) const EMPTY_PROPERTIES: Damage = damage(": > d2/meta.properties");
+const PACKED_SEGMENT: Damage = damage("cd d2/orders-1; gzip *13.log; : > 00000000000000000013.log");
+pub(crate) const NEW_DIRECTORY: Damage = Damage {
+    script: "true",
+    directories: "d1 d2 new/d3",
+};
+
+/// The repair only copies the segment, since Kafka truncates it.
+pub(crate) const TORN_TAIL: Damage =
+    damage("truncate -s -10 d2/users-0/*.log; rm d2/.kafka_cleanshutdown");
 
 /// A start has set the partition aside, without closing it, and has created an empty one.
 const STRAY: Damage = damage(
@@ -39,11 +48,11 @@ const STRAY: Damage = damage(
 const QUICK_DAMAGES: [Damage; 2] = [STRAY, EMPTY_PROPERTIES];
 
 /// At least one damage for each kind of repair step.
-const DAMAGES: [Damage; 16] = [
+const DAMAGES: [Damage; 17] = [
     STRAY,
     // The copy's first records are deleted, so the repair also replaces the log start offsets.
     damage("cd d2; mv users-0 users-0.bak; sed -i '3s/ 0/ 5/' users-0.bak/leader-epoch-checkpoint"),
-    damage("cd d2/orders-1; gzip *13.log; : > 00000000000000000013.log"),
+    PACKED_SEGMENT,
     damage("mkdir d2/lost+found; mv d2/users-0 d2/lost+found/12"),
     damage("mkdir d1/orders-1.old; mv d2/orders-1/*13.log d1/orders-1.old"),
     damage("mv d2/users-0 x; mkdir d2/users-0; mv x d2/users-0/users-0"),
@@ -56,25 +65,23 @@ const DAMAGES: [Damage; 16] = [
     damage("rm d2/users-0/partition.metadata; : > d1/.lock; : > d2/.lock"),
     damage("mv d1/__cluster_metadata-0 d1/__cluster_metadata-0.bak"),
     damage("truncate -s -10 d2/users-0/*.log"),
-    damage("truncate -s -10 d2/users-0/*.log; rm d2/.kafka_cleanshutdown"),
+    TORN_TAIL,
+    damage("cd d2/orders-1; for f in *13.log; do cp $f $f.1; truncate -s 158 $f; done"),
     damage("rm -r d2; mkdir d2"),
-    Damage {
-        script: "true",
-        directories: "d1 d2 new/d3",
-    },
+    NEW_DIRECTORY,
 ];
 
 /// A damaged disk, the command that `doctor` prints for it, and the result of an undisturbed run.
-struct Case {
+pub(crate) struct Case {
     name: &'static str,
-    before: Contents,
-    command: Vec<String>,
-    after: Contents,
-    steps: Vec<String>,
+    pub(crate) before: Contents,
+    pub(crate) command: Vec<String>,
+    pub(crate) after: Contents,
+    pub(crate) steps: Vec<String>,
 }
 
 impl Case {
-    fn record(damage: &Damage) -> Self {
+    pub(crate) fn record(damage: &Damage) -> Self {
         let directory = tempfile::tempdir().unwrap();
         node_state("clean", directory.path());
         shell(damage.script, directory.path());
@@ -109,11 +116,11 @@ impl Case {
         case
     }
 
-    fn disk(&self) -> SimulatedFilesystem {
+    pub(crate) fn disk(&self) -> SimulatedFilesystem {
         disk_with(&self.before)
     }
 
-    fn run(&self, disk: &SimulatedFilesystem) -> u8 {
+    pub(crate) fn run(&self, disk: &SimulatedFilesystem) -> u8 {
         let words: Vec<&str> = self.command.iter().map(String::as_str).collect();
         let code = SimulatedPlatform::new(disk).run(&words);
         let removals = disk.operations().into_iter();
@@ -121,13 +128,13 @@ impl Case {
         code
     }
 
-    fn find_step(&self, prefix: &str) -> usize {
+    pub(crate) fn find_step(&self, prefix: &str) -> usize {
         let mut steps = self.steps.iter();
         steps.position(|step| step.starts_with(prefix)).unwrap()
     }
 
     /// Returns the disk after a run that was killed at a step.
-    fn killed_at(&self, step: usize) -> SimulatedFilesystem {
+    pub(crate) fn killed_at(&self, step: usize) -> SimulatedFilesystem {
         let disk = self.disk();
         disk.crash_at(step);
         assert_ne!(self.run(&disk), 0, "{}: {step}", self.name);
@@ -283,6 +290,55 @@ fn check_each_fault(damages: &[Damage]) {
     }
 }
 
+/// The protocol of `docs/internals/durability.md`: a step ends with a rename, and is synced before
+/// the next step. That also holds for a step whose sync a killed run has missed.
+#[test]
+fn syncs_everything_before_each_rename() {
+    let is_rename = |step: &String| step.starts_with("rename");
+    for case in DAMAGES.iter().map(Case::record) {
+        let renames = (0..case.steps.len()).filter(|step| is_rename(&case.steps[*step]));
+        for step in renames {
+            let label = format!("{}: {}", case.name, case.steps[step]);
+            assert_eq!(
+                case.killed_at(step).crash_states_up_to(2).len(),
+                1,
+                "{label}"
+            );
+
+            let disk = case.killed_at(step + 1);
+            assert_eq!(case.check(&disk), Ok(()), "{label}");
+            // If a power cut undoes the last rename, the next run only repeats that rename.
+            if !label.ends_with("/done.json") {
+                assert_eq!(disk.crash_states_up_to(2).len(), 1, "resumed: {label}");
+            }
+        }
+    }
+}
+
+#[test]
+fn creates_a_missing_log_directory_durably() {
+    let case = Case::record(&NEW_DIRECTORY);
+    let disk = case.killed_at(case.find_step("create_directory /new") + 1);
+    assert_eq!(case.check(&disk), Ok(()));
+    assert_eq!(disk.crash_states_up_to(2).len(), 1);
+    let disk = case.disk();
+    disk.fail_at(case.find_step("sync_parent"), ErrorKind::NoSpace);
+    assert_eq!(case.run(&disk), 4);
+}
+
+#[test]
+fn publishes_no_partial_copy() {
+    let case = Case::record(&PACKED_SEGMENT);
+    let is_write = |step: &String| step.starts_with("write");
+    let disk = case.disk();
+    disk.fail_halfway_at(
+        case.steps.iter().rposition(is_write).unwrap(),
+        ErrorKind::NoSpace,
+    );
+    assert_eq!(case.run(&disk), 4);
+    assert_eq!(case.check(&disk), Ok(()));
+}
+
 /// Tests the crash checks themselves: they must detect a missing sync.
 #[test]
 fn detects_a_move_into_an_unsynced_directory() {
@@ -369,6 +425,52 @@ fn notices_a_node_that_starts_in_spite_of_the_lock() {
         assert_ne!(case.run(&disk), 0);
         assert_eq!(disk.contents().contains_key("/d2/orders-0"), !is_moved);
     }
+}
+
+/// An election that is lost changes only `quorum-state`, and leaves the finding as it was.
+fn hold_an_election(disk: SimulatedFilesystem) {
+    let path = "/d1/__cluster_metadata-0/quorum-state";
+    let state = [disk.bytes(path).unwrap(), b" ".to_vec()].concat();
+    drop(disk.file(path, state));
+}
+
+#[test]
+fn notices_an_election_during_the_repair() {
+    let case = Case::record(&TWO_DUPLICATES);
+    let disk = case.disk();
+    disk.before_next(Operation::Rename, |disk| hold_an_election(disk.clone()));
+    assert_eq!(case.run(&disk), 4);
+}
+
+/// Calls `change` when the repair is about to lock the `.lock` file that it has created.
+macro_rules! before_the_new_lock {
+    ($disk:expr, $change:expr) => {{
+        fn wait(disk: &SimulatedFilesystem) {
+            if disk.bytes("/d1/.lock").is_some() {
+                $change(disk.clone());
+            } else {
+                disk.before_next(Operation::Lock, wait);
+            }
+        }
+        $disk.before_next(Operation::Lock, wait);
+    }};
+}
+
+/// A node without `.lock` may have started and stopped again during the first diagnosis.
+#[test]
+fn looks_at_the_disks_again_under_a_new_lock() {
+    let case = Case::record(&TWO_DUPLICATES);
+    let disk = case.disk();
+    before_the_new_lock!(disk, |disk: SimulatedFilesystem| {
+        drop(disk.file("/d1/orders-0/00000000000000000013.log", ""));
+    });
+    assert_eq!(case.run(&disk), 3);
+    assert!(disk.contents().contains_key("/d2/orders-0"));
+
+    let disk = case.disk();
+    before_the_new_lock!(disk, hold_an_election);
+    assert_eq!(case.run(&disk), 4);
+    assert!(disk.contents().contains_key("/d2/orders-0"));
 }
 
 /// INV-11 holds for a second run too.

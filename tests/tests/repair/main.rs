@@ -3,3 +3,5 @@
 
 mod accidents;
 mod crashes;
+mod locks;
+mod resuming;

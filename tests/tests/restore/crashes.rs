@@ -1,8 +1,9 @@
 //! Injects a crash or an I/O error at each step of every `restore` command that writes (INV-10).
 
 use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicU32, Ordering};
 
-use krabka_format_core::filesystem::ErrorKind;
+use krabka_format_core::filesystem::{ErrorKind, Operation, Room};
 use krabka_format_tests::memory::{Contents, SimulatedFilesystem};
 use krabka_format_tests::stopped_cluster::{STAGES, STEPS, disk_with, lost_file, restore};
 
@@ -44,6 +45,13 @@ fn visible(contents: &Contents, below: &str) -> Contents {
 }
 
 impl Case {
+    fn killed_at(&self, step: usize) -> SimulatedFilesystem {
+        let disk = disk_with(self.before);
+        disk.crash_at(step);
+        restore(&disk, &self.command);
+        disk
+    }
+
     fn check(&self, disk: &SimulatedFilesystem, label: &str) {
         let contents = disk.contents();
         let label = format!("{}: {label}", self.command);
@@ -124,9 +132,7 @@ fn finishes_each_step_after_a_fault() {
 fn undoes_an_interrupted_apply_and_applies_again() {
     for case in cases().skip(3).take(3) {
         for step in (0..case.steps.len()).step_by(3) {
-            let disk = disk_with(case.before);
-            disk.crash_at(step);
-            restore(&disk, &case.command);
+            let disk = case.killed_at(step);
             disk.restart_process();
             restore(&disk, &format!("{} --undo", case.command));
             for node in ["/n0/", "/n1/a/", "/n1/b/", "/n2/", "/new/n2/"] {
@@ -172,5 +178,136 @@ fn refuses_a_running_node() {
         let disk = disk_with(&STAGES[at]).locked("/n0/.lock");
         assert_eq!(restore(&disk, STEPS[at]).0, 4);
         assert_eq!(disk.operations(), [""; 0]);
+    }
+}
+
+#[test]
+fn refuses_a_node_that_starts_while_it_is_collected() {
+    /// The first look at the lock comes after the first reads.
+    static READS_BEFORE_THE_START: AtomicU32 = AtomicU32::new(8);
+    fn start_soon(disk: &SimulatedFilesystem) {
+        if READS_BEFORE_THE_START.fetch_sub(1, Ordering::Relaxed) == 1 {
+            drop(disk.clone().file("/n0/.lock", "").locked("/n0/.lock"));
+        } else {
+            disk.before_next(Operation::Read, start_soon);
+        }
+    }
+    let disk = disk_with(&STAGES[0]);
+    disk.before_next(Operation::Read, start_soon);
+    assert_eq!(restore(&disk, STEPS[0]).0, 4);
+    assert_eq!(disk.operations(), [""; 0]);
+}
+
+/// A node with both roles writes its metadata log before it takes its lock.
+#[test]
+fn notices_a_node_that_starts_on_the_restored_log() {
+    fn start_once_restored(disk: &SimulatedFilesystem) {
+        let contents = disk.contents();
+        let is_restored = contents.keys().any(|path| path.contains("/moved/"))
+            && contents.contains_key("/n0/meta.properties");
+        if is_restored {
+            drop(
+                disk.clone()
+                    .file("/n0/__cluster_metadata-0/quorum-state", "{}"),
+            );
+        } else {
+            disk.before_next(Operation::Rename, start_once_restored);
+        }
+    }
+    let disk = disk_with(&STAGES[3]);
+    disk.before_next(Operation::Rename, start_once_restored);
+    let (code, output) = restore(&disk, STEPS[3]);
+    assert!(code == 4 && output.contains("has started"), "{output}");
+}
+
+#[test]
+fn changes_nothing_unless_every_disk_can_take_its_files() {
+    const FULL: Room = Room {
+        blocks: 100,
+        entries: u64::MAX,
+    };
+    let prepared = || disk_with(&STAGES[5]).directory("/new/n2");
+    for disk in [
+        prepared().free_space("/n2", FULL),
+        prepared().unchangeable("/new/n2", ErrorKind::ReadOnly),
+    ] {
+        assert_eq!(restore(&disk, STEPS[5]).0, 4);
+        assert!(visible(&disk.contents(), "/n") == visible(&prepared().contents(), "/n"));
+    }
+    // The second disk gets no segment, so it needs no spare blocks.
+    assert_eq!(
+        restore(&prepared().free_space("/new/n2", FULL), STEPS[5]).0,
+        0
+    );
+
+    let disk = disk_with(&STAGES[6])
+        .file("/new/n2/.lock", "")
+        .unchangeable("/new/n2", ErrorKind::ReadOnly);
+    assert_eq!(restore(&disk, &format!("{} --undo", STEPS[5])).0, 4);
+    assert!(visible(&disk.contents(), "/n") == visible(&STAGES[6], "/n"));
+}
+
+/// The protocol of `docs/internals/durability.md`: each rename is synced before the next one.
+#[test]
+fn syncs_everything_before_each_rename_on_a_node() {
+    for case in cases().skip(3) {
+        for (step, label) in case.steps.iter().enumerate() {
+            if label.starts_with("rename /n") {
+                let states = case.killed_at(step).crash_states_up_to(2);
+                assert_eq!(states.len(), 1, "{}: {label}", case.command);
+            }
+        }
+    }
+}
+
+/// A killed run leaves its last new entry unsynced, and a power cut may follow the second run.
+#[test]
+fn syncs_what_a_killed_run_has_left() {
+    for case in cases() {
+        for (step, label) in case.steps.iter().enumerate() {
+            if !label.starts_with("rename") && !label.starts_with("create_directory") {
+                continue;
+            }
+            let disk = case.killed_at(step + 1);
+            disk.restart_process();
+            let (code, output) = restore(&disk, &case.command);
+            if code != 0 {
+                // The node already has its old files, and the command promises nothing.
+                assert!(output.contains("no restore to undo"), "{label}: {output}");
+                continue;
+            }
+            for state in disk.crash_states_up_to(2) {
+                let is_finished = visible(&state.disk.contents(), "/") == visible(&case.after, "/");
+                assert!(is_finished, "{}: {label}", case.command);
+            }
+        }
+    }
+}
+
+/// The first step of a start appends to the last segment.
+#[test]
+fn undoes_nothing_once_the_restored_log_has_grown() {
+    let in_log = |path: &&String| path.starts_with("/n0/__cluster_metadata-0/");
+    let segment = STAGES[6].keys().rfind(in_log).unwrap();
+    let disk = disk_with(&STAGES[6]);
+    let grown = [disk.bytes(segment).unwrap(), vec![0]].concat();
+    let disk = disk.file(segment, grown);
+    assert_eq!(restore(&disk, &format!("{} --undo", STEPS[3])).0, 3);
+}
+
+/// The first run has written its journal, but has moved nothing.
+#[test]
+fn a_journal_that_a_second_apply_has_replaced_is_never_resumed() {
+    let case = cases().nth(3).unwrap();
+    let is_first_move = |step: &String| step.starts_with("rename /n0/meta.properties");
+    let disk = case.killed_at(case.steps.iter().position(is_first_move).unwrap());
+    disk.restart_process();
+    assert_eq!(restore(&disk, &case.command).0, 0);
+    let unfinished = |path: &String| path.ends_with("/begun.json");
+    assert!(!disk.contents().keys().any(unfinished));
+    // Each undo retires its journal too.
+    for _ in 0..2 {
+        assert_eq!(restore(&disk, &format!("{} --undo", case.command)).0, 0);
+        assert_eq!(restore(&disk, &case.command).0, 0);
     }
 }

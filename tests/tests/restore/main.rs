@@ -14,6 +14,8 @@ mod operator_mistakes;
 mod records;
 mod released;
 mod replica_comparison;
+mod salvage;
+mod settings;
 
 use krabka_format_tests::golden::unpack;
 use krabka_format_tests::schema::assert_valid;

@@ -98,7 +98,9 @@ fn a_repeated_step_changes_nothing() {
     let cluster = planned_cluster();
     cluster.shell("cp -a kit same; collect 0 2; restore plan kit; diff -r kit same; apply 0 1 2");
     let before = cluster.files();
+    let kit = cluster.shell("ls kit");
     cluster.shell("restore plan kit; restore verify kit; apply 2 1 0; restore verify kit");
+    assert_eq!(cluster.shell("ls kit"), kit);
     assert_eq!(cluster.files(), before);
 }
 
@@ -164,7 +166,7 @@ fn a_node_that_has_run_since_is_refused() {
 fn a_lost_node_that_was_formatted_as_usual_is_restored() {
     let cluster = planned_cluster();
     cluster.shell("krabka-format --kafka-version 4.3.1 -t gTBb85_WRXu6oQgq-brTQw --node-id 1 --log-dir n1,more \
-        --standalone --controller-listener localhost:9093; apply 0 2");
+        --standalone --controller-listener localhost:9093; cp -r n1/__cluster_metadata-0 more; apply 0 2");
     cluster.assert_refused("verify kit", "step-missing", "node 1");
     cluster.shell("restore apply kit --node-id 1 n1,more; diff -r n[01]/__cluster_metadata-0");
     assert_eq!(
@@ -208,6 +210,14 @@ fn a_damaged_or_foreign_disk_stops_the_step() {
         ("gzip n0/__*/*.log", "doctor"),
         ("rm n0/meta.properties", "doctor"),
         ("rm n0/t-1/partition.metadata", "no topic id"),
+        (
+            "mv n0/t-1 n0/t-1.0123456789abcdef0123456789abcdef-future",
+            "-future",
+        ),
+        (
+            "cd n0/t-1; echo x >00000000000000000005.log.swap; : >x.log",
+            "t-1",
+        ),
     ] {
         let cluster = Cluster::unpack(POWER_CUT);
         cluster.shell(change);
@@ -215,6 +225,8 @@ fn a_damaged_or_foreign_disk_stops_the_step() {
     }
     let cluster = Cluster::unpack(POWER_CUT);
     cluster.shell("sed -i s/=gTB/=hTB/ n1/meta.properties; collect 0 1 2");
+    cluster.assert_refused("plan kit", "no-plan", "cluster id");
+    cluster.shell("rm -r n1/__cluster_metadata-0; restore collect kit --metadata-log-dir n1 n1");
     cluster.assert_refused("plan kit", "no-plan", "cluster id");
 }
 
@@ -224,6 +236,8 @@ fn a_broker_or_a_directory_that_is_left_out_is_asked_for() {
     cluster.shell("collect 3");
     cluster.assert_refused("plan kit", "no-plan", "--lost-brokers");
     cluster.assert_refused("plan kit --lost-brokers 3,4", "no-plan", "both");
+    cluster.assert_refused("plan kit --lost-brokers 4,9", "no-plan", "9");
+    cluster.assert_refused("plan kit --retired-brokers 1,4", "no-plan", "voter");
     for (flag, nodes) in [("lost", json!([1, 2, 3, 4])), ("retired", json!([1, 2, 3]))] {
         let answer = cluster.restore_json(&format!("plan kit --{flag}-brokers 4"));
         assert_eq!(answer["awaitedNodes"], nodes);
@@ -312,6 +326,58 @@ fn a_reused_kit_does_not_count_a_lost_node_as_a_survivor() {
     planned_cluster().shell(&format!(
         "apply 0; restore apply kit --undo --node-id 0 n0; {START_NODE_0}; collect 0; restore plan kit"
     ));
+}
+
+#[test]
+fn a_krabka_node_is_not_collected() {
+    let cluster = Cluster::unpack(ONE_LOST);
+    cluster.shell(
+        "krabka-format --krabka-version 1.0 --node-id 1 --log-dir n1 --standalone \
+            --controller-listener localhost:9093; cp -r n0/t-1 n1",
+    );
+    cluster.assert_refused("collect kit n1", "no-plan", "krabka");
+}
+
+#[test]
+fn a_broker_cannot_become_a_voter() {
+    let cluster = Cluster::unpack("dedicated-4.4.0");
+    cluster.shell("collect 4 6");
+    let command = "plan kit --lost-brokers 5 --new-addresses 1@a:9093,2@b:9093,4@c:9093";
+    cluster.assert_refused(command, "no-plan", "broker");
+}
+
+#[test]
+fn a_report_under_the_name_of_another_node_is_refused() {
+    let cluster = planned_cluster();
+    cluster.shell(
+        "cd kit; rm -r node-2-*; for name in node-0-*; do cp -a $name ${name/-0-/-2-}; done",
+    );
+    cluster.assert_refused("plan kit", "kit-unusable", "node-2-");
+}
+
+#[test]
+fn a_kit_that_a_copy_has_opened_to_others_is_closed_again() {
+    let cluster = Cluster::unpack(ONE_LOST);
+    for step in ["collect 0", "collect 2; restore plan kit"] {
+        let mode = cluster.shell(&format!(
+            "mkdir -p kit; chmod 755 kit; {step}; stat -c %a kit"
+        ));
+        assert!(mode.ends_with("\n700\n"), "{step}: {mode}");
+    }
+}
+
+#[test]
+fn a_lost_node_gets_the_owner_of_its_volume() {
+    let cluster = planned_cluster();
+    let is_root = cluster.shell("id -u") == "0\n";
+    let output = cluster.shell("restore apply kit --node-id 1 n1 2>&1");
+    assert_eq!(output.contains("belong to root"), is_root, "{output}");
+    if is_root {
+        cluster.shell(
+            "restore apply kit --undo --node-id 1 n1; install -d -o 1234 volume
+            restore apply kit --node-id 1 volume/n1; ! find volume ! -user 1234 | grep .",
+        );
+    }
 }
 
 #[test]

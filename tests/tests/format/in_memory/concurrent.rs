@@ -5,8 +5,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use krabka_format_core::filesystem::{Filesystem as _, Operation, join};
+use krabka_format_core::filesystem::{ErrorKind, Filesystem as _, Operation, join};
 use krabka_format_core::ids::ClusterId;
+use krabka_format_core::layout::Layout;
+use krabka_format_core::log_directories::{State, observe_unmarked};
 use krabka_format_core::meta_properties::MetaProperties;
 use krabka_format_tests::formatter::{PlanCell, SteppedFormat, hash};
 use krabka_format_tests::memory::{Content, Contents, SimulatedFilesystem};
@@ -352,4 +354,107 @@ fn never_publishes_a_data_directory_with_the_metadata_log_of_another_run() {
     let contents = disk.contents();
     assert_eq!(markers(&contents).len(), 2);
     assert!(!contents.contains_key("/d2/__cluster_metadata-0"));
+}
+
+/// Without locks, a run stops before it changes a directory that another run has published.
+#[test]
+fn changes_nothing_in_a_directory_that_was_published_meanwhile() {
+    let disks: [fn() -> SimulatedFilesystem; 2] = [two_directories, || {
+        with_leftovers(with_directories(&["/d2"]), "/d1")
+    }];
+    let dynamic = [COMMAND, &["-N"]].concat();
+    for (build, command) in disks
+        .iter()
+        .flat_map(|build| [(build, COMMAND), (build, &dynamic)])
+    {
+        for steps in 1.. {
+            let disk = build().without_directory_locks();
+            let planned = PlanCell::new();
+            let request = invocation(command).settings.check().unwrap();
+            let mut run = SteppedFormat::new(&disk, 1, request, &planned);
+            for _ in 0..steps {
+                run.advance();
+            }
+            if disk.bytes("/d1/meta.properties").is_some() {
+                break;
+            }
+            let published = disk.clone().file("/d1/meta.properties", marker(7));
+            let in_d1 = || {
+                let mut contents = published.contents();
+                contents.retain(|path, _| path.starts_with("/d1/"));
+                contents
+            };
+            let before = in_d1();
+            while run.ended().is_none() {
+                run.advance();
+            }
+            assert!(run.ended().unwrap().is_err(), "{command:?} after {steps}");
+            assert_eq!(in_d1(), before, "{command:?} after {steps}");
+        }
+    }
+}
+
+/// A directory that cannot be read for a reason of the process is not a failed disk to leave out.
+#[test]
+fn fails_if_the_process_cannot_read_a_directory() {
+    fn exhaust(disk: &SimulatedFilesystem) {
+        drop(
+            disk.clone()
+                .inaccessible("/d2", ErrorKind::TooManyOpenFiles),
+        );
+    }
+    let disk = two_directories();
+    exhaust(&disk);
+    let dry_run = [COMMAND, &["--dry-run"]].concat();
+    assert_eq!(SimulatedPlatform::new(&disk).run(&dry_run), 4);
+    assert!(observe_unmarked(&disk, &["/d2".into()], Layout::Krabka).is_err());
+
+    let disk = two_directories();
+    let nested = ["/d1".into(), "/d1/inner".into()];
+    assert!(observe_unmarked(&disk, &nested, Layout::Krabka).is_err());
+    disk.before_next(Operation::Lock, exhaust);
+    assert_eq!(SimulatedPlatform::new(&disk).run(COMMAND), 4);
+    assert_eq!(disk.operations(), [""; 0]);
+}
+
+/// A file above 1 MiB is read back in blocks.
+#[test]
+fn publishes_large_bootstrap_files() {
+    let name = "a".repeat(30_000);
+    let entries = (0..40).map(|number| {
+        format!("--add-acl=principal=User:{name}{number},host=*,operation=Read,permission=Allow,resource=Topic:t")
+    });
+    let entries: Vec<String> = entries.collect();
+    let command: Vec<&str> = COMMAND
+        .iter()
+        .copied()
+        .chain(entries.iter().map(String::as_str))
+        .collect();
+    let disk = two_directories();
+    assert_eq!(SimulatedPlatform::new(&disk).run(&command), 0);
+    assert!(disk.bytes("/d1/bootstrap.records.bin").unwrap().len() > 1 << 20);
+}
+
+/// Without locks, another run may remove a leftover between the listing and the first read.
+#[test]
+fn judges_a_leftover_by_what_is_there_when_it_is_opened() {
+    fn remove(disk: &SimulatedFilesystem) {
+        let directory = disk.open("/d1").unwrap().directory;
+        directory.remove_file("bootstrap.json").unwrap();
+    }
+    fn replace_by_a_pipe(disk: &SimulatedFilesystem) {
+        remove(disk);
+        drop(disk.clone().fifo("/d1/bootstrap.json"));
+    }
+    let state_after = |change: fn(&SimulatedFilesystem)| {
+        let disk = SimulatedFilesystem::new().file("/d1/bootstrap.json", "{\n");
+        disk.before_next(Operation::Open, change);
+        let mut survey = observe_unmarked(&disk, &["/d1".into()], Layout::Krabka).unwrap();
+        survey.directories.remove(0).state
+    };
+    assert!(matches!(state_after(remove), State::Interrupted(_)));
+    assert!(matches!(
+        state_after(replace_by_a_pipe),
+        State::Foreign { .. }
+    ));
 }

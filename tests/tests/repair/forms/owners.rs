@@ -1,18 +1,25 @@
 //! Tests what a repair as root says and does about owners (INV-16).
 
-use krabka_format_tests::command_line::{invocation, run_line};
-use krabka_format_tests::doctor::json;
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
+
+use krabka_format_tests::command_line::{invocation, run_line, run_script};
+use krabka_format_tests::doctor::{findings, json};
 use krabka_format_tests::forms::{Form, require_root};
 use krabka_format_tests::golden::{node_state, shell};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::tools::skip_without;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     let root = require_root("only root can change owners");
     let reason = "only this form repairs";
-    let cases: [(&str, Case); 3] = [
+    let cases: [(&str, Case); 5] = [
         ("the_undo_script_runs_as_its_owner", undo_script),
         ("every_copy_belongs_to_the_node", copies),
+        ("new_entries_are_open_to_the_group_of_the_node", modes),
+        ("a_new_disk_and_a_lock_of_root_go_to_the_node", new_disk),
         ("a_refused_chown_is_a_warning", refused_chown),
     ];
     cases.into_iter().fold(suite, |suite, (name, case)| {
@@ -51,10 +58,65 @@ fn copies(context: &Context) {
     shell("chmod 755 .; chown -R 1000:2000 d1 d2", context.dir());
     let answer = json(context, &["d1", "d2"]);
     let command = answer["command"].as_str().unwrap();
-    run_line(context, command.trim_start_matches("krabka-format ")).assert_code(0);
+    if skip_without(&["strace"]) {
+        return;
+    }
+    let strace = "strace -f -y -o trace -e trace=fchownat,fsync,renameat2";
+    assert!(run_script(context, &format!("{strace} {command}")));
+    assert_owners_are_synced(&fs::read_to_string(context.path("trace")).unwrap());
     let script = "find d1 d2 -path '*/copied/*' -type f | grep -q .
         ! find d1 d2 ! -user 1000 -o ! -group 2000 | grep .";
     shell(script, context.dir());
+}
+
+/// Asserts that a power cut after a rename cannot give an entry back to root.
+fn assert_owners_are_synced(trace: &str) {
+    let mut unsynced = BTreeSet::new();
+    for call in trace.lines() {
+        let path = call.split(['<', '>']).nth(1).unwrap_or_default();
+        let name = call.split('"').nth(1).unwrap_or_default();
+        if call.contains(" fchownat(") {
+            // The next repair would give the lock file back to the node.
+            if name != ".lock" {
+                unsynced.insert(Path::new(path).join(name));
+            }
+        } else if call.contains(" fsync(") {
+            unsynced.remove(Path::new(path));
+        } else {
+            assert!(unsynced.is_empty(), "{unsynced:?}: {trace}");
+        }
+    }
+    assert!(trace.contains(" fchownat("), "{trace}");
+}
+
+/// The node may write through its group, as with `fsGroup`.
+fn modes(context: &Context) {
+    damage(context);
+    shell(
+        "chmod -R g+w d1 d2; install -m 600 /dev/null d1/.lock; : > d2/meta.properties",
+        context.dir(),
+    );
+    let answer = json(context, &["d1", "d2"]);
+    let command = answer["command"].as_str().unwrap();
+    assert!(run_script(context, &format!("umask 077; {command}")));
+    let script = "find d2/meta.properties -perm -o+r | grep -q .
+        ! find d1/.lock d2/.lock d2/meta.properties d2/*-999 -maxdepth 1 ! -perm -g+rw | grep .";
+    shell(script, context.dir());
+}
+
+fn new_disk(context: &Context) {
+    node_state("clean", context.dir());
+    let script = "chmod 755 .; chown -R 1000:2000 d1; rm -r d2; mkdir d2; : > d1/.lock";
+    shell(script, context.dir());
+    let answer = json(context, &["d1", "d2"]);
+    let mut commands = findings(&answer)
+        .iter()
+        .filter_map(|finding| finding["command"].as_str());
+    let command = commands
+        .find(|command| command.contains("MOUNTED"))
+        .unwrap();
+    assert!(run_script(context, &format!("MOUNTED=yes; {command}")));
+    shell("! find d1 d2 ! -user 1000 | grep .", context.dir());
 }
 
 fn refused_chown(context: &Context) {

@@ -50,7 +50,7 @@ fn assert_refused(context: &Context, script: &str) {
 }
 
 /// A repeated command must succeed, because the first run may have been killed after its last step
-/// (INV-10 in `docs/internals/durability.md`).
+/// (INV-10 in `docs/internals/invariants.md`).
 fn assert_no_op(context: &Context, script: &str) {
     let before = context.tree();
     assert!(run_script(context, script), "{script}");

@@ -32,6 +32,13 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             root,
             native,
             NATIVE_ONLY,
+            "no_repair_is_offered_for_a_mount_point",
+            no_repair_is_offered_for_a_mount_point,
+        )
+        .case_requiring(
+            root,
+            native,
+            NATIVE_ONLY,
             "repair_copies_from_read_only_sources",
             repair_copies_from_read_only_sources,
         )
@@ -84,6 +91,8 @@ fn repair_checks_every_step_first(context: &Context) {
     let copy_file = &return_step("a/b/f", "users-0/f", "copy", 5);
     let small_disk =
         |limit: &str| format!("mv d2 x; mkdir d2; mount -t tmpfs -o {limit} x d2; cp -a x/. d2");
+    // The flag goes with the mount, so the directory of the case can be removed.
+    let immutable = |path: &str| format!("{}; chattr +i {path}", small_disk("size=9m"));
     for (step, setup, message) in [
         (rename, READ_ONLY, "d2/a is on a read-only"),
         (
@@ -102,6 +111,25 @@ fn repair_checks_every_step_first(context: &Context) {
             rename,
             "chown -R 0 d2/a; chmod -R 1777 d2/a",
             "d2/a/b belongs to another user",
+        ),
+        (rename, &immutable("d2/a"), "d2/a is immutable"),
+        (rename, &immutable("d2/a/b"), "d2/a/b is immutable"),
+        (rename, "chmod 333 d2/a", "d2/a is not readable"),
+        (rename, "chmod 555 d1", "d1 is not writable"),
+        (
+            rename,
+            "install -m 444 /dev/null d1/.lock",
+            "d1/.lock is not writable",
+        ),
+        (
+            rename,
+            "install -m 444 /dev/null d2/.lock",
+            "d2/.lock is not writable",
+        ),
+        (
+            copy_file,
+            "chmod 555 d2/users-0",
+            "d2/users-0 is not writable",
         ),
         (copy, "chmod 0 d2/a/b/f", "d2/a/b/f is not readable"),
         (copy, "mkdir d2/t-0", "d2/t-0 already exists"),
@@ -125,6 +153,13 @@ fn repair_checks_every_step_first(context: &Context) {
         );
         run_with_mounts(context, &script);
     }
+}
+
+fn no_repair_is_offered_for_a_mount_point(context: &Context) {
+    node_state("clean", context.dir());
+    let script = "mkdir d2/x; mount -t tmpfs x d2/x; run doctor d1 d2 > output || true
+        grep 'Unmount it' output; ! grep 'krabka-format repair' output";
+    run_with_mounts(context, script);
 }
 
 fn repair_copies_from_read_only_sources(context: &Context) {

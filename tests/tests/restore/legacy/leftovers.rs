@@ -1,6 +1,8 @@
 //! Tests which files `--restore-from` treats as leftovers of an interrupted run, and which it must
 //! keep (INV-3).
 
+use krabka_format_core::filesystem::Filesystem as _;
+use krabka_format_core::restore::files_to_replace;
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::SimulatedPlatform;
 
@@ -59,4 +61,22 @@ fn finishes_after_a_marker_that_is_torn_anywhere() {
             assert_eq!(log_of(&disk), log_of(&undisturbed));
         }
     }
+}
+
+/// The host of the sandbox lets its guest remove exactly these files.
+#[test]
+fn grants_only_the_files_of_an_unfinished_restore() {
+    let to_replace = |disk: SimulatedFilesystem| {
+        let unfinished = files_to_replace(disk.open("/d1").unwrap().directory.as_ref())?;
+        Some((unfinished.has_marker, unfinished.files.len()))
+    };
+    let empty = || SimulatedFilesystem::new().directory("/d1");
+    let log = || empty().file(SEGMENT, "the only copy");
+    let marked = || log().file(STAGED_PROPERTIES, COMMENT);
+    assert_eq!(to_replace(marked()), Some((true, 1)));
+    assert_eq!(to_replace(empty()), Some((false, 0)));
+    let plain_format = empty().file(STAGED_PROPERTIES, "#\n#Mon Nov 30 06:10:30 UTC 2026\n");
+    assert_eq!(to_replace(plain_format), Some((false, 0)));
+    assert_eq!(to_replace(log()), None);
+    assert_eq!(to_replace(marked().file("/d1/meta.properties", "")), None);
 }
