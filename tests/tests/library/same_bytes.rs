@@ -13,8 +13,8 @@ use krabka_format::records::{
     AclOperation, MetadataRecord, PatternType, ResourceType, ScramMechanism,
 };
 use krabka_format::{
-    AclSpecification, ControllerListener, DirectoryId, Error, FormatError, InitialController,
-    MetaProperties, NodeId, QuorumSettings, RunOptions, ScramSpecification, Seed, Settings,
+    AclSpecification, ControllerListener, DirectoryId, Error, InitialController, MetaProperties,
+    NodeId, QuorumSettings, RunOptions, ScramSpecification, Seed, Settings,
 };
 use krabka_format_formatter::format::run;
 use krabka_format_tests::forms::Form;
@@ -198,18 +198,10 @@ fn generated_ids(tree: &Tree) -> Vec<Uuid> {
 fn assert_same_outcome(case: Case) -> bool {
     let context = Context::new(Form::Native);
     let flags = case.flags.clone();
-    let may_be_rerun = case.settings.ignore_formatted;
     let program = context.invocation(&flags).at(SECONDS).run();
     let tree = context.tree();
     let disk = match case.format(generated_ids(&tree)) {
         Ok(disk) => disk,
-        // The program refuses this before it reads a directory, as a usage error.
-        Err(Error::Run(run)) if matches!(run.error, FormatError::NewerKafka) && !may_be_rerun => {
-            program
-                .assert_code(2)
-                .assert_stderr_contains("Kafka is newer than this program knows");
-            return false;
-        }
         Err(error) => {
             program.assert_code(error.code().unwrap().exit_code().number().into());
             return false;

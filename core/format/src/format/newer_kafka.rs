@@ -4,11 +4,8 @@
 //! needs an explicit metadata.version. A node that only joins never uses its bootstrap records, and
 //! a formatted node gets none.
 
-use alloc::collections::BTreeSet;
-
-use super::deferred::Deferred;
 use super::error::FormatError;
-use super::request::{ConfiguredRole, KafkaSupport, Quorum, Request, Settings};
+use super::request::{ConfiguredRole, KafkaSupport, Quorum, Request};
 use crate::features::Feature;
 use crate::ids::NodeId;
 use crate::layout::Layout;
@@ -35,26 +32,6 @@ fn require_joining_node(
     Ok(())
 }
 
-fn has_defaults_of_older_kafka(support: KafkaSupport, requested: &BTreeSet<Feature>) -> bool {
-    support == KafkaSupport::Newer && !requested.contains(&Feature::MetadataVersion)
-}
-
-impl Settings {
-    /// Applies the rule before any other setting is checked, for a run that is certain to format.
-    ///
-    /// # Errors
-    /// [`FormatError::NewerKafka`].
-    #[doc(hidden)]
-    pub fn check_newer_kafka(&self) -> Result<(), FormatError> {
-        if !has_defaults_of_older_kafka(self.kafka_support, &self.features.asked()) {
-            return Ok(());
-        }
-        // An invalid list of voters does not show that the node only joins.
-        let quorum = self.check_quorum(&mut Deferred::new(false, self.layout));
-        require_joining_node(self.node_id, self.role, &quorum.unwrap_or(Quorum::Static))
-    }
-}
-
 impl Request {
     /// Applies the rule, for a run that formats the metadata log directory.
     ///
@@ -77,6 +54,7 @@ impl Request {
 
     /// Returns whether the feature levels are the defaults of an older Kafka than the node runs.
     pub(super) fn has_defaults_of_older_kafka(&self) -> bool {
-        has_defaults_of_older_kafka(self.kafka_support, &self.requested_features)
+        self.kafka_support == KafkaSupport::Newer
+            && !self.requested_features.contains(&Feature::MetadataVersion)
     }
 }

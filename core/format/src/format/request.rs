@@ -265,7 +265,7 @@ impl Settings {
     }
 
     /// Parses the voters. In place of an invalid list, a rerun continues without voters.
-    pub(super) fn check_quorum(&self, deferred: &mut Deferred) -> Result<Quorum, FormatError> {
+    fn check_quorum(&self, deferred: &mut Deferred) -> Result<Quorum, FormatError> {
         let listener_name = self.listener_name();
         let voters = match &self.quorum {
             QuorumSettings::Static => return Ok(Quorum::Static),

@@ -204,12 +204,6 @@ impl ParsedFormat {
             }
             self.defer(Err::<(), _>(usage), NeededFor::Bootstrap)?;
         }
-        // A rerun, or a run after the deadline, may write no feature levels. The plan applies the
-        // rule to those runs, once the directories are read.
-        if !self.settings.ignore_formatted && self.options.found_until_ms.is_none() {
-            let checked = self.settings.check_newer_kafka();
-            checked.map_err(|error| Usage::new(error.to_string()))?;
-        }
         Ok(())
     }
 
