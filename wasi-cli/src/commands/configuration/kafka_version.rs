@@ -20,8 +20,8 @@ const JAR_FOLDERS: [&str; 2] = ["libs", "share/java/kafka"];
 /// The maximum number of entries that are read from such a folder.
 const MAX_JARS: usize = 10_000;
 
-const UNKNOWN_VERSION: &str = "Cannot tell which Kafka this is for, and a metadata.version that is too \
-                         new stops the node. Pass --kafka-version or --release-version, set \
+const UNKNOWN_VERSION: &str = "Cannot tell which Kafka this is for, so the default metadata.version \
+                         is unknown. Pass --kafka-version or --release-version, set \
                          KAFKA_HOME or KAFKA_VERSION, or install this program in Kafka's bin \
                          directory, next to libs/kafka-metadata-*.jar.";
 
