@@ -272,9 +272,11 @@ pub mod records {
         /// is decoded from the bytes of a record. It can be encoded again, or printed as the JSON
         /// of `kafka-dump-log --cluster-metadata-decoder`.
         pub mod schema {
+            #[expect(deprecated, reason = "it keeps its released path")]
+            pub use krabka_format_formatter::records::kafka::schema::METADATA_TYPES;
             pub use krabka_format_formatter::records::kafka::schema::{
-                ControlType, METADATA_TYPES, Message, PayloadError, Struct, Value, decode_control,
-                decode_metadata,
+                ControlType, METADATA_TYPE_NAMES, Message, PayloadError, Struct, Value,
+                decode_control, decode_metadata,
             };
         }
 

@@ -4,7 +4,7 @@ use clap::error::ErrorKind;
 use clap::{ArgAction, CommandFactory as _, Parser};
 use krabka_format_command::names;
 use krabka_format_disks::dump::{CONTROL_TYPES, Diagnosis, GivenTime};
-use krabka_format_formatter::records::kafka::schema::METADATA_TYPES;
+use krabka_format_formatter::records::kafka::schema::METADATA_TYPE_NAMES;
 
 use super::help;
 use crate::commands::config_files::{CONFIG_FILES, ConfigFiles};
@@ -154,7 +154,7 @@ impl DumpArguments {
 
 fn parse_type(text: &str) -> Result<String, String> {
     let name = text.to_ascii_uppercase();
-    let known = METADATA_TYPES.iter().chain(&CONTROL_TYPES);
+    let known = METADATA_TYPE_NAMES.iter().chain(&CONTROL_TYPES);
     if known.clone().any(|known| *known == name) {
         return Ok(name);
     }

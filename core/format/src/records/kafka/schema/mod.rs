@@ -38,7 +38,9 @@ pub use payload::{Frame, later_version};
 pub(crate) use table::Schema;
 
 pub use control_type::ControlType;
-pub use payload::{METADATA_TYPES, PayloadError, decode_control, decode_metadata};
+#[expect(deprecated, reason = "it keeps its released path")]
+pub use payload::METADATA_TYPES;
+pub use payload::{METADATA_TYPE_NAMES, PayloadError, decode_control, decode_metadata};
 pub use value::{Struct, Value};
 
 use crate::mask::is_harmless_key;

@@ -79,20 +79,27 @@ pub enum PayloadError {
     },
 }
 
-/// The names of the types of metadata records, in the order of their `apiKey`.
+/// The names of the types of metadata records, in the order of their `apiKey`. A later release may
+/// have more.
+pub const METADATA_TYPE_NAMES: &[&str] = &first_type_names::<{ metadata_records::ALL.len() }>();
+
+/// The names of the types of metadata records that Kafka 4.4 has.
+#[deprecated(since = "0.8.0", note = "use `METADATA_TYPE_NAMES`, which can grow")]
+pub const METADATA_TYPES: [&str; 27] = first_type_names();
+
 #[expect(
     clippy::indexing_slicing,
     reason = "an index out of range does not compile"
 )]
-pub const METADATA_TYPES: [&str; metadata_records::ALL.len()] = {
-    let mut names = [""; metadata_records::ALL.len()];
+const fn first_type_names<const COUNT: usize>() -> [&'static str; COUNT] {
+    let mut names = [""; COUNT];
     let mut at = 0;
-    while at < names.len() {
+    while at < COUNT {
         names[at] = metadata_records::ALL[at].body.name;
-        at += 1;
+        at = at.saturating_add(1);
     }
     names
-};
+}
 
 /// Decodes the value of a metadata record as `MetadataRecordSerde` of Kafka 4.4.0 does. A
 /// message with a higher version than the known versions is read with the fields of the

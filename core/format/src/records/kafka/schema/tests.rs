@@ -158,9 +158,9 @@ fn a_record_without_a_value_has_no_frame() {
 
 #[test]
 fn the_types_have_kafkas_names_in_the_order_of_their_keys() {
-    assert_eq!(METADATA_TYPES.len(), 27);
-    assert_eq!(METADATA_TYPES[0], "REGISTER_BROKER_RECORD");
-    assert_eq!(METADATA_TYPES[26], "UNREGISTER_CONTROLLER_RECORD");
+    assert_eq!(METADATA_TYPE_NAMES.len(), 27);
+    assert_eq!(METADATA_TYPE_NAMES[0], "REGISTER_BROKER_RECORD");
+    assert_eq!(METADATA_TYPE_NAMES[26], "UNREGISTER_CONTROLLER_RECORD");
     let keys = metadata_records::ALL.map(|schema| schema.api_key);
     assert!(keys.is_sorted_by(|a, b| a < b), "{keys:?}");
 }
