@@ -79,6 +79,12 @@ pub(super) const RESTORE: Section = Section {
             help: "Review the settings, and run `finish.sh --release`.",
         },
         ExplainedCodes {
+            codes: &[Code::PreferRestore],
+            meaning: "A note: `--restore-from` can make a corrupt replica the leader, and settles \
+                      neither transactions nor group offsets.",
+            help: "Use [`restore`](../guide/restore.md#restore-the-cluster).",
+        },
+        ExplainedCodes {
             codes: &[Code::CleanupNotSuspended],
             meaning: "A note: `--restore-from` keeps retention settings that may be out of date, \
                       and Kafka deletes records according to them.",

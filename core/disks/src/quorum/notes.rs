@@ -28,10 +28,16 @@ pub(crate) fn not_restored(path: &str) -> Remark {
     Remark::new(Code::NotRestored, text)
 }
 
+pub(crate) fn prefer_restore() -> Remark {
+    let text = "--restore-from remains for existing scripts. It can make a corrupt replica the \
+                leader, and settles neither transactions nor group offsets. Prefer krabka-format \
+                restore: see docs/guide/restore.md.";
+    Remark::new(Code::PreferRestore, text.into())
+}
+
 pub(crate) fn cleanup_not_suspended() -> Remark {
     let text = "--restore-from keeps the retention and compaction settings of the source. If they \
-                are out of date, Kafka deletes records soon after it starts. Prefer krabka-format \
-                restore, which suspends both until you have reviewed them.";
+                are out of date, Kafka deletes records soon after it starts.";
     Remark::new(Code::CleanupNotSuspended, text.into())
 }
 

@@ -519,6 +519,8 @@ codes! {
     RelativePreopen "relative-preopen" Note;
     StoreNotSeen "store-not-seen" Note;
     ClockNotSet "clock-not-set" no_retry("until the clock is set");
+    // `--restore-from`
+    PreferRestore "prefer-restore" Note;
 }
 
 impl Code {

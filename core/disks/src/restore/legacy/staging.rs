@@ -227,7 +227,7 @@ impl Staging<'_> {
             Ok(log) if self.is_staged => [
                 notes::for_forecast_with_warnings(&log.segment.outlook),
                 notes::for_unclean_elections(&log.segment.restored.unclean_elections),
-                [notes::cleanup_not_suspended()].into(),
+                [notes::cleanup_not_suspended(), notes::prefer_restore()].into(),
             ]
             .concat(),
             _ => [notes::not_restored(self.path())].into(),

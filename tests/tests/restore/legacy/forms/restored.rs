@@ -46,6 +46,7 @@ fn restore_copies_the_log_for_its_owner_only(context: &Context) {
     let run = command(context, &for_node_2("")).run();
     run.assert_code(0);
     assert!(codes(&run).contains(&"cleanup-not-suspended"), "{run}");
+    assert!(codes(&run).contains(&"prefer-restore"), "{run}");
     let after = Tree::capture(&context.dir().join("n1"));
     assert_eq!(survivor.differences(&after), "");
     let source = log(context, "n1/d1");
