@@ -30,27 +30,19 @@ use crate::commands::repair::{RepairArguments, RepairInvocation};
 use crate::commands::restore::{RestoreArguments, RestoreInvocation};
 use crate::commands::restore_from;
 use crate::kafka_storage::Delegated;
+use crate::render::with_tiers;
 use crate::terminal::{fitted_to_terminal, is_known_terminal};
 
-// The commands other than `format`, in the order of the help. clap would print a doc comment.
+// The commands other than `format`, in the order of the flag reference. clap would print a doc
+// comment.
 #[derive(Subcommand)]
 enum OtherCommand {
-    #[command(name = names::INFO)]
-    Info(InfoArguments),
-    #[command(name = names::DOCTOR)]
-    Doctor(DoctorArguments),
-    #[command(name = names::REPAIR)]
-    Repair(RepairArguments),
-    #[command(name = names::QUORUM)]
-    Quorum(QuorumInvocation),
-    #[command(name = names::RESTORE)]
-    Restore(RestoreArguments),
     #[command(name = names::CHECK)]
     Check(CheckInvocation),
+    #[command(name = names::INFO)]
+    Info(InfoArguments),
     #[command(name = names::EXPLAIN)]
     Explain(ExplainArguments),
-    #[command(name = names::DUMP)]
-    Dump(DumpArguments),
     #[command(name = names::RANDOM_UUID)]
     RandomUuid(RandomUuidArguments),
     #[command(name = names::INITIAL_CONTROLLERS)]
@@ -59,6 +51,16 @@ enum OtherCommand {
     VersionMapping(VersionMappingArguments),
     #[command(name = names::FEATURE_DEPENDENCIES)]
     FeatureDependencies(FeatureDependenciesArguments),
+    #[command(name = names::DOCTOR)]
+    Doctor(DoctorArguments),
+    #[command(name = names::REPAIR)]
+    Repair(RepairArguments),
+    #[command(name = names::QUORUM)]
+    Quorum(QuorumInvocation),
+    #[command(name = names::RESTORE)]
+    Restore(RestoreArguments),
+    #[command(name = names::DUMP)]
+    Dump(DumpArguments),
 }
 
 /// Returns the commands that are handled before clap runs. clap only lists them in the help.
@@ -235,7 +237,7 @@ fn matches(inputs: &Inputs) -> Result<ArgMatches, Usage> {
     }
     let after_verb = |command| fitted_to_terminal(restore_from::with_flags(command));
     format::matches(
-        fitted_to_terminal(command()),
+        fitted_to_terminal(with_tiers(command())),
         after_verb,
         Program::Full,
         inputs,
@@ -380,9 +382,13 @@ mod tests {
         let in_parser: BTreeSet<&str> = parser.get_subcommands().map(Command::get_name).collect();
         assert_eq!(in_parser, expected);
 
-        let (_, rest) = overview::OVERVIEW.split_once("Commands:").unwrap();
-        let (list, _) = rest.rsplit_once('\n').unwrap();
-        let mut in_overview: BTreeSet<&str> = list.split(',').map(str::trim).collect();
+        let (_, groups) = overview::OVERVIEW.rsplit_once("\n\n").unwrap();
+        let (groups, _) = groups.rsplit_once('\n').unwrap();
+        let lists = groups.lines().filter_map(|line| line.rsplit("  ").next());
+        let entries = lists.flat_map(|list| list.split(','));
+        let mut in_overview: BTreeSet<&str> = entries
+            .filter_map(|entry| entry.split_whitespace().next())
+            .collect();
         // The overview mentions `help` in its last line instead.
         in_overview.insert(names::HELP);
         assert_eq!(in_overview, expected);

@@ -17,6 +17,7 @@ mod repair;
 mod restore;
 mod server_log;
 mod terminal;
+mod tiers;
 mod wrap;
 
 pub use krabka_format_command::render::{
@@ -38,6 +39,7 @@ pub(crate) use repair::{repair_error, repair_result};
 pub(crate) use restore::{RestoreLayout, restore_error, restore_result};
 pub(crate) use server_log::server_log_diagnosis;
 pub(crate) use terminal::{coloured, on_terminal};
+pub(crate) use tiers::with_tiers;
 
 use krabka_format_command::render::Label;
 use krabka_format_disks::dump::Diagnosis;

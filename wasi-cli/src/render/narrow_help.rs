@@ -6,13 +6,16 @@ use clap::Command;
 use super::wrap::{columns, fill, indentation, phrases, text_column};
 
 /// The width for which the help texts are written.
-const WRITTEN_WIDTH: usize = 80;
+pub(super) const WRITTEN_WIDTH: usize = 80;
 
 /// A line continues on the next line if the next word would have ended after this column.
 const FULL_LINE: usize = 72;
 
-/// Reflows the text after the flags, for a command and its subcommands.
+/// Reflows the texts before and after the flags, for a command and its subcommands.
 pub(crate) fn with_narrow_help(mut command: Command, width: usize) -> Command {
+    if let Some(text) = command.get_before_help().map(ToString::to_string) {
+        command = command.before_help(reflowed(&text, width));
+    }
     if let Some(text) = command.get_after_help().map(ToString::to_string) {
         command = command.after_help(reflowed(&text, width));
     }

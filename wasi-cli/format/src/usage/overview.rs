@@ -20,15 +20,15 @@ Format a node, here the only controller of a new Kafka cluster:
       --controller-listener HOST:PORT  Its address
   -I, --initial-controllers VOTERS     Bootstrap with ID@HOST:PORT:DIR_ID,...
   -N, --no-initial-controllers         Join as a broker or a later controller
-  -r, --release-version RELEASE        The initial metadata.version
       --add-scram-file FILE            Create SCRAM users
   -g, --ignore-formatted               Skip formatted directories
       --strict                         Treat warnings as errors
       --dry-run                        Print the plan, and change nothing
 
-Commands: check, doctor, repair, quorum, restore, info, dump, explain,
-          random-uuid, initial-controllers, version-mapping,
-          feature-dependencies, kafka-storage
+To format and check:   kafka-storage, check, info, explain
+For ids and features:  random-uuid, initial-controllers, version-mapping,
+                       feature-dependencies
+For an outage:         doctor, repair, quorum, restore, dump (less proven)
 Run krabka-format --help for all flags, or krabka-format help COMMAND.";
 
 /// Returns the summary for a lone `-h` or `help`. Without arguments, returns it as a usage error.
