@@ -1,7 +1,7 @@
 //! The registry of all rules. It looks up rules by name for `--ignore` and `explain`, and generates
 //! the reference pages that list them.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -164,13 +164,12 @@ are stable across releases. `krabka-format explain RULE` describes a rule and ho
 
 Notes marked \"strict\" make [`--strict`](check.md) fail.
 
-| Rule | Code | Message |
-|---|---|---|
+| Code | Rules |
+|---|---|
 ";
 
 fn find_rule(name: &str) -> Option<&'static Rule> {
-    let mut rules = RULES.iter().copied().flatten();
-    rules.find(|rule| rule.name == name)
+    all_rules().find(|rule| rule.name == name)
 }
 
 impl Selector {
@@ -252,29 +251,38 @@ fn with_readable_placeholders(template: &str) -> String {
     text
 }
 
-/// Returns the page that lists every rule.
+/// Returns every rule.
+#[doc(hidden)]
+pub fn all_rules() -> impl Iterator<Item = &'static Rule> {
+    RULES.iter().copied().flatten()
+}
+
+/// Returns the page that lists every rule under its code.
 #[doc(hidden)]
 pub fn rule_list() -> String {
-    let rows = RULE_TEXTS.iter().copied().flatten();
-    let sorted: BTreeMap<&str, &RuleTexts> = rows.map(|row| (row.rule.name, row)).collect();
-    let line = |(name, row): (&str, &RuleTexts)| {
-        // A message that is only a placeholder says nothing about the rule.
-        let is_placeholder = !row.message.contains(' ');
-        let message = if is_placeholder {
-            row.meaning
-        } else {
-            row.message
-        };
-        let text = [message, row.help].join(" ");
-        let text = text.trim_end().replace("{{", "{").replace("}}", "}");
-        let text = text.replace('|', "\\|").replace('`', "'");
-        let is_strict = row.rule.severity.is_strict_note();
-        let mark = if is_strict { ", strict" } else { "" };
-        format!("| `{name}` | `{}`{mark} | `{text}` |\n", row.rule.code)
+    let mark = |rule: &Rule| {
+        let is_strict = rule.severity.is_strict_note();
+        if is_strict { " (strict)" } else { "" }
     };
-    let mut page = String::from(RULES_PAGE_HEADER);
-    page.extend(sorted.into_iter().map(line));
-    page
+    [RULES_PAGE_HEADER, &rows_by_code(all_rules(), mark)].concat()
+}
+
+/// Returns a table row for each code, with the names of its rules. `mark` follows a name.
+fn rows_by_code(
+    rules: impl Iterator<Item = &'static Rule>,
+    mark: fn(&Rule) -> &'static str,
+) -> String {
+    let mut by_code: BTreeMap<&str, BTreeSet<String>> = BTreeMap::new();
+    for rule in rules {
+        let entries = by_code.entry(rule.code.name()).or_default();
+        entries.insert(format!("`{}`{}", rule.name, mark(rule)));
+    }
+    let mut rows = String::new();
+    for (code, entries) in by_code {
+        let entries = Vec::from_iter(entries).join(", ");
+        rows.extend(["| `", code, "` | ", &entries, " |\n"]);
+    }
+    rows
 }
 
 const WARNINGS_PAGE_HEADER: &str = "\
@@ -298,10 +306,10 @@ A [finding about the disks](codes.md) is a warning too if the node fails or lose
 
 `kafka-storage format` has the node's configuration, and examines the planned result as `doctor -c` would. Each
 finding that is `degraded` or worse is a warning, including each error of the [rules](rules.md) about one node. So
-are these notes:
+are the notes of these rules:
 
-| Code | Rule | Message |
-|---|---|---|
+| Code | Rules |
+|---|---|
 ";
 
 /// Returns the page that lists the warnings of a format.
@@ -314,31 +322,8 @@ pub fn warning_list() -> String {
         page.extend(["| `", code.name(), "` | ", meaning, " |\n"]);
     }
     page.push_str(CONFIG_WARNINGS_HEADER);
-    let is_warning = |row: &&RuleTexts| {
-        matches!(
-            row.rule.severity,
-            Severity::Warning | Severity::FormatWarning
-        )
-    };
-    let mut rows: Vec<&RuleTexts> = RULE_TEXTS
-        .iter()
-        .copied()
-        .flatten()
-        .filter(is_warning)
-        .collect();
-    rows.sort_by_key(|row| (row.rule.code.name(), row.rule.name));
-    for row in rows {
-        let Rule { name, code, .. } = row.rule;
-        let meaning = with_readable_placeholders(row.meaning);
-        page.extend([
-            "| `",
-            code.name(),
-            "` | `",
-            name,
-            "` | `",
-            &meaning,
-            "` |\n",
-        ]);
-    }
+    let is_warning =
+        |rule: &&Rule| matches!(rule.severity, Severity::Warning | Severity::FormatWarning);
+    page.push_str(&rows_by_code(all_rules().filter(is_warning), |_| ""));
     page
 }

@@ -57,7 +57,6 @@ macro_rules! declare_rules {
 
         pub(crate) const DECLARED_TEXTS: &[$crate::rule::RuleTexts] = &[$($crate::rule::RuleTexts {
             rule: $crate::rule::declare_rules!(@rule $name, $code, $severity),
-            message: $message,
             help: concat!($($help)?),
             meaning: $crate::rule::declare_rules!(@first $($meaning)? $message),
             advice: $crate::rule::declare_rules!(@first $($advice)? $($help)?),
@@ -76,10 +75,9 @@ macro_rules! declare_rules {
 
 pub(crate) use declare_rules;
 
-/// The texts of a rule, with their placeholders, for `docs/reference/rules.md` and `explain`.
+/// The texts of a rule, with their placeholders, for `explain`.
 pub(crate) struct RuleTexts {
     pub(crate) rule: Rule,
-    pub(crate) message: &'static str,
     pub(crate) help: &'static str,
     pub(crate) meaning: &'static str,
     pub(crate) advice: &'static str,

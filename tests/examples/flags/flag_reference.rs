@@ -1,6 +1,8 @@
 //! Generates the flag reference from clap's table, and from the help of `kafka-storage`, which has
 //! its own parser.
 
+use std::collections::BTreeMap;
+
 use clap::{Arg, Command};
 use krabka_format_tests::storage;
 
@@ -17,61 +19,127 @@ const HIDDEN: &str = "\
 These format flags remain supported for existing scripts. In new scripts, use `--kafka-version` instead of
 `--kafka-layout`, and `krabka-format restore` instead of `--restore-from`.";
 
+const DROP_IN: &str = "\
+## kafka-storage
+
+The drop-in replacement for `kafka-storage.sh`, also available as `krabka-format kafka-storage`.
+Its `repair` command takes the flags of [repair](#repair).";
+
 const TABLE_HEAD: &str = "| Flag | Description |\n|---|---|";
+
+/// A row of a table.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Flag {
+    spelling: String,
+    description: String,
+}
+
+/// The page so far.
+#[derive(Default)]
+struct Page {
+    blocks: Vec<String>,
+    /// The heading of the section that describes each flag.
+    described_in: BTreeMap<Flag, String>,
+}
+
+impl Page {
+    /// Adds a table of the flags. A flag that an earlier section describes alike gets only a link.
+    fn add_flags(&mut self, heading: &str, flags: Vec<Flag>) {
+        let mut rows = String::new();
+        let mut repeated = Vec::new();
+        for flag in flags {
+            if let Some(earlier) = self.described_in.get(&flag) {
+                let name = flag.spelling.split(' ').find(|word| !word.ends_with(','));
+                let anchor = earlier.replace(' ', "-");
+                repeated.push(format!("[`{}`](#{anchor})", name.unwrap_or_default()));
+                continue;
+            }
+            rows.push_str(&row(&flag.spelling, &flag.description));
+            self.described_in.insert(flag, heading.to_owned());
+        }
+        if !rows.is_empty() {
+            self.blocks.push(TABLE_HEAD.to_owned() + &rows);
+        }
+        if !repeated.is_empty() {
+            let links = repeated.join(", ");
+            self.blocks.push(format!("Described above: {links}."));
+        }
+    }
+
+    fn add_command(&mut self, name: &str, command: &Command) {
+        let about = command
+            .get_about()
+            .expect("each command has a summary")
+            .to_string();
+        let usage = command.clone().render_usage().to_string();
+        let usage = usage.trim_start_matches("Usage:").lines().map(str::trim);
+        let usage: Vec<&str> = usage.filter(|line| !line.ends_with("--help")).collect();
+        self.blocks.extend([
+            format!("## {name}"),
+            format!("{}.", about.trim_end_matches('.')),
+            format!("```text\n{}\n```", usage.join("\n")),
+        ]);
+        let is_listed = |flag: &Arg| !flag.is_hide_set() && !is_global(flag);
+        self.add_flags(name, flags(command, is_listed));
+    }
+
+    fn add_drop_in(&mut self) {
+        self.blocks.push(DROP_IN.to_owned());
+        for command in help_entries(&["--help"], "commands:") {
+            let name = command.head.split(' ').next().unwrap_or_default();
+            if name == "repair" {
+                continue;
+            }
+            let mut entries = help_entries(&[name, "--help"], "options:");
+            entries.retain(|entry| !["-h, --help", "--codes"].contains(&entry.head.as_str()));
+            let flags = entries.into_iter().map(|entry| Flag {
+                spelling: entry.head,
+                description: entry.body.join(" "),
+            });
+            let heading = format!("kafka-storage {name}");
+            self.blocks.push(format!("### {heading}"));
+            self.add_flags(&heading, flags.collect());
+        }
+    }
+}
 
 /// Returns the whole page.
 pub(crate) fn page() -> String {
     let mut root = krabka_format_cli::command();
     root.build();
-    let mut blocks = vec![INTRODUCTION.to_owned(), "## Global flags".to_owned()];
-    blocks.extend(table(&root, is_global));
-    blocks.extend(section("format", &root));
+    let mut page = Page::default();
+    page.blocks.push(INTRODUCTION.to_owned());
+    page.blocks.push("## Global flags".to_owned());
+    page.add_flags("global flags", flags(&root, is_global));
+    page.add_command("format", &root);
     // The parsers of these two are not clap's.
     let is_declared = |command: &&Command| !["help", "kafka-storage"].contains(&command.get_name());
     for command in root.get_subcommands().filter(is_declared) {
         let name = command.get_name();
-        blocks.extend(section(name, command));
+        page.add_command(name, command);
         for step in command.get_subcommands() {
-            blocks.extend(section(&format!("{name} {}", step.get_name()), step));
+            page.add_command(&format!("{name} {}", step.get_name()), step);
         }
     }
-    blocks.push(HIDDEN.to_owned());
-    blocks.extend(table(&root, Arg::is_hide_set));
-    blocks.extend(drop_in());
-    blocks.join("\n\n") + "\n"
+    page.blocks.push(HIDDEN.to_owned());
+    page.add_flags("flags hidden from the help", flags(&root, Arg::is_hide_set));
+    page.add_drop_in();
+    page.blocks.join("\n\n") + "\n"
 }
 
 fn is_global(flag: &Arg) -> bool {
     matches!(flag.get_long(), Some("help" | "sandbox" | "codes"))
 }
 
-fn section(name: &str, command: &Command) -> Vec<String> {
-    let about = command
-        .get_about()
-        .expect("each command has a summary")
-        .to_string();
-    let usage = command.clone().render_usage().to_string();
-    let usage = usage.trim_start_matches("Usage:").lines().map(str::trim);
-    let usage: Vec<&str> = usage.filter(|line| !line.ends_with("--help")).collect();
-    let mut blocks = vec![
-        format!("## {name}"),
-        format!("{}.", about.trim_end_matches('.')),
-        format!("```text\n{}\n```", usage.join("\n")),
-    ];
-    blocks.extend(table(command, |flag| {
-        !flag.is_hide_set() && !is_global(flag)
-    }));
-    blocks
-}
-
-fn table(command: &Command, is_listed: fn(&Arg) -> bool) -> Option<String> {
-    let flags = command.get_arguments().filter(|flag| is_listed(flag));
-    let mut flags: Vec<&Arg> = flags.collect();
-    flags.sort_by_key(|flag| !flag.is_positional());
-    let rows = flags
-        .iter()
-        .map(|flag| row(&spelling(flag), &description(flag)));
-    (!flags.is_empty()).then(|| TABLE_HEAD.to_owned() + &rows.collect::<String>())
+fn flags(command: &Command, is_listed: fn(&Arg) -> bool) -> Vec<Flag> {
+    let arguments = command.get_arguments().filter(|flag| is_listed(flag));
+    let mut arguments: Vec<&Arg> = arguments.collect();
+    arguments.sort_by_key(|flag| !flag.is_positional());
+    let flags = arguments.into_iter().map(|flag| Flag {
+        spelling: spelling(flag),
+        description: description(flag),
+    });
+    flags.collect()
 }
 
 fn row(spelling: &str, description: &str) -> String {
@@ -107,28 +175,6 @@ fn description(flag: &Arg) -> String {
         }
     }
     parts.join(" ")
-}
-
-fn drop_in() -> Vec<String> {
-    let mut blocks = vec![
-        "## kafka-storage".to_owned(),
-        "The drop-in replacement for `kafka-storage.sh`, also available as `krabka-format kafka-storage`.\n\
-         Its `repair` command takes the flags of [repair](#repair).".to_owned(),
-    ];
-    for command in help_entries(&["--help"], "commands:") {
-        let name = command.head.split(' ').next().unwrap_or_default();
-        if name == "repair" {
-            continue;
-        }
-        let mut flags = help_entries(&[name, "--help"], "options:");
-        flags.retain(|flag| !["-h, --help", "--codes"].contains(&flag.head.as_str()));
-        let rows = flags
-            .iter()
-            .map(|flag| row(&flag.head, &flag.body.join(" ")));
-        blocks.push(format!("### kafka-storage {name}"));
-        blocks.push(TABLE_HEAD.to_owned() + &rows.collect::<String>());
-    }
-    blocks
 }
 
 /// A line in a help text, and the lines that are indented below it.

@@ -18,7 +18,7 @@ use std::path::{Path, PathBuf};
 use std::{env, fs};
 
 use krabka_format_check::discovery::Selector;
-use krabka_format_check::registry::{code_named, rule_explanation, rule_list};
+use krabka_format_check::registry::{all_rules, code_named, rule_explanation};
 use krabka_format_core::Code;
 use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
@@ -128,11 +128,7 @@ fn declared_names(path: &Path) -> Vec<String> {
 }
 
 fn registered_names() -> BTreeSet<String> {
-    rule_list()
-        .lines()
-        .filter_map(|line| line.strip_prefix("| `")?.split('`').next())
-        .map(String::from)
-        .collect()
+    all_rules().map(|rule| rule.name.to_owned()).collect()
 }
 
 #[test]

@@ -41,10 +41,7 @@ pub(crate) fn every_code_is_explained() {
         text(Path::new("docs/reference/rules.md")) == krabka_format_check::registry::rule_list(),
         "run make reference, and rename no rule that a release has"
     );
-    let (code_tables, _) = document.split_once("## What Kafka logs").unwrap();
-    let rows = code_tables
-        .lines()
-        .filter_map(|line| line.strip_prefix("| `"));
+    let rows = document.lines().filter_map(|line| line.strip_prefix("| `"));
     let explained: BTreeSet<&str> = rows
         .filter_map(|row| row.split("` | ").next())
         .flat_map(|codes| codes.split("`, `"))

@@ -1,4 +1,4 @@
-//! Generates `docs/reference/codes.md` from the explanations and the log patterns.
+//! Generates `docs/reference/codes.md` from the explanations.
 
 use alloc::format;
 use alloc::string::String;
@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
 
-use super::{SECTIONS, Section, causes};
+use super::{SECTIONS, Section};
 
 const PAGE_HEADER: &str = "\
 <!-- Generated from core/disks/src/explain by `make reference`. -->
@@ -16,32 +16,11 @@ Every error and note has a code. `--codes` appends it to the message in brackets
 in the `code` field. `krabka-format explain CODE` prints the explanation from this page.
 ";
 
-const LOG_PATTERNS_HEADER: &str = "
-## What Kafka logs
-
-[`doctor`](../guide/diagnose.md#read-the-log) recognizes these patterns in the log of a failed start. Parts
-separated by `…` must all occur in the same log entry.
-
-| Patterns | Meaning | Codes |
-|---|---|---|
-";
-
 /// Returns the page that explains every code.
 #[doc(hidden)]
 pub fn troubleshooting() -> String {
     let mut page = String::from(PAGE_HEADER);
     page.extend(SECTIONS.iter().map(section));
-    page.push_str(LOG_PATTERNS_HEADER);
-    for cause in causes::all() {
-        let patterns = cause
-            .patterns
-            .iter()
-            .map(|pattern| pattern.trim().replace('`', "'"));
-        let patterns: Vec<String> = patterns.map(|pattern| format!("`{pattern}`")).collect();
-        let patterns = patterns.join(", ");
-        let codes = code_list(&cause.codes);
-        page.extend(["| ", &patterns, " | ", cause.meaning, " | ", &codes, " |\n"]);
-    }
     page
 }
 
