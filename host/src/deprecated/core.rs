@@ -1,4 +1,30 @@
-//! The module paths of 0.1.0. `CHANGELOG.md` lists their replacements.
+//! The module paths of 0.1.0.
+//!
+//! Replace `run_request` with `format`, `run_request_on` with `format_on`, and
+//! `krabka_format::core::…` with the modules at the crate root, where `dump::Output` needs `text`
+//! and `end_line` instead of `line`. The library refuses settings without a log directory, and
+//! reserved directory ids. `boot` locks the directories that it writes to, and fails if another
+//! process has locked or is formatting one.
+//!
+//! These uses need a change:
+//!
+//! | In 0.1.0 | Replacement |
+//! |---|---|
+//! | `Platform` with `entropy`, `read_input` and the methods that print | Import `LegacyPlatform as Platform`. `Platform` requires `Entropy`. |
+//! | `run_from_args` reads `SOURCE_DATE_EPOCH` and `KRABKA_FORMAT_FAIL_AFTER` | `format` with `RunOptions::source_date_ms` and `fail_after` |
+//! | `Settings::controller_listener_name` | An `Option` |
+//! | `Directory::create_file`, `Step::WriteFile` | Add `Readers`. |
+//! | `impl Directory` | Implement every method that is not deprecated. |
+//! | `Step::Announce(String)` | It holds a `Progress`, which implements `Display`. |
+//! | `in_use` of `ForeignDirectory` and `SurveyedDirectory` | `in_use.is_some()` |
+//! | `State::Foreign`, `SurveyError::InUse` | Add `..` to patterns. `entries` holds `Entry` values. |
+//! | `FormatError::Scram`, `Acl`, `ScramFileLine` | The field `cause` of `Scram`, `Acl`, `ScramFileContent` |
+//! | The fields of `ScramFileError` | `ScramFileError::Line` |
+//! | `SnapshotError`: `Batch`, `UnusualBatch(usize)`, `Copy` | `Log`, `UnusualBatch(u64)`, `Clone` |
+//! | `ControlError::Field { source, .. }` | `Field(source)` |
+//! | `ControlError::UnsupportedVersion`, `Garbage`; `FieldError::NotUtf8`, `TaggedFieldSize` | Remove the arm: the decoders do not return these errors. |
+//! | A `match` on `dump::Form` | Add `State`. |
+//! | `dump::Dump` is `Send` and `Sync` | Create it in the thread that uses it. |
 #![expect(missing_docs, reason = "these modules only hold aliases")]
 
 pub use krabka_format_core::{boot, features, meta_properties, seed, shown, voters};

@@ -1,5 +1,5 @@
-//! The API of 0.1.0, as aliases and adapters. Nothing else in the crate uses it. `CHANGELOG.md`
-//! lists the parts that could not be kept.
+//! The API of 0.1.0, as aliases and adapters. Nothing else in the crate uses it. The module
+//! `core` lists the parts that could not be kept.
 #![expect(deprecated, reason = "the deprecated items use each other")]
 
 mod batch;

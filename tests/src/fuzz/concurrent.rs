@@ -1,7 +1,7 @@
 //! Fuzzes two concurrent formats of the same directories. The input chooses the commands, the
 //! initial disk, the interleaving, and when one run is killed.
 //!
-//! docs/internals/durability.md defines the invariants (INV-n).
+//! docs/internals/invariants.md defines the invariants (INV-n).
 
 use krabka_format_cli::Invocation;
 use krabka_format_core::format::Request;

@@ -1,6 +1,6 @@
 //! Fuzzes whole formats. The input chooses the command, the initial disk and an injected fault.
 //!
-//! docs/internals/durability.md defines the invariants (INV-n).
+//! docs/internals/invariants.md defines the invariants (INV-n).
 
 use krabka_format_core::filesystem::ErrorKind;
 

@@ -1,5 +1,5 @@
 //! Generates log directories from a fuzz input, and checks the invariants
-//! (docs/internals/durability.md) that every format of them must keep.
+//! (docs/internals/invariants.md) that every format of them must keep.
 
 use krabka_format_core::ids::{ClusterId, DirectoryId, NodeId, Uuid};
 use krabka_format_core::log_directories::unfinished::{TELLING_BYTES, can_be_left};

@@ -1,5 +1,5 @@
 //! Records the result of a fault-free format, and checks a disk against it after a crash or an
-//! I/O error. docs/internals/durability.md defines the invariants (INV-n).
+//! I/O error. docs/internals/invariants.md defines the invariants (INV-n).
 
 use std::collections::BTreeSet;
 

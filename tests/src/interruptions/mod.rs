@@ -1,4 +1,4 @@
-//! Interrupts a format in memory, and checks the invariants of docs/internals/durability.md.
+//! Interrupts a format in memory, and checks the invariants of docs/internals/invariants.md.
 
 mod crash;
 mod expected;

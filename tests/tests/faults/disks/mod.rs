@@ -1,6 +1,6 @@
 //! Disks that are full or read-only, unusable paths, hostile directory trees, and standard output
 //! that fails. If a run fails, a message names the cause. The invariants of
-//! docs/internals/durability.md hold.
+//! docs/internals/invariants.md hold.
 #![expect(
     clippy::disallowed_methods,
     reason = "the suite changes real disks itself"

@@ -1,7 +1,7 @@
 //! Whole formats on a file system in memory. The tests check the order of their steps, and their
 //! results after crashes, after faults and on hostile directory trees.
 //!
-//! The invariants (INV-1 to INV-6) are those of `docs/internals/durability.md`.
+//! The invariants (INV-1 to INV-6) are those of `docs/internals/invariants.md`.
 
 mod concurrent;
 mod crash;
