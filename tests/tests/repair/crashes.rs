@@ -29,6 +29,10 @@ pub(crate) const fn damage(script: &'static str) -> Damage {
 const TWO_DUPLICATES: Damage = damage("cp -a d1/orders-0 d2/; cp -a d2/users-0 d1/");
 pub(crate) const EMPTY_PROPERTIES: Damage = damage(": > d2/meta.properties");
 const PACKED_SEGMENT: Damage = damage("cd d2/orders-1; gzip *13.log; : > 00000000000000000013.log");
+const SHORT_SEGMENT: Damage =
+    damage("cd d2/users-0; for f in *.log; do cp $f $f.1; truncate -s 154 $f; done");
+const SHORT_METADATA_SEGMENT: Damage =
+    damage("mkdir d2/x; for f in d1/__*/*30.log; do cp $f $f.1; truncate -s 72 $f; done");
 pub(crate) const NEW_DIRECTORY: Damage = Damage {
     script: "true",
     directories: "d1 d2 new/d3",
@@ -48,7 +52,7 @@ const STRAY: Damage = damage(
 const QUICK_DAMAGES: [Damage; 2] = [STRAY, EMPTY_PROPERTIES];
 
 /// At least one damage for each kind of repair step.
-const DAMAGES: [Damage; 17] = [
+const DAMAGES: [Damage; 18] = [
     STRAY,
     // The copy's first records are deleted, so the repair also replaces the log start offsets.
     damage("cd d2; mv users-0 users-0.bak; sed -i '3s/ 0/ 5/' users-0.bak/leader-epoch-checkpoint"),
@@ -66,7 +70,8 @@ const DAMAGES: [Damage; 17] = [
     damage("mv d1/__cluster_metadata-0 d1/__cluster_metadata-0.bak"),
     damage("truncate -s -10 d2/users-0/*.log"),
     TORN_TAIL,
-    damage("cd d2/orders-1; for f in *13.log; do cp $f $f.1; truncate -s 158 $f; done"),
+    SHORT_SEGMENT,
+    SHORT_METADATA_SEGMENT,
     damage("rm -r d2; mkdir d2"),
     NEW_DIRECTORY,
 ];
@@ -324,6 +329,28 @@ fn creates_a_missing_log_directory_durably() {
     let disk = case.disk();
     disk.fail_at(case.find_step("sync_parent"), ErrorKind::NoSpace);
     assert_eq!(case.run(&disk), 4);
+}
+
+/// An operator has just created the mount point, and may not have synced its parent.
+#[test]
+fn syncs_the_entry_of_an_empty_log_directory() {
+    let case = Case::record(&damage("rm -r d2; mkdir d2"));
+    assert!(case.steps.iter().any(|step| step == "sync_parent /d2"));
+}
+
+/// The repair changes the last segment, whose name and size would otherwise show a start.
+#[test]
+fn resumes_a_repair_that_replaces_a_segment() {
+    for case in [SHORT_SEGMENT, SHORT_METADATA_SEGMENT]
+        .iter()
+        .map(Case::record)
+    {
+        for (step, label) in case.steps.iter().enumerate() {
+            if label.starts_with("rename") {
+                assert_eq!(case.check(&case.killed_at(step)), Ok(()), "{label}");
+            }
+        }
+    }
 }
 
 #[test]

@@ -247,6 +247,17 @@ fn changes_nothing_unless_every_disk_can_take_its_files() {
     assert!(visible(&disk.contents(), "/n") == visible(&STAGES[6], "/n"));
 }
 
+#[test]
+fn resumes_only_if_every_disk_can_be_written() {
+    let case = cases().nth(5).unwrap();
+    let is_first_move = |step: &String| step.starts_with("rename /n2/meta.properties");
+    let after_the_move = case.steps.iter().position(is_first_move).unwrap() + 1;
+    let contents = case.killed_at(after_the_move).contents();
+    let disk = disk_with(&contents).unchangeable("/new/n2", ErrorKind::ReadOnly);
+    assert_eq!(restore(&disk, &case.command).0, 4);
+    assert_eq!(disk.operations(), [""; 0]);
+}
+
 /// The protocol of `docs/internals/durability.md`: each rename is synced before the next one.
 #[test]
 fn syncs_everything_before_each_rename_on_a_node() {
@@ -299,8 +310,8 @@ fn undoes_nothing_once_the_restored_log_has_grown() {
 #[test]
 fn a_journal_that_a_second_apply_has_replaced_is_never_resumed() {
     let case = cases().nth(3).unwrap();
-    let is_first_move = |step: &String| step.starts_with("rename /n0/meta.properties");
-    let disk = case.killed_at(case.steps.iter().position(is_first_move).unwrap());
+    let is_journal = |step: &String| step.ends_with("/begun.json");
+    let disk = case.killed_at(case.steps.iter().position(is_journal).unwrap() + 1);
     disk.restart_process();
     assert_eq!(restore(&disk, &case.command).0, 0);
     let unfinished = |path: &String| path.ends_with("/begun.json");

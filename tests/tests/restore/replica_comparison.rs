@@ -78,3 +78,12 @@ fn a_script_without_reports_works_on_the_whole_only_survivor() {
             .assert_output(3, "Set REPORTS");
     }
 }
+
+/// Retention has emptied the topic `e`, so its replicas have no epoch in their batches.
+#[test]
+fn a_lagging_replica_of_an_emptied_topic_is_no_loss() {
+    let cluster = Cluster::unpack("behind-4.3.1");
+    cluster.shell("collect 0 1 2");
+    let answer = cluster.restore_json("plan kit");
+    assert_eq!(answer["exitCode"], 0, "{answer:#}");
+}

@@ -3,6 +3,8 @@
 //! The expected values are those of `docs/reference/restore.md`, for the settings that
 //! `tests/data/cold-clusters` has recorded.
 
+use krabka_format_tests::golden::node_state;
+use krabka_format_tests::storage::KafkaHome;
 use serde_json::{Value, json};
 
 use crate::{Cluster, POWER_CUT};
@@ -98,18 +100,20 @@ fn verify_says_what_to_do_before_the_start() {
         assert!(!next.contains("absent"), "{next}");
         let asks_for_new_ids = cluster
             .shell("cat kit/forecast.txt")
-            .contains("transactional.id");
+            .contains("transaction state may be incomplete");
         assert_eq!(asks_for_new_ids, archive.starts_with("txn"));
     }
 }
 
-/// Only a partial copy of `onlypartial` is left, on a broker that the stale metadata does not list.
+/// Each of these partitions has left the stale node 3, or has only a partial copy on node 4.
 #[test]
-fn a_replica_that_was_still_being_moved_is_no_sure_leader() {
+fn a_replica_that_was_being_moved_is_no_sure_leader() {
     let cluster = Cluster::unpack("moves-4.3.1");
     cluster.shell("collect 3 4");
     let losses = cluster.restore_json("plan kit")["forecast"]["losses"].to_string();
-    assert!(losses.contains("onlypartial"), "{losses}");
+    for topic in ["movedaway", "moving3to4", "onlypartial", "partialbeside"] {
+        assert!(losses.contains(topic), "{topic}: {losses}");
+    }
 }
 
 /// Node 0 has created the topic `e` in a part of its log that the source, node 1, does not continue.
@@ -124,4 +128,55 @@ fn a_topic_that_the_source_has_never_seen_is_not_taken_for_deleted() {
     let forecast = &cluster.restore_json("plan kit")["forecast"];
     assert_eq!(forecast["source"], 1);
     assert_eq!(forecast["keptTopics"][0]["topic"], "e");
+}
+
+/// Returns a stopped node whose metadata log ends with one more record, which has this value.
+fn sole_voter_with_record(value: &[u8]) -> Cluster {
+    const END_OFFSET: i64 = 36;
+    const LEADER_EPOCH: i32 = 1;
+    let cluster = Cluster(KafkaHome::without_jars());
+    node_state("clean", cluster.0.path());
+    // Lengths are zigzag varints, which have one byte below 64.
+    let length = |bytes: &[u8]| [u8::try_from(bytes.len() * 2).unwrap()];
+    // Attributes, two deltas, a null key, the value, and no headers.
+    let record = [&[0, 0, 0, 1], &length(value)[..], value, &[0]].concat();
+    // Attributes, the last offset delta, two timestamps, no producer, and one record.
+    let checked = [
+        &[0; 22],
+        &[0xff; 14][..],
+        &[0, 0, 0, 1],
+        &length(&record),
+        &record,
+    ]
+    .concat();
+    let size = u32::try_from(checked.len() + 9).unwrap();
+    let batch = [
+        &END_OFFSET.to_be_bytes()[..],
+        &size.to_be_bytes(),
+        &LEADER_EPOCH.to_be_bytes(),
+        &[2],
+        &crc32c::crc32c(&checked).to_be_bytes(),
+        &checked,
+    ]
+    .concat();
+    cluster.0.write("batch", batch);
+    cluster.shell("cat batch >>$(ls d1/__cluster_metadata-0/*30.log); restore collect kit d1 d2");
+    cluster
+}
+
+#[test]
+fn the_facts_list_a_throttle_of_all_brokers() {
+    // A ConfigRecord for the resource type BROKER, with an empty name.
+    let record = b"\x01\x04\x00\x04\x01\x22leader.replication.throttled.rate\x027\x00";
+    sole_voter_with_record(record).shell(
+        "restore plan kit
+        grep -x 'throttle brokers default leader.replication.throttled.rate 7' kit/finish.facts",
+    );
+}
+
+#[test]
+fn a_source_that_ends_in_an_open_metadata_transaction_is_refused() {
+    let begin_transaction_record = b"\x01\x17\x00\x00";
+    let cluster = sole_voter_with_record(begin_transaction_record);
+    cluster.assert_refused("plan kit", "no-plan", "transaction");
 }

@@ -5,9 +5,13 @@ use std::cell::Cell;
 
 use krabka_format_cli::prepare;
 use krabka_format_core::Code;
+use krabka_format_core::filesystem::Operation;
 use krabka_format_core::records::crc32c;
 use krabka_format_disks::restore::legacy;
+use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::{SimulatedPlatform, invocation};
+use serde_json::Value;
+use sha2::{Digest as _, Sha256};
 
 use super::runs::{TWO_DIRECTORIES, log_of};
 
@@ -91,4 +95,45 @@ fn replays_the_new_segment_on_the_topics_of_the_source() {
         fix_checksums(bytes);
     });
     assert!(text.contains("d3d3d3d3d3d3d3d3d3d3dw"), "{text}");
+}
+
+/// A script compares the digests of several nodes, to see that all have the same log.
+#[test]
+fn reports_the_digest_of_each_file_and_the_changed_partitions() {
+    let disk = (TWO_DIRECTORIES.build)();
+    let mut platform = SimulatedPlatform::new(&disk);
+    assert_eq!(
+        platform.run(&[&TWO_DIRECTORIES.arguments()[..], &["--json"]].concat()),
+        0
+    );
+    let report: Value = serde_json::from_str(&platform.stdout[0]).unwrap();
+    let files = report["directories"][0]["files"].as_array().unwrap();
+    assert!(files.len() > 2, "{report:#}");
+    for file in files {
+        let bytes = disk.bytes(&format!("/d1/{}", file["name"].as_str().unwrap()));
+        let digest = Sha256::digest(bytes.unwrap());
+        let digits: Vec<String> = digest.iter().map(|byte| format!("{byte:02x}")).collect();
+        assert_eq!(file["sha256"], digits.concat(), "{file}");
+    }
+    // Two of the three brokers are lost, so they must leave the ISRs.
+    assert_ne!(report["restored"]["changedPartitions"], 0);
+}
+
+/// Without locks, a run stops before it changes a directory that another run has published.
+#[test]
+fn copies_no_further_file_into_a_directory_that_was_published_meanwhile() {
+    fn publish_at_the_first_copy(disk: &SimulatedFilesystem) {
+        if disk.contents().contains_key("/d1/__cluster_metadata-0") {
+            drop(disk.clone().file("/d1/meta.properties", "version=1"));
+        } else {
+            disk.before_next(Operation::Open, publish_at_the_first_copy);
+        }
+    }
+    let disk = (TWO_DIRECTORIES.build)().without_directory_locks();
+    disk.before_next(Operation::Open, publish_at_the_first_copy);
+    assert_ne!(
+        SimulatedPlatform::new(&disk).run(&TWO_DIRECTORIES.arguments()),
+        0
+    );
+    assert_eq!(log_of(&disk).len(), 1);
 }
