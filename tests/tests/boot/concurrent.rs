@@ -161,3 +161,32 @@ fn needs_no_lock_if_nothing_is_written() {
     other.lock().unwrap();
     assert_eq!(broker::boot(&disk).unwrap().0.unusable, []);
 }
+
+/// A journal that lets another boot add a directory id, right after this boot has staged its file.
+struct OvertakingJournal(SimulatedFilesystem);
+
+impl Journal for OvertakingJournal {
+    fn begins(&mut self, _progress: &Progress) {}
+
+    fn fails_after(&self, _name: &str) -> bool {
+        let mut with_id = legacy_properties();
+        with_id.extend(format!("directory.id={NEW_ID_1}\n").bytes());
+        drop(self.0.clone().file("/m/meta.properties", with_id));
+        false
+    }
+}
+
+#[test]
+fn never_replaces_a_directory_id_that_appears_before_the_rename() {
+    let disk = formatted_disk()
+        .file("/m/meta.properties", legacy_properties())
+        .without_directory_locks();
+    let findings = broker::observe(&disk);
+    let entropy = &mut CountingEntropy(7);
+    let boot = boot::check(&broker::settings(), &findings, entropy, NOW_MS).unwrap();
+    let error = boot::apply(&boot, &findings, &mut OvertakingJournal(disk)).unwrap_err();
+    assert!(
+        cause(&error).contains("changed by another process"),
+        "{error}"
+    );
+}

@@ -116,8 +116,11 @@ fn writes_only_meta_properties_beside_a_used_metadata_log() {
     const LOG: &str = "d1/__cluster_metadata-0";
     let home = node(&[DYNAMIC]);
     home.write(&format!("{LOG}/00000000000000000000.log"), "");
-    let output = home.bash(&format!("{FORMAT} -s --json"));
-    assert_eq!(output.assert_output(0, "").json()["seeded"]["records"], 0);
+    let user = "SCRAM-SHA-256=[name=a,password=b]";
+    let output = home.bash(&format!("{FORMAT} -s --json -S '{user}'"));
+    let report = output.assert_output(0, "").json();
+    assert_eq!(report["seeded"]["credentials"], serde_json::json!([]));
+    assert_eq!(report["directories"][0]["before"], "empty");
     let files = home.bash("find d1 -type f | sort").stdout;
     assert_eq!(
         files,

@@ -98,6 +98,20 @@ fn names_the_release_that_works_for_a_later_kafka() {
     }
 }
 
+/// 4.5-IV0 is an unstable version of Kafka 4.4.0, and unknown to Kafka 4.1.1.
+#[test]
+fn warns_only_if_the_installed_jars_lack_an_unstable_version() {
+    let unstable = "echo unstable.feature.versions.enable=true >>server.properties";
+    for (installed, should_warn) in [("4.4.0", false), ("4.1.1", true)] {
+        let format = format!("{FORMAT} --kafka-version 4.4.0 -r 4.5-IV0 2>stderr");
+        let home = node(&[STATIC]);
+        home.bash(&format!("{JAR} jar libs {installed}; {unstable}; {format}"))
+            .assert_output(0, "4.5-IV0");
+        let stderr = std::fs::read_to_string(home.path().join("stderr")).unwrap();
+        assert_eq!(stderr.contains("installed jars"), should_warn, "{stderr}");
+    }
+}
+
 /// Kafka 4.4.0 stops on 4.5-IV0, unless its configuration allows unstable versions.
 #[test]
 fn doctor_never_passes_an_unknown_version() {
