@@ -212,6 +212,7 @@ impl Directory for Handle {
     }
 
     fn create_directory(&self, name: &str) -> Result<(), Fault> {
+        self.run_interference(Operation::Create);
         self.state.borrow_mut().create_directory(self.inode, name)
     }
 

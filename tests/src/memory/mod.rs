@@ -94,8 +94,9 @@ impl SimulatedFilesystem {
         self.inject(step, Injection::Skip);
     }
 
-    /// Runs `interfere` right before the next call with this `operation`. Only calls that read or
-    /// lock a directory count, and the moves of a repair. `interfere` acts as another process.
+    /// Runs `interfere` right before the next call with this `operation`. Only calls that read, lock
+    /// or create a directory count, and the moves of a repair. `interfere` acts as another
+    /// process.
     pub fn before_next(&self, operation: Operation, interfere: fn(&Self)) {
         self.state.borrow_mut().interference = Some((operation, interfere));
     }

@@ -338,7 +338,6 @@ fn syncs_the_entry_of_an_empty_log_directory() {
     assert!(case.steps.iter().any(|step| step == "sync_parent /d2"));
 }
 
-/// The repair changes the last segment, whose name and size would otherwise show a start.
 #[test]
 fn resumes_a_repair_that_replaces_a_segment() {
     for case in [SHORT_SEGMENT, SHORT_METADATA_SEGMENT]

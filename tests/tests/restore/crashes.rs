@@ -172,6 +172,18 @@ fn resumes_an_apply_only_on_the_same_directories() {
     }
 }
 
+/// Several nodes may collect into one new kit at the same time.
+#[test]
+fn collects_into_a_kit_that_another_run_has_just_created() {
+    let disk = disk_with(&STAGES[0]);
+    disk.before_next(Operation::Create, |disk| {
+        assert!(!disk.contents().contains_key("/kit"));
+        drop(disk.clone().directory("/kit"));
+    });
+    assert_eq!(restore(&disk, STEPS[0]).0, 0);
+    assert!(visible(&disk.contents(), "/kit") == visible(&STAGES[1], "/kit"));
+}
+
 #[test]
 fn refuses_a_running_node() {
     for at in [0, 3] {

@@ -82,6 +82,19 @@ fn a_topic_that_only_the_disks_have_deletes_no_record() {
     cluster.shell("grep -q '^topic newer ' kit/finish.facts");
 }
 
+/// The source has an earlier topic `u-true`, which allowed unclean elections.
+#[test]
+fn a_topic_that_was_created_again_inherits_no_setting() {
+    let cluster = Cluster::unpack("five-4.3.1");
+    let facts = cluster.shell(
+        r"printf 'version: 0\ntopic_id: Q%020dA' 1 >n4/u-true-0/partition.metadata
+        collect 3 4 >/dev/null; restore plan kit >/dev/null; cat kit/finish.facts",
+    );
+    assert!(facts.contains("topic u-true Q"), "{facts}");
+    assert!(facts.contains("unclean topics u-mine "), "{facts}");
+    assert!(!facts.contains("unclean topics u-true "), "{facts}");
+}
+
 #[test]
 fn verify_says_what_to_do_before_the_start() {
     let addresses = "--new-addresses 1@a:9093,2@b:9093,3@c:9093";

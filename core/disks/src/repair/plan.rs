@@ -203,6 +203,7 @@ mod tests {
     use crate::doctor::Question;
     use crate::remedy::{EntryPath, FindingId, Offer, Work};
     use crate::repair::progress::Progress;
+    use krabka_format_formatter::diagnostics::Transfer;
     use krabka_format_formatter::layout::ASIDE;
 
     #[derive(Debug, PartialEq, Eq)]
@@ -292,6 +293,43 @@ mod tests {
             Ok(Decision::Apply(_)) => Verdict::Resume,
             Ok(Decision::AlreadyDone(_)) => Verdict::AlreadyDone,
             Err(error) => Verdict::Refuse(error),
+        }
+    }
+
+    /// The repair replaces the last segment, of 100 bytes, with a copy of 300 bytes.
+    #[test]
+    fn a_replaced_metadata_segment_is_no_sign_of_a_start() {
+        let segment = |offset: u64, size| LastSegment {
+            name: alloc::format!("{offset:020}.log"),
+            size,
+        };
+        let on_first_disk = |entry| EntryPath { disk: 0, entry };
+        let entry = alloc::format!("{METADATA_PARTITION}/{}", segment(30, 0).name);
+        let change = Change {
+            entry_path: on_first_disk(entry),
+            edit: Edit::Return {
+                from: on_first_disk("copy".into()),
+                size: 300,
+                by: Transfer::Copy,
+                except: Vec::new(),
+            },
+        };
+        let record = Record {
+            version: VERSION,
+            last_segment: Some(segment(30, 100)),
+            work: Work {
+                groups: [[change].into()].into(),
+                ..Work::default()
+            },
+        };
+        for (state, current, has_run) in [
+            ("untouched", segment(30, 100), false),
+            ("moved aside", segment(16, 900), false),
+            ("replaced", segment(30, 300), false),
+            ("extended", segment(30, 400), true),
+            ("rolled", segment(40, 300), true),
+        ] {
+            assert_eq!(has_node_run(&record, Some(&current)), has_run, "{state}");
         }
     }
 

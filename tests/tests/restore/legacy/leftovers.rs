@@ -48,6 +48,23 @@ fn keeps_a_log_that_has_lost_its_meta_properties() {
     assert_eq!(restore(&marked()), 0);
 }
 
+/// Without its marker, an old segment that a power cut brings back would look like a user's log.
+#[test]
+fn syncs_the_emptied_log_before_it_removes_the_marker() {
+    let disk = (ONE_DIRECTORY.build)()
+        .file(SEGMENT, "a torn copy")
+        .file(STAGED_PROPERTIES, COMMENT);
+    assert_eq!(restore(&disk), 0);
+    let steps = disk.steps();
+    let removal_of = |path| {
+        let removal = format!("remove_file {path}");
+        steps.iter().position(|step| *step == removal).unwrap()
+    };
+    let between = &steps[removal_of(SEGMENT)..removal_of(STAGED_PROPERTIES)];
+    let sync = "sync /d1/__cluster_metadata-0".to_owned();
+    assert!(between.contains(&sync), "{steps:#?}");
+}
+
 #[test]
 fn finishes_after_a_marker_that_is_torn_anywhere() {
     let undisturbed = (ONE_DIRECTORY.build)();
