@@ -243,4 +243,28 @@ mod tests {
             }
         }
     }
+
+    /// `PartitionRecord.json` has these fields from version 2, which needs level 23 (4.0-IV1).
+    #[test]
+    fn refuses_eligible_leaders_before_their_metadata_version() {
+        let state = PartitionState {
+            topic_id: Uuid::from_bytes([7; 16]),
+            index: 0,
+            replicas: &[1],
+            isr: &[],
+            removing: &[],
+            adding: &[],
+            leader: -1,
+            leader_epoch: 0,
+            partition_epoch: 0,
+            directories: &[Uuid::from_bytes([1; 16])],
+            eligible: &[1],
+            last_known: &[],
+        };
+        assert!(matches!(
+            state.encode(22, Vec::new()),
+            Err(EncodeError::FieldNotInVersion { version: 1, .. })
+        ));
+        assert!(state.encode(23, Vec::new()).is_ok());
+    }
 }
