@@ -280,12 +280,8 @@ fn forbid_unclean_elections(
 ) -> Result<Vec<UncleanElection>, EncodeError> {
     let mut turned_off = Vec::new();
     let mut turn_off = |resource, owner: &str, was_stored| {
-        let entity_type = match resource {
-            Resource::Topic => "topics",
-            Resource::Broker => "brokers",
-        };
         turned_off.push(UncleanElection::new(
-            entity_type.into(),
+            unclean::entity_type(resource).into(),
             owner.into(),
             was_stored,
         ));
@@ -296,15 +292,9 @@ fn forbid_unclean_elections(
     if !defaults.is_some_and(|settings| settings.contains_key(UNCLEAN)) {
         turn_off(Resource::Broker, "", false)?;
     }
-    for ((kind, owner), settings) in all {
-        let is_on = |value: &String| value.trim().eq_ignore_ascii_case("true");
-        match kind {
-            _ if !settings.get(UNCLEAN).is_some_and(is_on) => {}
-            // The settings of a topic that was replaced are gone.
-            ConfigResourceType::Topic if outlook.has_created(owner) => {}
-            ConfigResourceType::Topic => turn_off(Resource::Topic, owner, true)?,
-            ConfigResourceType::Broker => turn_off(Resource::Broker, owner, true)?,
-            _ => {}
+    for stored in unclean::stored_settings(metadata, outlook) {
+        if stored.value.trim().eq_ignore_ascii_case("true") {
+            turn_off(stored.resource, stored.owner, true)?;
         }
     }
     Ok(turned_off)

@@ -67,26 +67,60 @@ pub(super) fn suspend(
             default.is_some(),
         ));
     }
-    for ((kind, owner), settings) in &metadata.configurations {
-        let (resource, entity_type) = match kind {
-            // The settings of a topic that was replaced are gone.
-            ConfigResourceType::Topic if !outlook.has_created(owner) => (Resource::Topic, "topics"),
-            ConfigResourceType::Broker if !owner.is_empty() => (Resource::Broker, "brokers"),
-            _ => continue,
-        };
-        if settings
-            .get(UNCLEAN)
-            .is_some_and(|value| was_enabled(value))
-        {
-            writer.add(changes::remove_setting(resource, owner, UNCLEAN))?;
+    for stored in stored_settings(metadata, outlook) {
+        let is_default = stored.owner.is_empty();
+        if !is_default && was_enabled(stored.value) {
+            writer.add(changes::remove_setting(
+                stored.resource,
+                stored.owner,
+                UNCLEAN,
+            ))?;
             enabled.push(UncleanElection::new(
-                entity_type.into(),
-                owner.clone(),
+                entity_type(stored.resource).into(),
+                stored.owner.into(),
                 true,
             ));
         }
     }
     Ok(enabled)
+}
+
+/// A value of [`UNCLEAN`] in the metadata.
+pub(super) struct StoredSetting<'a> {
+    pub(super) resource: Resource,
+    /// A topic's name or a broker's id. Empty for the default of all brokers.
+    pub(super) owner: &'a str,
+    pub(super) value: &'a str,
+}
+
+/// Returns the values of [`UNCLEAN`] that still apply after the restore.
+pub(super) fn stored_settings<'a>(
+    metadata: &'a Metadata,
+    outlook: &'a RestoreForecast,
+) -> impl Iterator<Item = StoredSetting<'a>> {
+    let configurations = metadata.configurations.iter();
+    configurations.filter_map(|((kind, owner), settings)| {
+        let value = settings.get(UNCLEAN)?;
+        let resource = match kind {
+            // The settings of a topic that was replaced are gone.
+            ConfigResourceType::Topic if !outlook.has_created(owner) => Resource::Topic,
+            ConfigResourceType::Broker => Resource::Broker,
+            _ => return None,
+        };
+        Some(StoredSetting {
+            resource,
+            owner,
+            value,
+        })
+    })
+}
+
+/// Returns the `--entity-type` of `kafka-configs`.
+pub(super) const fn entity_type(resource: Resource) -> &'static str {
+    match resource {
+        Resource::Topic => "topics",
+        Resource::Broker => "brokers",
+    }
 }
 
 fn was_enabled(value: &str) -> bool {
