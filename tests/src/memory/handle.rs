@@ -306,10 +306,12 @@ impl Directory for Handle {
     }
 
     fn room(&self) -> Result<Option<Room>, Fault> {
-        self.read_state(Operation::Create, |state| {
-            state.check_writable(self.inode)?;
-            Ok(Some(state.live.get(self.inode).room))
-        })
+        // This creates nothing, so it must not run the interference that waits for a creation.
+        let state = self.state.borrow();
+        state.check_not_crashed(Operation::Create)?;
+        let writable = state.check_writable(self.inode);
+        writable.map_err(|kind| Fault::new(Operation::Create, kind))?;
+        Ok(Some(state.live.get(self.inode).room))
     }
 
     fn repairable(&self) -> Option<&dyn Repairable> {

@@ -181,6 +181,7 @@ fn collects_into_a_kit_that_another_run_has_just_created() {
         drop(disk.clone().directory("/kit"));
     });
     assert_eq!(restore(&disk, STEPS[0]).0, 0);
+    assert!(disk.steps().contains(&"create_directory /kit".to_owned()));
     assert!(visible(&disk.contents(), "/kit") == visible(&STAGES[1], "/kit"));
 }
 
