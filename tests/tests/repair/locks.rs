@@ -12,6 +12,8 @@ use krabka_format_tests::tools::skip_without;
 
 /// Another name of `d2/.lock`, which the search for records opens.
 const HARD_LINK: &str = "d2/link";
+/// An empty segment that `restore apply` opens. A tool that links equal files makes it `n0/.lock` too.
+const LINKED_SEGMENT: &str = "n0/e-0/00000000000000000000.log";
 
 /// Runs a command, and asserts that it holds each of `locks` while it renames anything in a log
 /// directory. A lock is the path of a log directory, or of its `.lock`.
@@ -34,6 +36,8 @@ fn assert_holds(home: &KafkaHome, command: &str, locks: &[&str]) {
             held.remove(path);
         } else if call.contains(" close(") && path == HARD_LINK {
             held.remove("d2/.lock");
+        } else if call.contains(" close(") && path == LINKED_SEGMENT {
+            held.remove("n0/.lock");
         } else if call.contains(" renameat2(") && !path.starts_with("kit") {
             assert_eq!(held, locks.iter().copied().collect(), "{command}: {call}");
             renames += 1;
@@ -71,6 +75,8 @@ fn a_restore_locks_a_survivor_and_a_new_directory() {
     }
     let home = KafkaHome::without_jars();
     unpack("cold-clusters/volume-lost1-torn2-4.3.1.tar.gz", home.path());
+    home.bash(&format!("ln -f {LINKED_SEGMENT} n0/.lock"))
+        .assert_output(0, "");
     let plan = "rm n2/.lock; for n in 0 2; do krabka-format restore collect kit n$n; done
         krabka-format restore plan kit";
     home.bash(plan).assert_output(0, "");

@@ -1,6 +1,7 @@
 //! Tests that a `restore` step that is skipped, repeated, out of order or run on the wrong node is
 //! refused or harmless.
 
+use krabka_format_tests::golden;
 use serde_json::json;
 
 use crate::{Cluster, ONE_LOST, POWER_CUT};
@@ -344,6 +345,19 @@ fn a_broker_cannot_become_a_voter() {
     cluster.shell("collect 4 6");
     let command = "plan kit --lost-brokers 5 --new-addresses 1@a:9093,2@b:9093,4@c:9093";
     cluster.assert_refused(command, "no-plan", "broker");
+}
+
+/// Before `metadata.version` 3.7, controllers do not register, so a snapshot names no voter.
+#[test]
+fn a_plan_needs_a_voter() {
+    let cluster = Cluster::unpack("dedicated-4.4.0");
+    let snapshot = golden::path("metadata-logs/3.5.2/00000000000000000021-0000000001.checkpoint");
+    cluster.shell(&format!(
+        "mkdir -p n1/__cluster_metadata-0; cp {} n1/__cluster_metadata-0
+        sed 's/^node.id=.*/node.id=1/' n4/meta.properties >n1/meta.properties; collect 1",
+        snapshot.display()
+    ));
+    cluster.assert_refused("plan kit", "no-plan", "--new-addresses");
 }
 
 #[test]

@@ -3,7 +3,7 @@
 //! The expected values are those of `docs/reference/restore.md`, for the settings that
 //! `tests/data/cold-clusters` has recorded.
 
-use krabka_format_tests::golden::node_state;
+use krabka_format_tests::golden::{self, node_state};
 use krabka_format_tests::storage::KafkaHome;
 use serde_json::{Value, json};
 
@@ -192,4 +192,33 @@ fn a_source_that_ends_in_an_open_metadata_transaction_is_refused() {
     let begin_transaction_record = b"\x01\x17\x00\x00";
     let cluster = sole_voter_with_record(begin_transaction_record);
     cluster.assert_refused("plan kit", "no-plan", "transaction");
+}
+
+/// Kafka reads a `VotersRecord` only at `kraft.version` 1 (KIP-853). A broker's snapshot can lack that
+/// version, while its `quorum-state` shows that the quorum is dynamic.
+#[test]
+fn the_new_voters_come_with_their_kraft_version() {
+    let cluster = Cluster::unpack("dedicated-4.4.0");
+    let snapshot = golden::path("metadata-logs/3.7.2/00000000000000000020-0000000001.checkpoint");
+    let dynamic_state = json!({
+        "leaderId": 1,
+        "leaderEpoch": 1,
+        "votedId": -1,
+        "votedDirectoryId": "AAAAAAAAAAAAAAAAAAAAAA",
+        "data_version": 1,
+    });
+    let records = cluster.shell(&format!(
+        "mkdir -p n1/__cluster_metadata-0; cp {} n1/__cluster_metadata-0
+        echo '{dynamic_state}' >n1/__cluster_metadata-0/quorum-state
+        sed 's/^node.id=.*/node.id=1/; s/^directory.id=.*/directory.id=cwQeRAugEvooua_UF5_izA/' \
+            n4/meta.properties >n1/meta.properties
+        collect 1 >/dev/null
+        restore plan kit --new-addresses 1@a:9093 --controller-listener-name CONTROLLER >/dev/null
+        apply 1 >/dev/null
+        krabka-format dump n1",
+        snapshot.display()
+    ));
+    let version = records.find(r#""kRaftVersion":1"#).expect(&records);
+    let voters = records.find("KRaftVoters").expect(&records);
+    assert!(version < voters, "{records}");
 }

@@ -46,7 +46,7 @@ pub(super) fn partial_name(folder: &Folder) -> Result<String, FsError> {
     }
 }
 
-/// Creates a file with the mode that the node's own files have, whatever the umask is.
+/// Creates a file that everybody may read, like the node's own files, however strict the umask is.
 pub(super) fn file(
     folder: &Folder,
     name: &str,

@@ -169,3 +169,35 @@ impl Directory for FilteredDirectory {
         Ok(None)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use krabka_format_formatter::memory::MemoryFilesystem;
+
+    use super::*;
+
+    #[test]
+    fn an_unlisted_entry_cannot_be_opened_by_its_name() {
+        let kit = MemoryFilesystem::new();
+        kit.add_directory("/node/folder").unwrap();
+        kit.add_file("/node/listed", "a", 0o600).unwrap();
+        kit.add_file("/node/unlisted", "b", 0o600).unwrap();
+        let listed = LogFile {
+            name: "listed".into(),
+            size: 1,
+            sha256: String::new(),
+        };
+        let mut view = ListedFiles::new(&kit);
+        view.add("/node", &[listed]);
+        let node = view.open("/node").unwrap().directory;
+
+        assert_eq!(node.read("listed", 9).unwrap(), b"a");
+        let faults = [
+            node.read("unlisted", 9).err(),
+            node.open_file("unlisted").err(),
+            node.open_directory("folder").err(),
+        ];
+        let kinds = faults.map(|fault| fault.map(|fault| fault.kind));
+        assert_eq!(kinds, [const { Some(ErrorKind::NotFound) }; 3]);
+    }
+}

@@ -394,6 +394,29 @@ fn changes_nothing_in_a_directory_that_was_published_meanwhile() {
     }
 }
 
+/// A controller may have nested log directories. The outer one is first seen as a mere ancestor.
+#[test]
+fn changes_nothing_in_an_outer_directory_that_was_published_meanwhile() {
+    let config = "process.roles=controller\nnode.id=1\ncontroller.listener.names=C\n\
+                  listeners=C://h:9093\ncontroller.quorum.voters=1@h:9093\nlog.dirs=/d1/inner,/d1\n";
+    let disk = with_directories(&["/d1"]).without_directory_locks();
+    disk.before_next(Operation::Create, |disk| {
+        drop(disk.clone().file("/d1/meta.properties", marker(7)));
+    });
+    let mut platform = SimulatedPlatform::new(&disk).input("server.properties", config);
+    let code = platform.run_storage(&[
+        "format",
+        "--config=server.properties",
+        "--cluster-id=AQIDBAUGBwgJCgsMDQ4PEA",
+    ]);
+    assert_eq!(code, 1, "{:?}", platform.stderr);
+    let steps = disk.steps();
+    let has_begun = steps.contains(&"create_directory /d1/inner".to_owned());
+    assert!(has_begun, "{:?} {steps:#?}", platform.stderr);
+    let is_change_in_outer = |step: &String| step.contains(" /d1/") && !step.contains(" /d1/inner");
+    assert!(!steps.iter().any(is_change_in_outer), "{steps:#?}");
+}
+
 /// A directory that cannot be read for a reason of the process is not a failed disk to leave out.
 #[test]
 fn fails_if_the_process_cannot_read_a_directory() {

@@ -153,16 +153,19 @@ fn writes_nothing_above_the_log_directories(context: &Context) {
 }
 
 fn sets_owner_and_mode_despite_a_strict_umask(context: &Context) {
-    for (state, file) in [
+    for (state, file, directory_mode) in [
         (
             "partition-metadata-missing",
             "d2/users-0/partition.metadata",
+            "755",
         ),
-        ("meta-missing-d2", "d2/meta.properties"),
-        ("data-disk-replaced", "d2/meta.properties"),
+        ("meta-missing-d2", "d2/meta.properties", "755"),
+        ("meta-missing-d2", "d2/meta.properties", "700"),
+        ("data-disk-replaced", "d2/meta.properties", "755"),
     ] {
         let context = &Context::new(context.form());
         let command = command_for(context, state);
+        shell(&format!("chmod {directory_mode} d2"), context.dir());
         // Any other user than root can create only files of its own.
         let script = "[ $(id -u) != 0 ] || chown -R 1234:5678 d1 d2";
         shell(script, context.dir());
