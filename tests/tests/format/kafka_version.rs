@@ -108,7 +108,7 @@ fn kafka_version_says_why_it_refuses(context: &Context) {
         ("4.3.1 --restore-from @/e", 2, "cannot be used with"),
         ("latest", 2, "such as 4.3.1"),
         ("2.8.2", 2, "from 3.3 on"),
-        ("5.0.0", 2, "--release-version 4.4"),
+        ("5.0.0", 5, "--release-version 4.4"),
         ("5.0.0 -g", 5, "[unknown-release]"),
         ("3.8.1 -N", 2, "no dynamic quorum"),
         ("3.8.1 -f group.version=1", 5, "Kafka 3.8 (--kafka-version)"),

@@ -37,8 +37,8 @@ const COMMANDS: &str = "\
 0|[newer-format]|krabka-format $NEW -N
 0|[newer-format]|krabka-format $NEW -I 2@c2:9093:hV1n8sJ2R0eK4pL6tC9zXg
 0|[newer-format]|krabka-format $NEW $FOUNDER --found-until 2020-01-01T00:00:00Z
-2|--release-version NEWEST|krabka-format $NEW $FOUNDER
-2|--release-version NEWEST|krabka-format $NEW
+5|--release-version NEWEST|krabka-format $NEW $FOUNDER
+5|--release-version NEWEST|krabka-format $NEW
 5|--release-version NEWEST|krabka-format $NEW $FOUNDER -g
 5|--release-version NEWEST|krabka-format $NEW $FOUNDER --found-until 2999-01-01T00:00:00Z
 0|Formatted 1|krabka-format $NEW $FOUNDER $R
