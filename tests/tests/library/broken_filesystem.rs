@@ -1,5 +1,7 @@
 //! A file system with one chosen defect, which the conformance check must find.
 
+use std::cell::Cell;
+
 use krabka_format::filesystem::{
     Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Filesystem, Holder, Identity, Lock,
     Opened, Operation, ReadFile, Readers, Room,
@@ -10,6 +12,7 @@ use krabka_format::memory::MemoryFilesystem;
 pub(crate) enum Defect {
     OpenCreatesTheDirectory,
     ListIgnoresTheLimit,
+    ListResumesAfterItsLimit,
     ReadTruncates,
     CreateOverwrites,
     CreateWritesOneBlock,
@@ -43,10 +46,16 @@ impl Filesystem for BrokenFilesystem {
 struct BrokenDirectory {
     inner: Box<dyn Directory>,
     defect: Defect,
+    /// The number of entries that an unfinished listing has returned.
+    position: Cell<usize>,
 }
 
 fn wrap(inner: Box<dyn Directory>, defect: Defect) -> Box<dyn Directory> {
-    Box::new(BrokenDirectory { inner, defect })
+    Box::new(BrokenDirectory {
+        inner,
+        defect,
+        position: Cell::new(0),
+    })
 }
 
 impl Directory for BrokenDirectory {
@@ -61,6 +70,15 @@ impl Directory for BrokenDirectory {
     fn list(&self, max_entries: usize) -> Result<Vec<Entry>, Fault> {
         match self.defect {
             Defect::ListIgnoresTheLimit => self.inner.list(usize::MAX),
+            Defect::ListResumesAfterItsLimit => {
+                let position = self.position.take();
+                let rest = self.inner.list(usize::MAX)?.into_iter().skip(position);
+                let entries: Vec<Entry> = rest.take(max_entries).collect();
+                if entries.len() == max_entries {
+                    self.position.set(position + max_entries);
+                }
+                Ok(entries)
+            }
             _ => self.inner.list(max_entries),
         }
     }

@@ -70,9 +70,10 @@ fn the_crash_simulator_passes_every_rule_for_one_process() {
 
 #[test]
 fn names_the_method_of_each_defect_and_no_other() {
-    let table: [(Defect, &[&str]); 11] = [
+    let table: [(Defect, &[&str]); 12] = [
         (Defect::OpenCreatesTheDirectory, &["Filesystem::open"]),
         (Defect::ListIgnoresTheLimit, &["Directory::list"]),
+        (Defect::ListResumesAfterItsLimit, &["Directory::list"]),
         (Defect::ReadTruncates, &["Directory::read"]),
         (Defect::CreateOverwrites, &["Directory::create_file"]),
         // The default `copy_file` calls `create_file`.

@@ -59,3 +59,23 @@ pub(super) fn read(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
         [setting],
     )))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::super::encode;
+    use super::*;
+
+    /// Kafka's `Topic.MAX_NAME_LENGTH` is 249.
+    #[test]
+    fn refuses_a_topic_name_that_kafka_refuses() {
+        let encode_with_name_length = |length| {
+            let config = TopicConfig::new("t".repeat(length), [("retention.ms", "1")]);
+            encode(&MetadataRecord::TopicConfig(config), 0)
+        };
+        assert!(encode_with_name_length(249).is_ok());
+        assert_eq!(
+            encode_with_name_length(250),
+            Err(EncodeError::FieldTooLong("resourceName"))
+        );
+    }
+}
