@@ -226,6 +226,7 @@ fn the_new_voters_come_with_their_kraft_version() {
         "votedDirectoryId": "AAAAAAAAAAAAAAAAAAAAAA",
         "data_version": 1,
     });
+    // `apply` requires the directory id with which the snapshot registers node 1.
     let records = cluster.shell(&format!(
         "mkdir -p n1/__cluster_metadata-0; cp {} n1/__cluster_metadata-0
         echo '{dynamic_state}' >n1/__cluster_metadata-0/quorum-state
