@@ -7,8 +7,11 @@ use krabka_format_tests::storage::KafkaHome;
 pub(crate) fn install_run_class(release: Release, home: &KafkaHome) {
     let script = format!(
         r#"export STAND_IN_JARS='{jars}/*'
-export STAND_IN_OPTIONS='-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xlog:disable
-    -XX:SharedArchiveFile={jars}/classes.jsa -Djava.io.tmpdir={home}'
+export STAND_IN_OPTIONS='-XX:+UseSerialGC
+-XX:TieredStopAtLevel=1
+-Xlog:disable
+-XX:SharedArchiveFile={jars}/classes.jsa
+-Djava.io.tmpdir={home}'
 exec '{repository}/tests/kafka/kafka-run-class.sh' "$@""#,
         jars = release.jars().display(),
         home = home.path().display(),
