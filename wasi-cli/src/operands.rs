@@ -2,55 +2,137 @@
 
 use std::ffi::OsString;
 
-use clap::ArgMatches;
+use clap::Command;
 use krabka_format_command::form::Form;
-use krabka_format_formatter::filesystem::{Directory, EntryKind, join};
+use krabka_format_formatter::filesystem::{Directory, Entry, EntryKind, join};
 
 /// The maximum number of files that are listed in a folder. `quorum` has a much lower limit.
 const MAX_REPORTS: usize = 1000;
 
-/// Splits each comma-separated operand in `words`, and returns all resulting operands.
-///
-/// Values of `--log-dir` are not returned, so a script that uses that flag always gets a verdict.
-pub(crate) fn split_lists(
-    words: &mut Vec<OsString>,
-    matches: &ArgMatches,
-    form: &dyn Form,
-) -> Vec<String> {
-    let operands = matches.try_get_many::<String>("directories").ok().flatten();
-    let mut paths = Vec::new();
-    for operand in operands.into_iter().flatten() {
-        let listed = split_list(operand, form);
-        replace_last(words, operand, &listed);
-        paths.extend(listed);
-    }
-    paths
+/// A command line in which the path operands are known by their positions.
+#[derive(Clone)]
+pub(crate) struct CommandLine(Vec<Word>);
+
+#[derive(Clone, PartialEq, Eq)]
+enum Word {
+    Operand(String),
+    /// The program, the command, a flag or a flag's value.
+    Other(OsString),
 }
 
-/// Replaces each folder that has nothing but reports by its files.
-pub(crate) fn expand_report_folders(words: &mut Vec<OsString>, paths: &[String], form: &dyn Form) {
-    for path in paths {
-        let entries =
-            open_existing_directory(path, form).and_then(|folder| folder.list(MAX_REPORTS).ok());
-        let mut entries = entries.unwrap_or_default();
-        entries.sort_by(|left, right| left.name.cmp(&right.name));
-        // An interrupted format for krabka may have left only its `bootstrap.json`.
-        let is_report = |name: &str| {
-            let stem = name.strip_suffix(".json");
-            stem.is_some_and(|stem| stem != "bootstrap")
+impl CommandLine {
+    /// Finds the operands. A command line that `command` rejects has none.
+    ///
+    /// Values of `--log-dir` are no operands, so a script that uses that flag always gets a verdict.
+    pub(crate) fn new(arguments: &[OsString], command: &mut Command) -> Self {
+        let operands = parse_operands(arguments, command);
+        let classify = |(position, argument): (usize, &OsString)| {
+            let mut equal_operands = operands
+                .iter()
+                .filter(|operand| argument == operand.as_str());
+            let operand_count = equal_operands.clone().count();
+            let is_unambiguous =
+                || arguments.iter().filter(|other| *other == argument).count() == operand_count;
+            match equal_operands.next() {
+                Some(path) if is_unambiguous() || is_operand(position, arguments, command) => {
+                    Word::Operand(path.clone())
+                }
+                _ => Word::Other(argument.clone()),
+            }
         };
-        let mut all = entries.iter();
-        if !entries.is_empty()
-            && all.all(|entry| entry.kind != EntryKind::Directory && is_report(&entry.name))
-        {
-            let files: Vec<String> = entries.iter().map(|it| join(path, &it.name)).collect();
-            replace_last(words, path, &files);
+        Self(arguments.iter().enumerate().map(classify).collect())
+    }
+
+    pub(crate) fn arguments(&self) -> Vec<OsString> {
+        let argument = |word: &Word| match word {
+            Word::Operand(path) => path.into(),
+            Word::Other(argument) => argument.clone(),
+        };
+        self.0.iter().map(argument).collect()
+    }
+
+    pub(crate) fn operands(&self) -> Vec<String> {
+        let operand = |word: &Word| match word {
+            Word::Operand(path) => Some(path.clone()),
+            Word::Other(_) => None,
+        };
+        self.0.iter().filter_map(operand).collect()
+    }
+
+    /// Replaces each operand for which `replacement` returns other arguments.
+    pub(crate) fn replace_operands(
+        &mut self,
+        mut replacement: impl FnMut(&str) -> Option<Vec<String>>,
+    ) {
+        for word in std::mem::take(&mut self.0) {
+            if let Word::Operand(path) = &word
+                && let Some(paths) = replacement(path)
+            {
+                self.0.extend(paths.into_iter().map(Word::Operand));
+            } else {
+                self.0.push(word);
+            }
         }
     }
+
+    /// Removes each operand that repeats the operand before it.
+    pub(crate) fn dedup_operands(&mut self) {
+        self.0
+            .dedup_by(|word, previous| word == previous && matches!(word, Word::Operand(_)));
+    }
+
+    /// Splits each comma-separated operand.
+    pub(crate) fn split_lists(&mut self, form: &dyn Form) {
+        self.replace_operands(|operand| split_list(operand, form));
+    }
+
+    /// Replaces each folder that has nothing but reports by its files.
+    pub(crate) fn expand_report_folders(&mut self, form: &dyn Form) {
+        self.replace_operands(|path| reports_in(path, form));
+    }
+}
+
+fn parse_operands(arguments: &[OsString], command: &mut Command) -> Vec<String> {
+    let Ok(matches) = command.try_get_matches_from_mut(arguments) else {
+        return Vec::new();
+    };
+    let own_matches = matches.subcommand().map_or(&matches, |(_, own)| own);
+    let operands = own_matches.try_get_many::<String>("directories");
+    operands
+        .ok()
+        .flatten()
+        .into_iter()
+        .flatten()
+        .cloned()
+        .collect()
+}
+
+/// Returns whether the argument at `position` is an operand. clap's indices count the parts of
+/// arguments, so this asks clap how it reads a text there that no real argument can have.
+fn is_operand(position: usize, arguments: &[OsString], command: &mut Command) -> bool {
+    const MARKER: &str = "\0";
+    let mut marked = arguments.to_vec();
+    marked[position] = MARKER.into();
+    parse_operands(&marked, command).contains(&MARKER.into())
+}
+
+/// Returns the files of a folder that has nothing but reports.
+fn reports_in(path: &str, form: &dyn Form) -> Option<Vec<String>> {
+    let mut entries = open_existing_directory(path, form)?
+        .list(MAX_REPORTS)
+        .ok()?;
+    entries.sort_by(|left, right| left.name.cmp(&right.name));
+    // An interrupted format for krabka may have left only its `bootstrap.json`.
+    let is_report = |entry: &Entry| {
+        let stem = entry.name.strip_suffix(".json");
+        entry.kind != EntryKind::Directory && stem.is_some_and(|stem| stem != "bootstrap")
+    };
+    let files = entries.iter().map(|entry| join(path, &entry.name));
+    (!entries.is_empty() && entries.iter().all(is_report)).then(|| files.collect())
 }
 
 /// Splits an operand at commas, unless a file or directory has that exact name.
-fn split_list(operand: &str, form: &dyn Form) -> Vec<String> {
+fn split_list(operand: &str, form: &dyn Form) -> Option<Vec<String>> {
     let entries = operand.split(',').map(str::trim_ascii);
     let entries: Vec<String> = entries
         .filter(|entry| !entry.is_empty())
@@ -59,11 +141,7 @@ fn split_list(operand: &str, form: &dyn Form) -> Vec<String> {
     let exists = || {
         open_existing_directory(operand, form).is_some() || form.open_input_file(operand).is_ok()
     };
-    if operand.contains(',') && !entries.is_empty() && !exists() {
-        entries
-    } else {
-        vec![operand.into()]
-    }
+    (operand.contains(',') && !entries.is_empty() && !exists()).then_some(entries)
 }
 
 /// Prefixes `./` to a path that would be parsed as a flag.
@@ -72,13 +150,6 @@ pub(crate) fn as_operand(path: &str) -> String {
         format!("./{path}")
     } else {
         path.into()
-    }
-}
-
-/// Replaces the last occurrence of `old`. An earlier one may be the command or a flag's value.
-pub(crate) fn replace_last(words: &mut Vec<OsString>, old: &str, new: &[String]) {
-    if let Some(at) = words.iter().rposition(|word| word == old) {
-        words.splice(at..=at, new.iter().map(Into::into));
     }
 }
 

@@ -6,7 +6,7 @@
 
 use clap::ArgMatches;
 use krabka_format_check::discovery::FileKind;
-use krabka_format_command::form::{Form, Inputs, MAX_INPUT_BYTES};
+use krabka_format_command::form::{Form, MAX_INPUT_BYTES};
 use krabka_format_command::names;
 use krabka_format_command::usage::Usage;
 use krabka_format_command::usage::tips::shell_quoted;
@@ -17,7 +17,7 @@ use krabka_format_formatter::partition_name::PartitionName;
 use krabka_format_formatter::shown::Shown;
 
 use crate::commands::server_log::{has_log_content, is_log_operand};
-use crate::operands::{open_existing_directory, replace_last};
+use crate::operands::{CommandLine, open_existing_directory};
 
 /// The maximum number of entries that are searched for nested log directories.
 const MAX_ENTRIES: usize = 100;
@@ -49,8 +49,7 @@ pub(super) fn check_config(matches: &ArgMatches, form: &dyn Form) -> Result<(), 
 /// Fails if an operand is clearly not what `command` needs.
 pub(super) fn check_operands(
     command: &str,
-    paths: &[String],
-    inputs: &Inputs,
+    line: &CommandLine,
     form: &dyn Form,
 ) -> Result<(), Usage> {
     // The `repair` commands that `doctor` prints must run. They list every path as an operand, even
@@ -58,12 +57,13 @@ pub(super) fn check_operands(
     if command == names::REPAIR {
         return Ok(());
     }
+    let paths = line.operands();
     if command == names::DOCTOR
         && let Some(log) = paths.iter().find(|path| is_log_operand(path, form))
     {
-        return reject_directories_beside(log, paths, form);
+        return reject_directories_beside(log, &paths, form);
     }
-    require_log_directories(command, paths, inputs, form)
+    require_log_directories(command, line, form)
 }
 
 /// `doctor` reads either server logs or log directories in one run.
@@ -82,8 +82,7 @@ fn reject_directories_beside(log: &str, paths: &[String], form: &dyn Form) -> Re
 /// Reports the first mistaken path, with a command line that corrects all of them.
 fn require_log_directories(
     command: &str,
-    paths: &[String],
-    inputs: &Inputs,
+    line: &CommandLine,
     form: &dyn Form,
 ) -> Result<(), Usage> {
     // If one path is formatted, the others are meant as log directories too, and `doctor` itself
@@ -91,20 +90,20 @@ fn require_log_directories(
     let is_formatted = |path: &String| {
         open_existing_directory(path, form).is_some_and(|it| has_entry(it.as_ref(), FILE_NAME))
     };
-    let searches_subdirectories =
-        command == names::QUORUM || command == names::DOCTOR && !paths.iter().any(is_formatted);
-    let mut words = inputs.arguments.clone();
+    let searches_subdirectories = command == names::QUORUM
+        || command == names::DOCTOR && !line.operands().iter().any(is_formatted);
+    let mut line = line.clone();
     let mut first_problem = None;
-    for path in paths {
-        if let Some(mistake) = detect(command, path, searches_subdirectories, form) {
-            replace_last(&mut words, path, &mistake.replacement);
-            first_problem.get_or_insert(format!("{} is {}", Shown(path), mistake.description));
-        }
-    }
+    line.replace_operands(|path| {
+        let mistake = detect(command, path, searches_subdirectories, form)?;
+        first_problem.get_or_insert(format!("{} is {}", Shown(path), mistake.description));
+        Some(mistake.replacement)
+    });
     let Some(problem) = first_problem else {
         return Ok(());
     };
-    words.dedup();
+    line.dedup_operands();
+    let mut words = line.arguments();
     // After `--`, the suggested flag would be another path.
     if words.iter().any(|word| word == "-c") {
         words.retain(|word| word != "--");

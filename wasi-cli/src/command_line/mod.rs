@@ -15,12 +15,12 @@ mod mistaken_paths;
 
 use std::borrow::Cow;
 
-use clap::ArgMatches;
 use krabka_format_command::form::{Form, Inputs};
 use krabka_format_command::names;
 use krabka_format_command::usage::Usage;
 
-use crate::{invocation, operands};
+use crate::invocation;
+use crate::operands::CommandLine;
 
 /// Rewrites the command line so that each path is a separate argument, and checks those paths.
 ///
@@ -31,34 +31,32 @@ pub fn resolve_path_arguments<'a>(
     form: &dyn Form,
 ) -> Result<Cow<'a, Inputs>, Usage> {
     let mut inputs = Cow::Borrowed(inputs);
-    let Some((command, matches)) = parse_directory_command(&inputs) else {
+    if !matches!(
+        inputs.command(),
+        Some(names::DOCTOR | names::INFO | names::QUORUM | names::REPAIR)
+    ) {
+        return Ok(inputs);
+    }
+    let mut command = invocation::command();
+    let matches = command.try_get_matches_from_mut(&inputs.arguments).ok();
+    // Step 4 reports a usage error.
+    let Some((name, matches)) = matches.and_then(|mut all| all.remove_subcommand()) else {
         return Ok(inputs);
     };
 
-    let mut words = inputs.arguments.clone();
-    let paths = operands::split_lists(&mut words, &matches, form);
-    if command == names::QUORUM {
-        operands::expand_report_folders(&mut words, &paths, form);
+    let mut line = CommandLine::new(&inputs.arguments, &mut command);
+    line.split_lists(form);
+    let mut expanded = line.clone();
+    if name == names::QUORUM {
+        expanded.expand_report_folders(form);
     }
-    if words != inputs.arguments {
-        inputs.to_mut().arguments = words;
+    let arguments = expanded.arguments();
+    if arguments != inputs.arguments {
+        inputs.to_mut().arguments = arguments;
     }
 
     mistaken_paths::check_config(&matches, form)
-        .and_then(|()| mistaken_paths::check_operands(&command, &paths, &inputs, form))
+        .and_then(|()| mistaken_paths::check_operands(&name, &line, form))
         .map_err(|usage| usage.with_output_flags(&inputs))?;
     Ok(inputs)
-}
-
-/// Returns the name and the flags of a command whose operands are log directories. Returns `None`
-/// for other commands, and for a usage error, which step 4 reports.
-fn parse_directory_command(inputs: &Inputs) -> Option<(String, ArgMatches)> {
-    if !matches!(
-        inputs.command()?,
-        names::DOCTOR | names::INFO | names::QUORUM | names::REPAIR
-    ) {
-        return None;
-    }
-    let matches = invocation::command().try_get_matches_from(&inputs.arguments);
-    matches.ok()?.remove_subcommand()
 }

@@ -8,7 +8,7 @@ use krabka_format_command::names;
 use krabka_format_command::usage::Usage;
 
 use crate::commands::repair::RepairArguments;
-use crate::operands::split_lists;
+use crate::operands::CommandLine;
 use crate::terminal::fitted_to_terminal;
 
 /// Parses the command line of `kafka-storage`, if it is for `repair`. Kafka's tool has no such
@@ -17,7 +17,7 @@ pub(super) fn parse(inputs: &Inputs, form: &dyn Form) -> Option<Result<RepairArg
     let (before, rest) = inputs.arguments.split_at_checked(inputs.command_index()?)?;
     let flags_before = before.iter().skip(1);
     // clap takes the first word for the name of the program.
-    let mut words: Vec<OsString> = match rest {
+    let words: Vec<OsString> = match rest {
         [first, second, ..] if first == names::HELP && second == names::REPAIR => {
             vec![names::REPAIR.into(), "--help".into()]
         }
@@ -29,14 +29,13 @@ pub(super) fn parse(inputs: &Inputs, form: &dyn Form) -> Option<Result<RepairArg
     };
     // The caller applies this flag.
     let codes = Arg::new("codes").long("codes").action(ArgAction::Count);
-    let command = fitted_to_terminal(RepairArguments::command())
+    let mut command = fitted_to_terminal(RepairArguments::command())
         .arg(codes.hide(true))
         .bin_name("kafka-storage repair")
         .override_usage("kafka-storage repair --finding <ID> [OPTIONS] <DIR>...");
-    if let Ok(matches) = command.clone().try_get_matches_from(&words) {
-        split_lists(&mut words, &matches, form);
-    }
-    let matches = command.try_get_matches_from(words);
+    let mut line = CommandLine::new(&words, &mut command);
+    line.split_lists(form);
+    let matches = command.try_get_matches_from(line.arguments());
     let arguments = matches.and_then(|matches| RepairArguments::from_arg_matches(&matches));
     Some(arguments.map_err(|error| Usage::from_clap(error, inputs)))
 }
