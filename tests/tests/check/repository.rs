@@ -219,10 +219,30 @@ fn the_command_of_the_hook_passes_a_repository_without_any_configuration() {
     let home = KafkaHome::without_jars();
     home.write("src/main.c", "int main() {}\n");
     let command = "kafka-storage check . --kafka-version 4.3.1";
-    assert_ne!(home.bash(command).exit, 0);
+    // Outside a repository, such a directory is probably the wrong one.
+    home.bash(command)
+        .assert_output(4, "no file here describes a Kafka node");
     home.write(".git/HEAD", "ref: refs/heads/main\n");
     home.bash(command)
         .assert_output(0, "no file here describes a Kafka node");
+}
+
+#[test]
+fn a_directory_without_configurations_is_no_io_error() {
+    let home = KafkaHome::without_jars();
+    home.write("docs/README", "x\n");
+    home.write("a/server.properties", properties(1, 1, "k"));
+    for program in ["krabka-format", "kafka-storage"] {
+        for (paths, text) in [("docs", "No node was checked"), ("docs a", "no file here")] {
+            let output = home.bash(&format!("{program} check {paths} 2>&1"));
+            output.assert_output(4, text);
+            assert!(!output.stdout.contains("is a directory"), "{output:#?}");
+        }
+        home.bash(&format!(
+            "{program} check docs a --ignore inputs/no-configuration"
+        ))
+        .assert_output(0, "1 node checked");
+    }
 }
 
 /// A hook of an earlier release passes each changed file by name.

@@ -6,7 +6,7 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::mem;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, Fault, clean};
 use krabka_format_formatter::shown::Shown;
@@ -23,7 +23,9 @@ use crate::discovery::keywords::{ShortHash, contains_text, searchable};
 use crate::discovery::patterns::Patterns;
 use crate::discovery::request::{Inputs, MAX_CONFIG_BYTES, MAX_FILE_BYTES, Request};
 use crate::discovery::unsupported::{Unsupported, single_finding_result};
-use crate::discovery::walk::{Chart, DirectoryWalk, DiscoveredFiles, unreadable_note};
+use crate::discovery::walk::{
+    Chart, DirectoryWalk, DiscoveredFiles, no_configuration, unreadable_note,
+};
 
 /// Keywords with which a compose file takes its image or settings from another file.
 const EXTERNAL_REFERENCE_KEYWORDS: [&str; 5] =
@@ -142,7 +144,7 @@ impl Collector<'_> {
     }
 
     /// Searches `path` if `fault`, the error from reading it as a file, says that it is a
-    /// directory. Returns `fault` if it is not one, or has no candidate files.
+    /// directory. Returns `fault` if it is not one.
     fn add_directory(&mut self, path: &str, fault: Fault) -> Result<(), Fault> {
         if fault.kind != ErrorKind::IsADirectory {
             return Err(fault);
@@ -170,8 +172,9 @@ impl Collector<'_> {
         self.collection
             .in_other_languages
             .extend(in_other_languages.iter().map(|path| clean(path)));
-        if !has_candidates && unchecked.is_empty() && gitignored_paths == 0 {
-            return Err(fault);
+        if !has_candidates && unchecked.is_empty() {
+            let note = ConfigFinding::new(&Place::file(path), no_configuration());
+            self.add_unchecked(&note.without_node());
         }
         self.collection.has_configuration = true;
         for chart in charts {

@@ -18,7 +18,7 @@ use crate::discovery::git::TrackedInputs;
 use crate::discovery::input::{Input, InputResult};
 use crate::discovery::request::{Inputs, Program, Request};
 use crate::discovery::unsupported::single_finding_result;
-use crate::discovery::walk::{nothing_found, version_unknown};
+use crate::discovery::walk::{no_configuration, nothing_found, version_unknown};
 use crate::properties::dialect::Dialect;
 use crate::properties::release::Kafka;
 use crate::properties::server_properties::ServerProperties;
@@ -75,7 +75,12 @@ fn check_inputs(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result
     results.extend(files.manifests.check(dialect, inputs, outside));
     let first_path = request.paths.first().map_or("-", String::as_str);
     if results.is_empty() {
-        let note = ConfigFinding::new(&Place::file(first_path), nothing_found());
+        let skipped = if request.is_tracked_only {
+            "are untracked or match --exclude"
+        } else {
+            "match .gitignore or --exclude"
+        };
+        let note = ConfigFinding::new(&Place::file(first_path), nothing_found(&skipped));
         results.push(single_finding_result(&note.without_node()));
         files.has_configuration = true;
     }
@@ -97,13 +102,24 @@ fn check_inputs(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result
     apply_ignores(&mut checked, request, files.comments, inputs);
     let needs_a_node = request.is_strict || request.program == Program::KrabkaFormat;
     let passes_strict = !checked.has_gaps() && !checked.findings.iter().any(Finding::is_defect);
-    if (needs_a_node && !checked.has_looked()) || (request.is_strict && !passes_strict) {
+    if has_wrong_directory(&checked)
+        || (needs_a_node && !checked.has_looked())
+        || (request.is_strict && !passes_strict)
+    {
         checked.refuse_success();
     }
     Ok(Answer {
         checked,
         has_configuration: files.has_configuration,
     })
+}
+
+/// Returns whether a directory has nothing that could be a configuration. That is a mistyped path or
+/// a missing mount, which no script may take for success.
+fn has_wrong_directory(checked: &Checked) -> bool {
+    let rule = no_configuration().rule().map(|rule| rule.name);
+    let mut findings = checked.findings.iter();
+    findings.any(|finding| !finding.ignored && finding.rule.as_deref() == rule)
 }
 
 fn check_properties(

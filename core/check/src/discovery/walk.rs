@@ -29,14 +29,23 @@ use krabka_format_formatter::diagnostics::Detail;
 use crate::rule::declare_rules;
 
 declare_rules! {
-    pub(crate) fn nothing_found() {
+    pub(crate) fn nothing_found(skipped: Detail<'_>) {
         name: "inputs/nothing-found",
         code: NotChecked,
         severity: Note,
-        message: "not checked: no file here describes a Kafka node. Files that match .gitignore \
-                  or --exclude were skipped.",
+        message: "not checked: no file here describes a Kafka node. Files that {skipped} were \
+                  skipped.",
         advice: "Check the path and the --exclude patterns. Pass a file directly if .gitignore \
-                 excludes it.",
+                 or --tracked excludes it.",
+    }
+
+    pub(crate) fn no_configuration() {
+        name: "inputs/no-configuration",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: no file here describes a Kafka node, or is named like a \
+                  configuration.",
+        help: "For log directories, run krabka-format doctor DIR...",
     }
 
     pub(crate) fn version_unknown(fact: Detail<'_>) {
@@ -51,7 +60,8 @@ declare_rules! {
         name: "inputs/link-not-followed",
         code: NotChecked,
         severity: Note,
-        message: "not checked: this symlink is broken, or points outside the searched directory.",
+        message: "not checked: this symlink is broken, or points outside the searched directory or \
+                  to a file that --tracked leaves out.",
         help: "Pass its target, or skip it with --exclude.",
     }
 
@@ -102,7 +112,8 @@ pub(crate) struct DiscoveredFiles {
     pub(crate) charts: Vec<Chart>,
     /// The "not checked" notes for paths that could not be read or followed.
     pub(crate) unchecked: Vec<ConfigFinding>,
-    /// True if any file is named like a configuration, or if the directory is a Git repository.
+    /// True if any file is named like a configuration, if a path was left out, or if the directory is
+    /// a Git repository.
     pub(crate) has_candidates: bool,
     /// The number of directories and configuration files that a `.gitignore` excluded.
     pub(crate) gitignored_paths: usize,
@@ -333,6 +344,7 @@ impl<'a> DirectoryWalk<'a> {
         if exclusion == Some(Exclusion::Gitignore) {
             self.found.gitignored_paths = self.found.gitignored_paths.saturating_add(1);
         }
+        self.found.has_candidates |= exclusion.is_some();
         exclusion.is_some()
     }
 
