@@ -63,6 +63,40 @@ fn judges_the_files_of_the_commit() {
 }
 
 #[test]
+fn follows_a_symlink_only_to_a_tracked_file() {
+    if skip_without(&["git"]) {
+        return;
+    }
+    for links in [
+        "cp ../bad local/real.txt; ln -s ../local/real.txt a/server.properties",
+        "cp ../bad local/real.txt; ln -s local/real.txt c; ln -s ../c a/server.properties",
+        "cp ../override local/real.txt; ln -s local/real.txt compose.override.yaml",
+        "echo KAFKA_NUM_PARTITIONS=many >local/real.txt; ln -s local c
+         echo 'services: {k1: {env_file: c/real.txt}}' >compose.override.yaml",
+    ] {
+        let script = format!("mkdir local; {links}; git add a c*");
+        assert_commit("", &format!("{script} local; commit"), BLOCKS);
+        assert_commit("", &format!("{script}; commit"), PASSES);
+    }
+}
+
+#[test]
+fn says_that_untracked_files_were_skipped() {
+    if skip_without(&["git"]) {
+        return;
+    }
+    let home = KafkaHome::without_jars();
+    home.write("r/new/a/compose.yaml", compose(INVALID_LINE));
+    for path in [".", "new"] {
+        let output = home.bash(&format!(
+            "cd r; git init -q; kafka-storage check --tracked {path}"
+        ));
+        output.assert_output(0, "untracked");
+        assert!(!output.stdout.contains(".gitignore"), "{output:#?}");
+    }
+}
+
+#[test]
 fn reads_each_form_of_the_index() {
     if skip_without(&["git"]) {
         return;

@@ -36,6 +36,10 @@ impl TrackedPaths {
         Some(Self(paths))
     }
 
+    pub(super) fn iter(&self) -> impl Iterator<Item = &str> {
+        self.0.iter().map(|path| &**path)
+    }
+
     pub(super) fn has_file(&self, path: &str) -> bool {
         self.first_from(path) == Some(path)
     }

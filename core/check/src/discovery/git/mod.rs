@@ -4,10 +4,15 @@
 mod index_file;
 mod tracked_inputs;
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::cell::OnceCell;
 
-use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation, clean, is_absolute, join};
+use krabka_format_formatter::filesystem::{
+    Directory, EntryKind, ErrorKind, Fault, Operation, clean, is_absolute, join,
+};
+use zeroize::Zeroizing;
 
 use super::request::Inputs;
 use crate::container::files::{resolve, split_path};
@@ -26,6 +31,8 @@ pub(super) struct WorkTree {
     top: String,
     git_directory: String,
     tracked: TrackedPaths,
+    /// The paths of the tracked regular files. Only a symlink needs them.
+    files_by_size: OnceCell<BTreeMap<u64, Vec<String>>>,
 }
 
 impl WorkTree {
@@ -65,6 +72,7 @@ impl WorkTree {
             top,
             git_directory,
             tracked,
+            files_by_size: OnceCell::new(),
         })
     }
 
@@ -94,12 +102,51 @@ impl WorkTree {
     fn is_in_clone(&self, path: &str) -> Option<bool> {
         let path = clean(path);
         let path = relative_to(&self.top, &path)?;
-        // The index lists nothing below a symlink or a submodule.
+        Some(self.entry_for(path).is_some() || path == "." || self.tracked.has_directory(path))
+    }
+
+    /// Returns whether the path is a tracked symlink, or lies below one.
+    fn is_behind_link(&self, path: &str, inputs: &dyn Inputs) -> bool {
+        let path = clean(path);
+        let entry = relative_to(&self.top, &path).and_then(|path| self.entry_for(path));
+        entry.is_some_and(|entry| {
+            let entry = join(&self.top, entry);
+            let kind = in_parent(&entry, inputs, |parent, name| parent.lookup(name));
+            matches!(kind, Ok(Some(EntryKind::SymbolicLink)))
+        })
+    }
+
+    /// Returns the entry of the index for a path that is relative to the top. The index lists
+    /// nothing below a symlink or a submodule, so the entry may be a parent.
+    fn entry_for<'a>(&self, path: &'a str) -> Option<&'a str> {
         let parents = path.match_indices('/').filter_map(|(at, _)| path.get(..at));
-        let is_listed = parents
+        parents
             .chain([path])
-            .any(|entry| self.tracked.has_file(entry));
-        Some(is_listed || path == "." || self.tracked.has_directory(path))
+            .find(|entry| self.tracked.has_file(entry))
+    }
+
+    /// Returns whether a tracked regular file has exactly these bytes.
+    fn has_content(&self, bytes: &[u8], inputs: &dyn Inputs) -> bool {
+        let files = self
+            .files_by_size
+            .get_or_init(|| self.measure_files(inputs));
+        let size = u64::try_from(bytes.len()).unwrap_or(u64::MAX);
+        let has_bytes = |path: &String| {
+            read(path, bytes.len(), inputs).is_ok_and(|other| *Zeroizing::new(other) == bytes)
+        };
+        files.get(&size).into_iter().flatten().any(has_bytes)
+    }
+
+    /// The sizes in the index are out of date for a file with unstaged changes.
+    fn measure_files(&self, inputs: &dyn Inputs) -> BTreeMap<u64, Vec<String>> {
+        let mut files: BTreeMap<u64, Vec<String>> = BTreeMap::new();
+        for entry in self.tracked.iter() {
+            let path = join(&self.top, entry);
+            if let Ok(file) = in_parent(&path, inputs, |parent, name| parent.open_file(name)) {
+                files.entry(file.size()).or_default().push(path);
+            }
+        }
+        files
     }
 }
 
@@ -130,12 +177,21 @@ fn read_line(path: &str, inputs: &dyn Inputs) -> Option<String> {
 }
 
 fn read(path: &str, max_bytes: usize, inputs: &dyn Inputs) -> Result<Vec<u8>, Fault> {
+    in_parent(path, inputs, |parent, name| parent.read(name, max_bytes))
+}
+
+/// Calls `operation` with the directory that contains `path`, and the name in that directory.
+fn in_parent<T>(
+    path: &str,
+    inputs: &dyn Inputs,
+    operation: impl FnOnce(&dyn Directory, &str) -> Result<T, Fault>,
+) -> Result<T, Fault> {
     let (folder, name) = split_path(path);
     let opened = inputs.filesystem().open(folder)?;
     if !opened.missing.is_empty() {
         return Err(not_found());
     }
-    opened.directory.read(name, max_bytes)
+    operation(&*opened.directory, name)
 }
 
 fn not_found() -> Fault {

@@ -6,6 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::{Fault, Filesystem, clean};
+use zeroize::Zeroize as _;
 
 use super::{WorkTree, not_found};
 use crate::cluster::CheckedNode;
@@ -37,14 +38,29 @@ impl<'a> TrackedInputs<'a> {
         Self { all, trees, named }
     }
 
-    fn require_tracked(&self, path: &str) -> Result<(), Fault> {
-        let answers = self.trees.iter().filter_map(|tree| tree.is_in_clone(path));
-        let is_visible = answers.reduce(|one, other| one || other).unwrap_or(true);
-        if is_visible || self.named.contains(&clean(path)) {
-            Ok(())
-        } else {
-            Err(not_found())
+    /// Reads a file with `read`, unless a clone would lack the file.
+    fn read_tracked(
+        &self,
+        path: &str,
+        read: impl FnOnce(&str) -> Result<Vec<u8>, Fault>,
+    ) -> Result<Vec<u8>, Fault> {
+        if self.named.contains(&clean(path)) {
+            return read(path);
         }
+        let answers = self.trees.iter().filter_map(|tree| tree.is_in_clone(path));
+        if answers.reduce(|one, other| one || other) == Some(false) {
+            return Err(not_found());
+        }
+        let mut bytes = read(path)?;
+        // Git commits a symlink without its target. The sandbox reveals no target's path, so the
+        // content identifies the target.
+        let is_link = |tree: &WorkTree| tree.is_behind_link(path, self.all);
+        let has_target = |tree: &WorkTree| tree.has_content(&bytes, self.all);
+        if self.trees.iter().any(is_link) && !self.trees.iter().any(has_target) {
+            bytes.zeroize();
+            return Err(not_found());
+        }
+        Ok(bytes)
     }
 }
 
@@ -54,8 +70,7 @@ impl Inputs for TrackedInputs<'_> {
     }
 
     fn found_file(&self, path: &str) -> Result<Vec<u8>, Fault> {
-        self.require_tracked(path)?;
-        self.all.found_file(path)
+        self.read_tracked(path, |path| self.all.found_file(path))
     }
 
     fn filesystem(&self) -> &dyn Filesystem {
@@ -81,8 +96,7 @@ impl Sources for TrackedInputs<'_> {
     }
 
     fn file(&self, path: &str) -> Result<Vec<u8>, Fault> {
-        self.require_tracked(path)?;
-        self.all.file(path)
+        self.read_tracked(path, |path| self.all.file(path))
     }
 }
 
