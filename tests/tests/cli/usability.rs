@@ -36,6 +36,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             short_help_fits_one_screen,
             help_hides_legacy_flags,
             takes_a_list_of_directories,
+            an_operand_may_equal_the_value_of_a_flag,
+            a_tip_names_only_flags_of_its_command,
             suggests_the_intended_command,
             dump_state_refuses_a_data_directory,
             dump_lists_the_topics,
@@ -243,6 +245,54 @@ fn takes_a_list_of_directories(context: &Context) {
     run(context, "info d1,d2").assert_code(1);
 }
 
+fn an_operand_may_equal_the_value_of_a_flag(context: &Context) {
+    format(context, 1, "1");
+    format(context, 2, "2");
+    let separate = run(context, "quorum 1 2 --lost-brokers 1,2");
+    for line in [
+        "quorum 1,2 --lost-brokers 1,2",
+        "quorum --lost-brokers 1,2 1,2",
+    ] {
+        let listed = run(context, line);
+        listed.assert_stdout(&separate.stdout);
+        assert_eq!(listed.stderr, separate.stderr, "{line}");
+    }
+    format(context, 3, "3/d");
+    format(context, 4, "doctor/d");
+    for (typed, intended) in [
+        ("doctor 3 --node-id 3", "doctor 3/d --node-id 3"),
+        ("doctor --node-id 3 3", "doctor --node-id 3 3/d"),
+        (
+            "doctor --node-id 1 1/meta.properties",
+            "doctor --node-id 1 1",
+        ),
+        ("doctor 1/meta.properties 1", "doctor 1"),
+        ("doctor doctor", "doctor doctor/d"),
+    ] {
+        assert_eq!(suggestion(run(context, typed).assert_code(2)), intended);
+    }
+}
+
+fn a_tip_names_only_flags_of_its_command(context: &Context) {
+    for (line, foreign_advice) in [
+        ("doctor . --voters 1,2", "--initial-controllers"),
+        ("--json doctor . --voters 1,2", "--initial-controllers"),
+        ("random-uuid --config s", "--log-dir"),
+        ("explain -c s", "--log-dir"),
+        ("info . --offsets-decoder", "--deep-iteration"),
+        ("doctor . --index-sanity-check", "--verify"),
+        ("--verify-index-only", "--verify checks"),
+        ("-c s -q", "format -c s"),
+        ("-c s --restore-from kit", "format -c s"),
+        ("-c s --krabka-version 1.0", "format -c s"),
+    ] {
+        let refusal = run(context, line);
+        let stderr = &refusal.assert_code(2).stderr;
+        assert!(stderr.contains("unexpected argument"), "{refusal}");
+        assert!(!stderr.contains(foreign_advice), "{refusal}");
+    }
+}
+
 fn suggests_the_intended_command(context: &Context) {
     format(context, 1, "n/b,n/a");
     format(context, 2, "n/c");
@@ -266,7 +316,9 @@ fn suggests_the_intended_command(context: &Context) {
         );
     }
     assert!(suggestion(&run(context, "topics n/b")).starts_with("dump --topics"));
-    assert!(suggestion(&run(context, "check n/b")).starts_with("doctor"));
+    run(context, "check n/b")
+        .assert_code(4)
+        .assert_stderr_contains("krabka-format doctor DIR");
     let refusal = run(context, "doctor --json n")
         .assert_code(2)
         .stdout

@@ -18,7 +18,7 @@ use super::doctor::parse_ignored_code;
 use super::machine;
 use crate::render;
 
-const AS_DOCTOR: &str = "Same as for doctor";
+const DIAGNOSIS: &str = "Diagnosis";
 
 /// The arguments of `repair`.
 #[derive(Debug, Clone, Parser)]
@@ -75,38 +75,38 @@ pub(crate) struct RepairArguments {
     json: bool,
 
     /// Read every batch and index
-    #[arg(short = 'd', long, help_heading = AS_DOCTOR)]
+    #[arg(short = 'd', long, help_heading = DIAGNOSIS)]
     deep: bool,
 
     /// The server that uses the directories
-    #[arg(short = 'b', long, conflicts_with = "configuration", value_name = "NAME", help_heading = AS_DOCTOR,
+    #[arg(short = 'b', long, conflicts_with = "configuration", value_name = "NAME", help_heading = DIAGNOSIS,
         value_parser = PossibleValuesParser::new(["kafka", "krabka"])
         .map(|name| if name == "kafka" { Layout::Kafka } else { Layout::Krabka }))]
     broker: Option<Layout>,
 
     /// The Kafka version that the node will run
-    #[arg(short = 'k', long, value_name = "VERSION", value_parser = |text: &str| kafka_version::parse_flag(text).map(|_| String::from(text)), help_heading = AS_DOCTOR)]
+    #[arg(short = 'k', long, value_name = "VERSION", value_parser = |text: &str| kafka_version::parse_flag(text).map(|_| String::from(text)), help_heading = DIAGNOSIS)]
     kafka_version: Option<String>,
 
     /// The roles of the node
     #[arg(short = 'r', long, conflicts_with = "configuration", value_name = "ROLES", value_delimiter = ',',
-        value_parser = ["broker", "controller"], help_heading = AS_DOCTOR)]
+        value_parser = ["broker", "controller"], help_heading = DIAGNOSIS)]
     roles: Vec<String>,
 
     /// The node id
-    #[arg(short = 'n', long, conflicts_with = "configuration", value_name = "ID", value_parser = value_parser!(i32).range(0..), help_heading = AS_DOCTOR)]
+    #[arg(short = 'n', long, conflicts_with = "configuration", value_name = "ID", value_parser = value_parser!(i32).range(0..), help_heading = DIAGNOSIS)]
     node_id: Option<i32>,
 
     /// The cluster id
-    #[arg(short = 't', long, value_name = "ID", allow_hyphen_values = true, help_heading = AS_DOCTOR)]
+    #[arg(short = 't', long, value_name = "ID", allow_hyphen_values = true, help_heading = DIAGNOSIS)]
     cluster_id: Option<String>,
 
     /// The node ids in controller.quorum.voters, comma-separated
-    #[arg(short = 'v', long, conflicts_with = "configuration", value_name = "IDS", value_delimiter = ',', help_heading = AS_DOCTOR)]
+    #[arg(short = 'v', long, conflicts_with = "configuration", value_name = "IDS", value_delimiter = ',', help_heading = DIAGNOSIS)]
     voters: Vec<i32>,
 
     /// Accept findings with this code
-    #[arg(short = 'i', long, value_name = "CODE", value_delimiter = ',', value_parser = parse_ignored_code, help_heading = AS_DOCTOR)]
+    #[arg(short = 'i', long, value_name = "CODE", value_delimiter = ',', value_parser = parse_ignored_code, help_heading = DIAGNOSIS)]
     ignore: Vec<Code>,
 }
 

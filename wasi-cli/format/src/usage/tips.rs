@@ -18,8 +18,8 @@ const FORMAT_TIPS: [(&str, &str); 5] = [
     ("--controller-quorum-voters", VOTERS),
 ];
 
-/// Other flags and commands that krabka-format does not have, and what to type instead.
-const OTHER_COMMAND_TIPS: [(&str, &str); 21] = [
+/// Flags of `kafka-dump-log` that `dump` does not have, and what to type instead.
+const DUMP_TIPS: [(&str, &str); 12] = [
     (
         "--files",
         "pass the files without a flag, separated by spaces: dump FILE FILE",
@@ -39,6 +39,10 @@ const OTHER_COMMAND_TIPS: [(&str, &str); 21] = [
         "leave it out: batches of up to 8 MiB are read, 32 MiB in logs of topics, and 512 MiB in \
          snapshots",
     ),
+];
+
+/// Commands that krabka-format does not have. Each tip has a whole command, so it fits anywhere.
+const COMMAND_TIPS: [(&str, &str); 9] = [
     ("topics", TOPICS),
     ("list", TOPICS),
     (
@@ -62,19 +66,11 @@ const RESTORE: &str = "krabka-format restore recovers a stopped cluster";
 
 const CHECK: &str = "krabka-format check FILE... checks configurations";
 
-/// The format flags that `kafka-storage` lacks. It reads most of these settings from
-/// `server.properties`.
-const FLAGS_FOR_CONFIG_KEYS: [&str; 9] = [
-    "--log-dir",
-    "--metadata-log-dir",
-    "--node-id",
-    "--directory-id",
-    "--controller-listener",
-    "--kafka-layout",
-    "--add-acl",
-    "--unstable-feature",
-    "--quiet",
-];
+/// The flags of `kafka-storage format` that a suggested command may repeat.
+const KAFKA_STORAGE_FLAGS: &str = "-c --config -t --cluster-id -g --ignore-formatted -r \
+    --release-version -s --standalone -N --no-initial-controllers -I --initial-controllers \
+    --add-scram-file --found-until --replaced-nodes --strict --ignore --dry-run --json --codes \
+    --kafka-version";
 
 const CONFIG: &str = "this command has no --config: pass --log-dir for log.dirs, \
                       --metadata-log-dir for metadata.log.dir, --node-id for node.id, and see \
@@ -116,21 +112,26 @@ pub(crate) fn for_error(error: &clap::Error, inputs: &Inputs, program: Program) 
     if let Err(advice) = check_split_credential(&inputs.typed_words()) {
         return Some(advice);
     }
-    let fixed = for_invalid_argument(error, &inputs.arguments, program);
+    let fixed = for_invalid_argument(error, inputs, program);
     let Some(tip) = fixed.or_else(|| for_missing_argument(error, inputs)) else {
         // The steps of `restore` are not commands.
         let is_step = inputs.command() == Some(names::RESTORE);
         return similar_command(error, program).filter(|_| !is_step);
     };
-    let is_format =
-        (inputs.command()).is_some_and(|word| word == names::FORMAT || word.starts_with('-'));
-    if tip == CONFIG && is_format && program == Program::Full {
+    if tip == CONFIG && program == Program::Full {
         let command = kafka_storage_command(inputs);
         return Some(format!(
             "{tip}\n\n  To format from that file, run:\n    {command}"
         ));
     }
     Some(tip.into())
+}
+
+/// Returns whether the command is a format, whose name is optional.
+fn is_format(inputs: &Inputs) -> bool {
+    !names::SUBCOMMANDS
+        .iter()
+        .any(|name| inputs.is_command(name))
 }
 
 /// Suggests the command that a word mistypes, begins, or ends.
@@ -192,15 +193,15 @@ fn kafka_storage_command(inputs: &Inputs) -> String {
         |word: &OsString, text: &str| word.as_encoded_bytes().starts_with(text.as_bytes());
     let words = inputs.arguments.iter().skip(1);
     let flags = words.filter(|word| {
-        *word != names::FORMAT && *word != "--sandbox" && !starts_with(word, "--krabka-version")
+        *word != names::FORMAT && *word != "--sandbox" && !starts_with(word, "--krabka-version=")
     });
     let has = |flag: &str| flags.clone().any(|word| starts_with(word, flag));
     // Any `KEY=VALUE` may be a secret, even after an unknown flag.
     let sets_a_key = (flags.clone()).any(|word| word.as_encoded_bytes().contains(&b'='));
-    let typed = if inputs.may_contain_secret()
-        || sets_a_key
-        || FLAGS_FOR_CONFIG_KEYS.into_iter().any(has)
-    {
+    let is_rejected = |word: &OsString| {
+        starts_with(word, "-") && !KAFKA_STORAGE_FLAGS.split(' ').any(|flag| word == flag)
+    };
+    let typed = if inputs.may_contain_secret() || sets_a_key || flags.clone().any(is_rejected) {
         "-c FILE -t CLUSTER_ID".into()
     } else if has("-t") || has("--cluster-id") {
         shell_quoted(flags)
@@ -223,20 +224,22 @@ pub fn shell_quoted<'a>(words: impl Iterator<Item = &'a OsString>) -> String {
 
 fn for_invalid_argument(
     error: &clap::Error,
-    arguments: &[OsString],
+    inputs: &Inputs,
     program: Program,
 ) -> Option<&'static str> {
     match error.kind() {
-        ErrorKind::UnknownArgument if wrongly_suggests_krabka(error) => Some(WHICH_KAFKA),
+        ErrorKind::UnknownArgument if is_format(inputs) && wrongly_suggests_krabka(error) => {
+            Some(WHICH_KAFKA)
+        }
         ErrorKind::UnknownArgument => for_unknown_word(
             context_text(error, ContextKind::InvalidArg)?,
-            arguments,
+            inputs,
             program,
         ),
         ErrorKind::InvalidSubcommand => {
             match context_text(error, ContextKind::InvalidSubcommand)? {
                 names::FORMAT => Some(VERB_FIRST),
-                unknown => for_unknown_word(unknown, arguments, program),
+                unknown => for_unknown_word(unknown, inputs, program),
             }
         }
         ErrorKind::ValueValidation => {
@@ -262,20 +265,25 @@ pub(crate) fn context_text(error: &clap::Error, kind: ContextKind) -> Option<&st
     }
 }
 
-fn for_unknown_word(
-    unknown: &str,
-    arguments: &[OsString],
-    program: Program,
-) -> Option<&'static str> {
-    let mut after = arguments.iter().skip_while(|argument| *argument != "--");
+fn for_unknown_word(unknown: &str, inputs: &Inputs, program: Program) -> Option<&'static str> {
+    let mut after = inputs
+        .arguments
+        .iter()
+        .skip_while(|argument| *argument != "--");
     if unknown.starts_with('-') && after.any(|argument| argument == unknown) {
         return Some(AFTER_DOUBLE_DASH);
     }
-    let for_other_commands = match program {
-        Program::Full => &OTHER_COMMAND_TIPS[..],
+    // A tip about a flag names flags of one command, which the other commands would reject.
+    let for_flags: &[(&str, &str)] = match program {
+        _ if is_format(inputs) => &FORMAT_TIPS,
+        Program::Full if inputs.is_command(names::DUMP) => &DUMP_TIPS,
+        _ => &[],
+    };
+    let for_commands = match program {
+        Program::Full => &COMMAND_TIPS[..],
         Program::Init => &[],
     };
-    let mut tips = FORMAT_TIPS.iter().chain(for_other_commands);
+    let mut tips = for_flags.iter().chain(for_commands);
     tips.find(|(word, _)| *word == unknown)
         .map(|(_, advice)| *advice)
 }
