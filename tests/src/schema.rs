@@ -9,8 +9,9 @@ use serde_json::Value;
 use crate::golden;
 
 /// The released commits that have schemas.
-const RELEASES: [&str; 8] = [
+const RELEASES: [&str; 9] = [
     "7f3c32c", "838b5b4f", "e6c78285", "c13163f3", "e69b76dc", "bb833c8b", "37354a14", "ccbd76de",
+    "7e4ab0f9",
 ];
 
 /// A compiled schema file.

@@ -51,6 +51,7 @@ fn released_kits_are_applied_verified_and_finished() {
     // From this release on, the script turns unclean elections back on only if it is asked to.
     finish_kit_of("37354a14", "--release-all");
     finish_kit_of("ccbd76de", "--release-all");
+    finish_kit_of("7e4ab0f9", "--release-all");
 }
 
 fn finish_kit_of(release: &str, script_flags: &str) {
