@@ -1,7 +1,7 @@
 //! The compiler settings of the guest. The build script shares this file: the guest must
 //! be compiled and loaded with the same settings.
 
-use wasmtime::Config;
+use wasmtime::{Config, WasmBacktraceDetails, WasmFeatures};
 
 /// The address space that is reserved for the guest's memory: all that a 32-bit guest can address.
 /// So the memory never moves, and the compiled code checks no bounds. Reserved addresses use no
@@ -10,6 +10,14 @@ const MEMORY_RESERVATION: u64 = 4 << 30;
 /// The size of the inaccessible pages behind that address space. The compiled code adds constants
 /// of up to this size to an address.
 const MEMORY_GUARD: u64 = 32 << 20;
+
+/// The proposals that wasmtime enables if it has a certain cargo feature. Most of their own setters
+/// exist only with that feature.
+const ENABLED_BY_CARGO_FEATURES: WasmFeatures = WasmFeatures::GC_TYPES
+    .union(WasmFeatures::EXCEPTIONS)
+    .union(WasmFeatures::THREADS)
+    .union(WasmFeatures::COMPONENT_MODEL)
+    .union(WasmFeatures::CM_ASYNC);
 
 /// Returns the configuration of the compiler and of the runtime.
 pub(crate) fn config() -> Config {
@@ -29,6 +37,12 @@ pub(crate) fn config() -> Config {
         .wasm_memory64(false)
         .wasm_multi_memory(false)
         .wasm_tail_call(false)
+        // A program with its own wasmtime adds cargo features either to the compiler in the build
+        // script or to the runtime. So no default may depend on them.
+        .wasm_features(ENABLED_BY_CARGO_FEATURES, false)
+        .concurrency_support(false)
+        // By default, an environment variable decides this.
+        .wasm_backtrace_details(WasmBacktraceDetails::Disable)
         // Nobody reads a stack trace of the guest.
         .generate_address_map(false)
         .native_unwind_info(cfg!(windows))
