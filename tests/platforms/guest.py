@@ -1,9 +1,11 @@
 """The emulated machine, and commands inside and beside it."""
 
+import os
+import shutil
 import socket
 import subprocess
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 from typing import NamedTuple
@@ -80,12 +82,26 @@ def put(file: Path, path: str) -> None:
     run(f"mkdir -p $(dirname {path}); cat >{path}", file.read_bytes())
 
 
+def prepare(work: Path = WORK) -> None:
+    """Empties the folder of a run, and sets up the network of this private namespace."""
+    shutil.rmtree(work, ignore_errors=True)
+    work.mkdir()
+    # qemu keeps the guest's writes there.
+    os.environ["TMPDIR"] = str(work)
+    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+    # The guest would drop a connection that comes from its own address.
+    route = f"ip route add local {ADDRESS} dev lo src 127.0.0.1"
+    subprocess.run(route.split(), check=True)
+
+
 @contextmanager
-def process(name: str, command: list[str]) -> Iterator[subprocess.Popen[bytes]]:
+def process(
+    name: str, command: list[str], work: Path = WORK
+) -> Iterator[subprocess.Popen[bytes]]:
     """Runs a program beside the guest, with its output in a log."""
-    with (WORK / f"{name}.log").open("wb") as log:
+    with (work / f"{name}.log").open("wb") as log:
         child = subprocess.Popen(
-            command, cwd=WORK, stdin=subprocess.DEVNULL, stdout=log, stderr=log
+            command, cwd=work, stdin=subprocess.DEVNULL, stdout=log, stderr=log
         )
         try:
             yield child
@@ -95,10 +111,14 @@ def process(name: str, command: list[str]) -> Iterator[subprocess.Popen[bytes]]:
 
 
 @contextmanager
-def booted() -> Iterator[None]:
-    """Runs a guest on a copy of the disk."""
-    (kernel,) = BUILT.glob("root/boot/vmlinuz-*")
-    (initrd,) = BUILT.glob("root/boot/initrd.img-*")
+def booted(
+    built: Path = BUILT, other_options: Mapping[str, str] | None = None
+) -> Iterator[None]:
+    """Runs a guest on a copy of the disk in `built`. `other_options` add to the
+    options of qemu, or replace them."""
+    work = built / WORK.name
+    (kernel,) = built.glob("root/boot/vmlinuz-*")
+    (initrd,) = built.glob("root/boot/initrd.img-*")
     ports = ",".join(
         f"hostfwd=tcp:{ADDRESS}:{port}-:{port}" for port in (COMMAND_PORT, KUBELET_PORT)
     )
@@ -112,18 +132,19 @@ def booted() -> Iterator[None]:
         "-kernel": str(kernel),
         "-initrd": str(initrd),
         "-append": "root=/dev/vda rw console=ttyS0 loglevel=4 net.ifnames=0 mitigations=off",
-        "-drive": f"file={BUILT}/disk.raw,format=raw,if=virtio,snapshot=on",
+        "-drive": f"file={built}/disk.raw,format=raw,if=virtio,snapshot=on",
         "-nic": f"user,model=virtio-net-pci,ipv6=off,{ports}",
         "-device": "virtio-rng-pci",
         "-display": "none",
         "-serial": "stdio",
+        **(other_options or {}),
     }
     flags = [word for option in options.items() for word in option]
-    with process("guest", ["qemu-system-x86_64", "-nodefaults", *flags]) as qemu:
+    with process("guest", ["qemu-system-x86_64", "-nodefaults", *flags], work) as qemu:
 
         def answers() -> bool:
-            expect(qemu.poll() is None, f"qemu has ended: see {WORK}/guest.log")
-            return b"The guest is up." in (WORK / "guest.log").read_bytes()
+            expect(qemu.poll() is None, f"qemu has ended: see {work}/guest.log")
+            return b"The guest is up." in (work / "guest.log").read_bytes()
 
         wait("the guest", answers)
         yield

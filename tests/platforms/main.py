@@ -2,8 +2,6 @@
 its own. The scenarios of a platform share a cluster, so the first failure ends that platform."""
 
 import os
-import shutil
-import subprocess
 import sys
 import time
 import traceback
@@ -67,14 +65,7 @@ def main() -> int:
             "start tests/platforms/run, which keeps this off the machine's network"
         )
     chosen = choose()
-    shutil.rmtree(WORK, ignore_errors=True)
-    WORK.mkdir()
-    # qemu keeps the guest's writes there.
-    os.environ["TMPDIR"] = str(WORK)
-    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-    # The guest would drop a connection that comes from its own address.
-    route = f"ip route add local {guest.ADDRESS} dev lo src 127.0.0.1"
-    subprocess.run(route.split(), check=True)
+    guest.prepare()
     results = {f"{name} {one}": "NOT run" for name in chosen for one in chosen[name]}
     failed = False
     if not on_runwasi.SHIM:
