@@ -304,6 +304,13 @@ pub(super) const NOTES: Section = Section {
             help: "Give the directory to the node's user, with mode 700.",
         },
         ExplainedCodes {
+            codes: &[Code::CredentialsRootOnly],
+            meaning: "Root has formatted a directory that no other user may write, so only root can \
+                      read the credentials in it.",
+            help: "Nothing, if the node runs as root. Otherwise, give the directory to the node's \
+                   user before the format, or use `chown -R` after it.",
+        },
+        ExplainedCodes {
             codes: &[Code::ScramFileExposed],
             meaning: "The credentials file is world-readable.",
             help: "`chmod 600` the file.",

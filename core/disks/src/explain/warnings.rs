@@ -93,8 +93,8 @@ pub(super) const WARNINGS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::ForeignLink],
-            meaning: "Root follows a symbolic link that belongs to a user and leads into a \
-                      directory of someone else. That user may have planted it.",
+            meaning: "A user owns a symbolic link on the path, but not the directory in which root \
+                      would create entries. That user may have planted the link.",
             help: "If the link is right, use its target, or give it to root with `chown -h`.",
         },
         ExplainedCodes {

@@ -521,6 +521,8 @@ codes! {
     ClockNotSet "clock-not-set" no_retry("until the clock is set");
     // `--restore-from`
     PreferRestore "prefer-restore" Note;
+    // Who can use the new files
+    CredentialsRootOnly "credentials-root-only" Note;
 }
 
 impl Code {

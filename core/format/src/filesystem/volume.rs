@@ -4,7 +4,6 @@
 //! cases that no group membership can change.
 
 use alloc::string::{String, ToString as _};
-use alloc::vec::Vec;
 
 use derive_more::Display;
 
@@ -101,8 +100,9 @@ pub struct Volume {
     /// True if a file can name single users as its readers.
     pub has_acls: bool,
     pub process_user: u32,
-    /// The owner of a symbolic link on the path that leads into a directory of someone else. Only
-    /// set for root.
+    /// True if this process may create entries here.
+    pub may_create: bool,
+    /// A user who owns a symbolic link on the path, but not this directory. Only set for root.
     pub foreign_link_owner: Option<u32>,
 }
 
@@ -116,6 +116,7 @@ impl Volume {
             Some(self.new_file_readers.to_string()),
             Some(self.has_acls.to_string()),
             Some(self.process_user.to_string()),
+            Some(self.may_create.to_string()),
             self.foreign_link_owner.map(|user| user.to_string()),
         ];
         fields.map(Option::unwrap_or_default).join(",")
@@ -123,18 +124,16 @@ impl Volume {
 
     /// Parses the result of [`Self::encode`].
     pub fn decode(text: &str) -> Option<Self> {
-        let fields: Vec<&str> = text.split(',').collect();
-        let [owner, writers, directory, file, has_acls, user, link] = fields.as_slice() else {
-            return None;
-        };
+        let mut fields = text.split(',');
         Some(Self {
-            owner: VolumeOwner::parse(owner),
-            writers: Users::parse(writers)?,
-            new_directory_writers: Users::parse(directory)?,
-            new_file_readers: Users::parse(file)?,
-            has_acls: has_acls.parse().ok()?,
-            process_user: user.parse().ok()?,
-            foreign_link_owner: link.parse().ok(),
+            owner: VolumeOwner::parse(fields.next()?),
+            writers: Users::parse(fields.next()?)?,
+            new_directory_writers: Users::parse(fields.next()?)?,
+            new_file_readers: Users::parse(fields.next()?)?,
+            has_acls: fields.next()?.parse().ok()?,
+            process_user: fields.next()?.parse().ok()?,
+            may_create: fields.next()?.parse().ok()?,
+            foreign_link_owner: fields.next()?.parse().ok(),
         })
     }
 }
@@ -179,6 +178,7 @@ mod tests {
                     new_file_readers: Everybody,
                     has_acls: owner.is_some(),
                     process_user: 9,
+                    may_create: owner.is_none(),
                     foreign_link_owner: owner.and(Some(10)),
                 };
                 assert_eq!(Volume::decode(&volume.encode()), Some(volume));

@@ -16,8 +16,8 @@ pub struct PlannedFile {
     /// The size in bytes.
     #[serde(rename = "size")]
     pub size_bytes: usize,
-    /// The mode of the file in a private directory, with a umask of 022. Some platforms have no
-    /// file modes.
+    /// The most users who can read the file. In a report, a file with credentials has
+    /// [`Readers::Owner`] only if nobody else can read it.
     #[serde(rename = "mode")]
     pub readers: Readers,
     /// The SHA-256 of the bytes, in hexadecimal.

@@ -17,7 +17,7 @@ use super::restore_report::Restored;
 use crate::Code;
 use crate::exit_code::ExitCode;
 use crate::features::{Feature, MetadataVersion};
-use crate::filesystem::{Durability, Owner};
+use crate::filesystem::{Durability, Owner, Readers};
 use crate::ids::{ClusterId, DirectoryId, NodeId, Uuid};
 use crate::json::{encoded, with_exit_code};
 use crate::layout::{DirectoryKind, Layout, ZERO_CHECKPOINT};
@@ -326,6 +326,16 @@ impl Report {
                 directory.directory_id = Some(planned.directory_id);
                 directory.directory_id_source = Some(planned.id_source);
                 directory.files.clone_from(&planned.files);
+            }
+        }
+    }
+
+    /// Stops calling any file private. A report has only two modes, and must not understate who can
+    /// read a file.
+    pub(super) fn mark_credentials_shared(&mut self) {
+        for directory in &mut self.directories {
+            for file in &mut directory.files {
+                file.readers = Readers::Everybody;
             }
         }
     }

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use super::error::FormatError;
 use super::notes::{
     Note, check_permissions, note_on_id_mismatch, notes_on_new_owners, notes_on_newer_versions,
-    notes_on_request, review_plan,
+    notes_on_request, review_plan, shares_credentials,
 };
 use super::options::RunOptions;
 use super::plan::{Plan, StageLog, plan, plan_with_log};
@@ -252,6 +252,9 @@ impl<'a> Run<'a> {
         platform: &dyn Platform,
         check: StagedCheck<'_>,
     ) -> Result<(), FormatError> {
+        if !platform.filesystem().sets_modes() || shares_credentials(survey, plan) {
+            self.report.mark_credentials_shared();
+        }
         if self.options.dry_run {
             return self.dry_run(plan, survey);
         }

@@ -16,8 +16,8 @@ const MAX_LINKS: u8 = 40;
 /// What the owners of the entries on a path show. The targets of its symbolic links count too.
 #[derive(Debug, Default)]
 pub(crate) struct PathOwners {
-    /// The first user who owns a symbolic link into a directory of someone else.
-    pub(crate) foreign_link_owner: Option<u32>,
+    /// The users other than root who own a symbolic link, and so choose where the path ends.
+    pub(crate) link_owners: Vec<u32>,
     /// True if a user owns an entry in a directory that everybody may write.
     pub(crate) could_be_planted: bool,
     followed_links: u8,
@@ -60,8 +60,8 @@ impl PathOwners {
         if !status.is_symlink() {
             return Ok(entry);
         }
-        if user != ROOT && user != user_of(&fs::metadata(&entry)?) {
-            self.foreign_link_owner.get_or_insert(user);
+        if user != ROOT {
+            self.link_owners.push(user);
         }
         if self.followed_links == MAX_LINKS {
             return Err(rustix::io::Errno::LOOP.into());

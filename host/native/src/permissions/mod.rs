@@ -12,7 +12,7 @@ use rustix::process::geteuid;
 
 use crate::ambient::path_owners::PathOwners;
 use crate::ambient::process::{real_owner, umask};
-use crate::room::access_to;
+use crate::room::{access_to, room};
 use acl::{ACCESS_ATTRIBUTE, Acl, DEFAULT_ATTRIBUTE, ENTER, READ, WRITE};
 
 const ROOT: u32 = 0;
@@ -167,7 +167,10 @@ pub(crate) fn volume(directory: &Dir, path: &str) -> Option<Volume> {
     if access_to(directory, None).is_some_and(|access| access.may_write) {
         writers = writers.union(Users::of(process_user));
     }
-    let path_owners = (process_user == ROOT).then(|| PathOwners::of(path));
+    let foreign_link_owner = match process_user {
+        ROOT => foreign_link_owner(path, permissions.owner.user),
+        _ => None,
+    };
     Some(Volume {
         owner: permissions.volume_owner(),
         writers,
@@ -175,8 +178,16 @@ pub(crate) fn volume(directory: &Dir, path: &str) -> Option<Volume> {
         new_file_readers: users_besides_owner(&permissions.inherited, READ),
         has_acls: permissions.has_acls,
         process_user,
-        foreign_link_owner: path_owners.and_then(|owners| owners.foreign_link_owner),
+        may_create: room(directory).is_ok(),
+        foreign_link_owner,
     })
+}
+
+/// Finds a user who owns a symbolic link on `path`, but not the directory at its end. A link into
+/// the user's own directory lets root write nothing that this user could not write.
+fn foreign_link_owner(path: &str, directory_owner: u32) -> Option<u32> {
+    let mut link_owners = PathOwners::of(path).link_owners.into_iter();
+    link_owners.find(|user| *user != directory_owner)
 }
 
 fn users_besides_owner(acl: &Acl, needed: u16) -> Users {

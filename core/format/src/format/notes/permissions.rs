@@ -33,8 +33,7 @@ declare_notes! {
         "root gives the new files of {path} to user {user} and group {group}, because of the owner \
          of {volume}.";
 
-    /// Root follows a symbolic link that belongs to a user and leads into a directory of someone
-    /// else.
+    /// A user owns a symbolic link on the path, but not the directory in which root creates entries.
     #[note(Warning, ForeignLink)]
     pub fn foreign_link(path: Shown<'_>, user: u32) =
         "{path} leads through a symbolic link of user {user} into a directory of someone else, so \
@@ -45,6 +44,13 @@ declare_notes! {
     fn credentials_exposed(path: Shown<'_>) =
         "every user who can reach {path} can read the credentials in it, because everybody may write \
          that directory. To prevent this, give it to the node's user with mode 700.";
+
+    /// Root keeps the files with credentials for itself. Kafka's tool lets everybody read them, so a
+    /// later `chown` of the directory alone is enough there.
+    #[note(Note, CredentialsRootOnly)]
+    fn credentials_root_only(path: Shown<'_>) =
+        "only root can read the credentials in {path}. If the node runs as another user, chown -R \
+         that directory before the node starts.";
 }
 
 /// A log directory as the run leaves it.
@@ -59,17 +65,19 @@ struct Outcome<'a> {
 }
 
 impl<'a> Outcome<'a> {
-    /// Returns `None` if the permissions are unknown, or the node will not use the directory.
+    /// Returns `None` if the permissions are unknown, the node will not use the directory, or the
+    /// files cannot be created. The run then fails with the system's own error.
     fn of(directory: &'a SurveyedDirectory, planned: Option<&'a [PlannedFile]>) -> Option<Self> {
         let (_, opened) = directory.opened.as_ref()?;
+        let volume = directory.volume?;
         let new_files = match planned {
-            Some(files) => files,
+            Some(files) if volume.may_create => files,
             None if matches!(directory.state, State::Formatted(_)) => &[],
-            None => return None,
+            Some(_) | None => return None,
         };
         Some(Self {
             directory,
-            volume: directory.volume?,
+            volume,
             volume_path: &opened.path,
             is_missing: !opened.missing.is_empty(),
             new_files,
@@ -127,10 +135,21 @@ impl<'a> Outcome<'a> {
         Some(foreign_link(self.path(), self.volume.foreign_link_owner?))
     }
 
-    fn check_credentials(&self) -> Option<Note> {
+    /// Returns whether the files with credentials are opened to anybody but their owner.
+    fn shares_credentials(&self) -> bool {
+        let has_other_writer = self.writers().union(self.file_owner()) != self.file_owner();
+        has_other_writer && self.volume.new_file_readers != Users::Root
+    }
+
+    fn check_exposed_credentials(&self) -> Option<Note> {
         let readers = self.writers().intersection(self.volume.new_file_readers);
         let is_exposed = self.has_credentials() && readers == Users::Everybody;
         is_exposed.then(|| credentials_exposed(self.path()))
+    }
+
+    fn check_root_credentials(&self) -> Option<Note> {
+        let is_private = self.has_credentials() && !self.shares_credentials();
+        (is_private && self.file_owner() == Users::Root).then(|| credentials_root_only(self.path()))
     }
 
     fn check_other_owner(&self) -> Option<Note> {
@@ -144,24 +163,39 @@ impl<'a> Outcome<'a> {
     }
 }
 
-/// Checks the permissions that a plan leaves. A second call, after the files are written, also finds
-/// the result of a refused `chown`.
-pub(crate) fn check_permissions(survey: &Survey, plan: &Plan) -> Vec<Note> {
+fn outcomes<'a>(survey: &'a Survey, plan: &'a Plan) -> Vec<Outcome<'a>> {
     // The plan has its directories in the order of the survey.
     let mut planned = plan.directories.iter().peekable();
     let directories = survey.directories.iter();
-    let outcomes: Vec<Outcome<'_>> = directories
+    directories
         .filter_map(|directory| {
             let planned = planned.next_if(|planned| planned.path == directory.path);
             Outcome::of(directory, planned.map(|planned| planned.files.as_slice()))
         })
-        .collect();
+        .collect()
+}
+
+/// Checks the permissions that a plan leaves. A second call, after the files are written, also finds
+/// the result of a refused `chown`.
+pub(crate) fn check_permissions(survey: &Survey, plan: &Plan) -> Vec<Note> {
+    let outcomes = outcomes(survey, plan);
     let new = || outcomes.iter().filter(|outcome| outcome.is_new());
     let mut notes: Vec<Note> = new().filter_map(Outcome::check_link).collect();
-    let mismatch = check_common_user(&outcomes);
-    notes.extend(mismatch.or_else(|| new().find_map(Outcome::check_other_owner)));
-    notes.extend(new().filter_map(Outcome::check_credentials));
+    if let Some(mismatch) = check_common_user(&outcomes) {
+        notes.push(mismatch);
+    } else {
+        notes.extend(new().find_map(Outcome::check_other_owner));
+        notes.extend(new().filter_map(Outcome::check_root_credentials));
+    }
+    notes.extend(new().filter_map(Outcome::check_exposed_credentials));
     notes
+}
+
+/// Returns whether anybody but their owner may be able to read the plan's files with credentials.
+pub(crate) fn shares_credentials(survey: &Survey, plan: &Plan) -> bool {
+    let outcomes = outcomes(survey, plan);
+    let mut with_credentials = outcomes.iter().filter(|outcome| outcome.has_credentials());
+    with_credentials.any(Outcome::shares_credentials)
 }
 
 /// Warns about the first new directory that leaves no user who can use all directories.
