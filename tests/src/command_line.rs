@@ -46,10 +46,9 @@ pub fn run_script(context: &Context, script: &str) -> bool {
 
 /// Returns the output in a terminal of 80 by 24, with this value of `NO_COLOR`.
 pub fn terminal_output_with(context: &Context, no_color: &str, line: &str, exit: i32) -> String {
-    let script = r#"script -qec "stty cols 80 rows 24; $*" /dev/null"#;
     let invocation = context.invocation(&line.split(' ').collect::<Vec<_>>());
     let invocation = invocation.variable("NO_COLOR", no_color);
-    let run = invocation.under(["sh", "-c", script, "sh"]).run();
+    let run = invocation.in_terminal(80).run();
     run.assert_code(exit).stdout.replace('\r', "")
 }
 

@@ -14,7 +14,8 @@
 //! - [`format_cases`] combines roles, quorum flags, users and disks into small clusters.
 //! - [`kept_logs`] saves the server logs of real nodes, and scores `doctor` on them.
 //! - [`releases`] has the recorded results of `kafka-storage` in each release of Kafka.
-//! - [`tools`] reports a test whose external program is missing.
+//! - [`environment`] hides the caller's umask and user from the tests, and checks privileges.
+//! - [`tools`] reports a test that lacks an external program or a privilege.
 //! - [`tree`] compares real directory trees, time stamps included.
 //! - [`random`] generates reproducible random values.
 //! - [`schema`] checks JSON against the schemas in docs/schema.
@@ -38,8 +39,10 @@
 pub mod accidents;
 pub mod combined_node;
 pub mod command_line;
+pub mod deadline;
 pub mod doctor;
 pub mod dumped;
+pub mod environment;
 pub mod format_cases;
 pub mod formatter;
 pub mod forms;

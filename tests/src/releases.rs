@@ -12,6 +12,7 @@ use std::process::Command;
 use serde_json::Value;
 
 use crate::combined_node::ID as CLUSTER_ID;
+use crate::environment::temporary_directory;
 use crate::forms::binary;
 use crate::golden;
 use crate::storage::ScriptOutput;
@@ -152,7 +153,7 @@ impl Case {
 
     /// Runs a tool on empty directories, and then on formatted ones.
     pub fn run_with(&self, tool: impl Fn(&[String]) -> ScriptOutput) -> CaseResult {
-        let root = tempfile::tempdir().expect("a temporary directory");
+        let root = temporary_directory();
         let node = root.path().join("node");
         let config = root.path().join("config");
         let text = |path: &Path| path.to_str().expect("a path is UTF-8").to_owned();

@@ -2,6 +2,7 @@
 
 use std::sync::LazyLock;
 
+use crate::environment::temporary_directory;
 use crate::golden::{shell, unpack};
 use crate::memory::{Content, Contents, SimulatedFilesystem};
 use crate::platform::SimulatedPlatform;
@@ -10,7 +11,7 @@ use crate::tree::Tree;
 /// Node 1 is lost. Node 0 has the only `t-0`, with a damaged batch. Node 2 has a damaged `t-1`, and
 /// `t-2` with a tail that a later leader has replaced.
 pub static CLUSTER: LazyLock<Contents> = LazyLock::new(|| {
-    let root = tempfile::tempdir().expect("a temporary directory");
+    let root = temporary_directory();
     unpack("cold-clusters/volume-lost9-torn2-4.3.1.tar.gz", root.path());
     shell(
         r"rm -rf n2/t-? n?/[eu]-? n?/*/*timeindex n?/repl* ledger.json; mv n1/t-[12] n2; rm -r n1

@@ -9,6 +9,7 @@ use std::{env, fs};
 use serde_json::Value;
 use tempfile::TempDir;
 
+use crate::environment::temporary_directory;
 use crate::forms::binary;
 
 /// Returns the path of the program, which is built beside `krabka-format`.
@@ -56,7 +57,7 @@ pub struct KafkaHome(TempDir);
 impl KafkaHome {
     /// Creates an installation without jars.
     pub fn without_jars() -> Self {
-        let home = Self(tempfile::tempdir().expect("a temporary directory"));
+        let home = Self(temporary_directory());
         let bin = home.path().join("bin");
         fs::create_dir(&bin).expect("a new directory");
         for (name, target) in [

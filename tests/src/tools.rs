@@ -1,4 +1,4 @@
-//! Lets a `#[test]` report that it cannot run because an external program is missing.
+//! Lets a `#[test]` report that it cannot run because it lacks a program or a privilege.
 //!
 //! libtest cannot ignore a test at run time. Under `scripts/summarize-tests`, the test prints a
 //! marker and returns, and the script counts it as not run. In CI and under plain `cargo test`, the
@@ -8,39 +8,60 @@
 use std::io::{self, Write as _};
 use std::{env, thread};
 
-use crate::forms::in_ci;
+use crate::forms::{Unavailable, in_ci};
 
 /// `scripts/summarize-tests` sets this variable to say that it reads the markers.
 const SUMMARIZE_VARIABLE: &str = "KRABKA_FORMAT_SUMMARIZE";
 
-/// Returns whether one of `programs` is missing from `PATH`. If so, the current test is
-/// [reported as not run](report_missing), and must return.
-#[must_use]
-pub fn skip_without(programs: &[&str]) -> bool {
+/// Checks that `program` is in `PATH`.
+///
+/// # Errors
+/// If it is not.
+pub fn require_program(program: &str) -> Result<(), Unavailable> {
     let path = env::var_os("PATH").unwrap_or_default();
-    for program in programs {
-        if !env::split_paths(&path).any(|directory| directory.join(program).is_file()) {
-            report_missing(program);
-            return true;
-        }
+    if env::split_paths(&path).any(|directory| directory.join(program).is_file()) {
+        return Ok(());
     }
-    false
+    Err(missing_program(program))
 }
 
-/// Reports that the current test does not run without `program`. Call it once, on the test's own
-/// thread, and then return from the test.
+fn missing_program(program: &str) -> Unavailable {
+    Unavailable {
+        missing: format!("no {program}").leak(),
+        remedy: "run scripts/test-tools, and add target/runtimes/bin to PATH".to_owned(),
+    }
+}
+
+/// Returns whether one of `programs` is missing from `PATH`, as [`skip_unless`] does.
+#[must_use]
+pub fn skip_without(programs: &[&str]) -> bool {
+    skip_unless(programs.iter().copied().try_for_each(require_program))
+}
+
+/// Returns whether a requirement is not met. If so, the current test is reported as not run, and
+/// must return. Call it on the test's own thread.
 ///
 /// # Panics
-/// In CI, and outside `scripts/summarize-tests`.
+/// If the requirement is not met in CI, or outside `scripts/summarize-tests`.
+#[must_use]
+pub fn skip_unless(requirement: Result<(), Unavailable>) -> bool {
+    requirement.inspect_err(report_not_run).is_err()
+}
+
+/// Reports that the current test does not run without `program`, as [`skip_unless`] does.
 pub fn report_missing(program: &str) {
+    report_not_run(&missing_program(program));
+}
+
+fn report_not_run(unavailable: &Unavailable) {
     assert!(
         !in_ci() && env::var_os(SUMMARIZE_VARIABLE).is_some(),
-        "{program} is missing: run scripts/test-tools, and add target/runtimes/bin to PATH"
+        "{unavailable}"
     );
     let thread = thread::current();
     let test = thread.name().expect("libtest names a test's thread");
     // libtest would capture `eprintln!`. A single write keeps other output out of the marker.
-    let marker = format!("NOT RUN: [no {program}] {test}\n");
+    let marker = format!("NOT RUN: [{}] {test}\n", unavailable.missing);
     io::stderr()
         .write_all(marker.as_bytes())
         .expect("stderr is open");

@@ -7,6 +7,7 @@ use std::sync::OnceLock;
 use super::batches::{self, Batch};
 use super::files::DirectoryTree;
 use super::{DIRECTORIES, METADATA};
+use crate::environment::temporary_directory;
 use crate::golden;
 
 /// The disks that have a ledger.
@@ -62,7 +63,7 @@ impl Ledger {
     }
 
     fn read(archive: &'static str) -> Self {
-        let root = tempfile::tempdir().expect("a directory is made");
+        let root = temporary_directory();
         golden::unpack(archive, root.path());
         let directories = DIRECTORIES.map(|name| DirectoryTree::read(root.path(), name));
         let metadata = read_batches(&directories[0].subdirs[METADATA]);

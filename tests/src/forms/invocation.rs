@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
 use std::fs;
 use std::io::{self, Seek as _, Write as _};
-use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
+use std::os::unix::fs::PermissionsExt as _;
 use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
@@ -15,6 +15,8 @@ use tempfile::TempDir;
 
 use super::run::{Output, Run};
 use super::{Form, programs};
+
+use crate::environment::temporary_directory;
 
 /// The user id and group id of `nobody`.
 const NOBODY: u32 = 65534;
@@ -173,6 +175,14 @@ impl Invocation {
     pub fn under(mut self, wrapper: impl IntoIterator<Item: Into<OsString>>) -> Self {
         self.wrapper = wrapper.into_iter().map(Into::into).collect();
         self
+    }
+
+    /// Runs the program in a terminal of this width. Both of its streams arrive as standard output.
+    #[must_use]
+    pub fn in_terminal(self, columns: usize) -> Self {
+        // `script` takes a command line, so bash quotes the words again.
+        let line = format!(r#"script -qec "stty cols {columns} rows 24; ${{*@Q}}" /dev/null"#);
+        self.under(["bash", "--norc", "-c", &line, "bash"])
     }
 
     /// Sets the time after which the run counts as hung.
@@ -392,7 +402,7 @@ struct BinaryCopy {
 }
 
 fn copy_binary() -> BinaryCopy {
-    let directory = tempfile::tempdir().expect("a temporary directory");
+    let directory = temporary_directory();
     let permissions = fs::Permissions::from_mode(0o755);
     fs::set_permissions(directory.path(), permissions.clone()).expect("chmod succeeds");
     let program = directory.path().join("krabka-format");
@@ -419,6 +429,5 @@ fn spawn(command: &mut Command) -> io::Result<Child> {
 
 /// Returns whether this process runs as root.
 pub(crate) fn is_root() -> bool {
-    let probe = tempfile::tempfile().expect("a temporary file");
-    probe.metadata().is_ok_and(|metadata| metadata.uid() == 0)
+    rustix::process::geteuid().is_root()
 }

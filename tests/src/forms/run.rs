@@ -9,6 +9,7 @@ use std::process::{Child, Command, ExitStatus};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
+use crate::environment::without_note_for_root;
 use crate::tree::Tree;
 
 /// A finished run. Its `Display` prints all that is known about the run.
@@ -18,7 +19,7 @@ pub struct Run {
     pub code: i32,
     /// Standard output.
     pub stdout: String,
-    /// Standard error.
+    /// Standard error, without the note that only root gets for its credentials.
     pub stderr: String,
     command: String,
     directory: PathBuf,
@@ -125,7 +126,7 @@ impl Output {
         let run = Run {
             code: status.map_or(-1, exit_code),
             stdout: read_output(self.stdout),
-            stderr: read_output(self.stderr),
+            stderr: without_note_for_root(&read_output(self.stderr)),
             command,
             directory: directory.to_owned(),
         };

@@ -8,13 +8,14 @@ use std::sync::LazyLock;
 use super::assert_printable;
 use super::dump::{fix_checksums, parse_json};
 use super::script::FuzzInput;
+use crate::environment::temporary_directory;
 use crate::golden::unpack;
 use crate::memory::SimulatedFilesystem;
 use crate::platform::SimulatedPlatform;
 
 /// The paths and contents of the node's files, plus two empty files of kinds that it lacks.
 pub(super) static FILES: LazyLock<Vec<(String, Vec<u8>)>> = LazyLock::new(|| {
-    let directory = tempfile::tempdir().expect("a temporary directory");
+    let directory = temporary_directory();
     unpack("node-states/base.tar.gz", directory.path());
     let mut files = Vec::new();
     read_files(directory.path(), "", &mut files);

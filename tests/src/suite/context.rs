@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use tempfile::TempDir;
 
+use crate::environment::temporary_directory;
 use crate::forms::{Form, Invocation, Run};
 use crate::tree::Tree;
 
@@ -26,7 +27,7 @@ pub struct Context {
 impl Context {
     /// Creates a context with an empty directory.
     pub fn new(form: Form) -> Self {
-        let temporary = tempfile::tempdir().expect("a temporary directory");
+        let temporary = temporary_directory();
         let directory = fs::canonicalize(temporary.path()).expect("the directory exists");
         Self {
             form,

@@ -160,16 +160,16 @@ impl Suite {
                 continue;
             }
             let form = *form;
+            if available.is_ok() && self.sample.leaves_out(form, name, forms) {
+                self.omitted += 1;
+                continue;
+            }
             let case = Arc::clone(&case);
             let is_slow = self.sample.is_slow(form, forms);
             let speed = if is_slow { "slow_" } else { "" };
             let trial_name = format!("{speed}{form}::{}{name}", self.prefix);
             let run = move || failure::catch(|| case(&Context::new(form)));
             let trial = match available.as_ref().and(requirement.as_ref()) {
-                Ok(()) if self.sample.leaves_out(form, name, forms) => {
-                    self.omitted += 1;
-                    continue;
-                }
                 Ok(()) => Trial::test(trial_name, run),
                 Err(unavailable) if self.in_ci => {
                     failing_trial(trial_name, &unavailable.to_string())

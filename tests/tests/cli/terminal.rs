@@ -179,18 +179,14 @@ struct Layouts {
 
 /// Runs a command on a terminal of the given width, and again through a pipe.
 fn layouts(context: &Context, line: &str, columns: usize) -> Layouts {
-    let run = |script: &str| {
-        let invocation = context
-            .invocation(&line.split(' ').collect::<Vec<_>>())
-            .variable("NO_COLOR", "1");
-        let run = invocation.under(["sh", "-c", script, "sh"]).run();
-        run.stdout.replace('\r', "")
-    };
+    let invocation = context
+        .invocation(&line.split(' ').collect::<Vec<_>>())
+        .variable("NO_COLOR", "1");
+    let on_terminal = invocation.clone().in_terminal(columns).run();
+    let piped = invocation.under(["sh", "-c", r#""$@" 2>&1"#, "sh"]).run();
     Layouts {
-        on_terminal: run(&format!(
-            r#"script -qec "stty cols {columns} rows 24; $*" /dev/null"#
-        )),
-        piped: run(r#""$@" 2>&1"#),
+        on_terminal: on_terminal.stdout.replace('\r', ""),
+        piped: piped.stdout,
     }
 }
 

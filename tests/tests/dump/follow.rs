@@ -9,6 +9,7 @@ use krabka_format::NativeFilesystem;
 use krabka_format::filesystem::{Filesystem as _, join};
 use krabka_format_core::dump::{Dump, Form};
 use krabka_format_tests::dumped::CapturedDump;
+use krabka_format_tests::environment::temporary_directory;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::{forms, golden, plain_cases};
 
@@ -114,7 +115,7 @@ fn follow_after(first: &[Step<'_>], later: &[Step<'_>]) -> (CapturedDump, Captur
 /// Does the same as [`follow_after`]. If `file` is not empty, the first of the two dumps gets the
 /// path of this file instead of the directory.
 fn follow_path(file: &str, first: &[Step<'_>], later: &[Step<'_>]) -> (CapturedDump, CapturedDump) {
-    let temporary = tempfile::tempdir().expect("a directory");
+    let temporary = temporary_directory();
     let options = options_for(Form::Text);
     let path = temporary.path().to_str().expect("UTF-8").to_owned();
     for (name, bytes) in first {

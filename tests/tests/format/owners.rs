@@ -184,12 +184,13 @@ fn warns_of_a_planted_link(context: &Context) {
     create_volume(context, "own", "1000:1000", "755");
     create_volume(context, "victim", "2000:2000", "755");
     let script = "ln -s own to-own; ln -s victim to-victim; chown -h 1000 to-own to-victim
-                  ln -s victim of-root; ln -s to-victim indirect";
+                  ln -s victim of-root; ln -s to-victim indirect
+                  install -d -o 1000 victim/of-link-owner; install -d -o 2000 own/of-victim";
     shell(script, context.dir());
-    for path in ["to-own/a", "of-root/b"] {
+    for path in ["to-own/a", "of-root/b", "to-victim/of-link-owner"] {
         assert_no_warning(context, &format!("{KAFKA} --log-dir @/{path}"));
     }
-    for path in ["to-victim/c", "indirect/d"] {
+    for path in ["to-victim/c", "indirect/d", "to-own/of-victim/e"] {
         assert_warns(
             context,
             &format!("{KAFKA} --log-dir @/{path}"),

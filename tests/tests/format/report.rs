@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt as _;
 
 use krabka_format_tests::cases;
 use krabka_format_tests::command_line::CLUSTER;
-use krabka_format_tests::forms::{Form, Run};
+use krabka_format_tests::forms::Run;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
@@ -62,10 +62,8 @@ fn assert_files(context: &Context, directory: &Value) {
             .map(|byte| format!("{byte:02x}"))
             .collect();
         assert_eq!(file["sha256"], digest.concat(), "{name}");
-        if let Form::Native | Form::Sandboxed = context.form() {
-            let mode = fs::metadata(&path).expect(&path).permissions().mode() & 0o777;
-            assert_eq!(file["mode"], format!("{mode:04o}"), "{name}");
-        }
+        let mode = fs::metadata(&path).expect(&path).permissions().mode() & 0o777;
+        assert_eq!(file["mode"], format!("{mode:04o}"), "{name}");
     }
     let tree = context.tree();
     let name = path.rsplit('/').next().expect("a name");

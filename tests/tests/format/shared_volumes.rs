@@ -4,11 +4,13 @@ use std::fs;
 use std::os::unix::fs::MetadataExt as _;
 use std::process::Output;
 
+use krabka_format_tests::environment::require_user_namespaces;
 use krabka_format_tests::forms::{Form, require_root};
 use krabka_format_tests::golden::{self, shell};
 use krabka_format_tests::random::Random;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::volumes::{AclEntry, User, install_program};
+use serde_json::Value;
 
 const CREDENTIAL: &str = "-S 'SCRAM-SHA-256=[name=a,password=example]'";
 
@@ -33,7 +35,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     let cases: [(&str, Case); 3] = [
         ("works_wherever_the_modes_of_kafka_work", generated_volumes),
         ("credentials_have_the_specified_modes", specified_modes),
-        ("the_overflow_id_is_no_owner", the_overflow_id_is_no_owner),
+        ("no_note_is_about_impossible_files", impossible_files),
     ];
     let forms = [Form::Native, Form::Sandboxed];
     let suite = cases.into_iter().fold(suite, |suite, (name, case)| {
@@ -41,9 +43,17 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     });
     let native = &[Form::Native];
     let name = "a_restore_shares_its_log_only_with_writers";
+    let namespaces = root.clone().and(require_user_namespaces());
     suite
         .case_requiring(
-            &root,
+            &namespaces,
+            &forms,
+            reason,
+            "the_overflow_id_is_no_owner",
+            the_overflow_id_is_no_owner,
+        )
+        .case_requiring(
+            &namespaces,
             native,
             "the rows name the binary",
             "each_row_passes",
@@ -175,6 +185,16 @@ impl Setup {
             && !user.succeeds("test -w ours", context.dir())
     }
 
+    /// The group bits of a mode are also the mask of an ACL, so they show every further reader.
+    fn assert_reported_modes(&self, context: &Context, output: &Output) {
+        let report: Value = serde_json::from_slice(&output.stdout).unwrap();
+        for file in report["directories"][0]["files"].as_array().unwrap() {
+            let path = format!("ours{}/{}", self.below, file["name"].as_str().unwrap());
+            let is_shared = fs::metadata(context.path(&path)).unwrap().mode() & 0o044 != 0;
+            assert!(!is_shared || file["mode"] == "0644", "{path}: {self:?}");
+        }
+    }
+
     fn assert_only_writers_read_credentials(&self, context: &Context) {
         let directory = format!("ours{}", self.below);
         let files = if self.layout.contains("kafka") {
@@ -211,12 +231,14 @@ fn generated_volumes(context: &Context) {
                 break setup;
             }
         };
-        let strict = setup.format(context, "--strict");
-        let is_refused = !strict.status.success();
+        let mut output = setup.format(context, "--strict --json");
+        let is_refused = !output.status.success();
         if is_refused {
-            assert!(has_code(&strict, "owner-mismatch"), "{setup:?}: {strict:?}");
-            assert!(setup.format(context, "").status.success(), "{setup:?}");
+            assert!(has_code(&output, "owner-mismatch"), "{setup:?}: {output:?}");
+            output = setup.format(context, "--json");
+            assert!(output.status.success(), "{setup:?}");
         }
+        setup.assert_reported_modes(context, &output);
         for node in USERS {
             if setup.works(context, "ours", node) {
                 assert!(!is_refused, "needlessly refused for {node:?}: {setup:?}");
@@ -241,6 +263,9 @@ fn specified_modes(context: &Context) {
         ("-o 0 -g 1000 -m 2770", User::ROOT, "022", 0o640, 1000),
         ("-o 0 -g 1000 -m 2770", member, "077", 0o600, 1000),
         ("-o 0 -g 0 -m 777", User::ROOT, "022", 0o644, 0),
+        ("-o 0 -g 0 -m 777", User::ROOT, "077", 0o600, 0),
+        ("-o 0 -g 0 -m 755", User::ROOT, "022", 0o600, 0),
+        ("-o 1000 -g 1000 -m 755", User::ROOT, "022", 0o600, 1000),
     ] {
         shell(&format!("rm -rf v; install -d {volume} v"), context.dir());
         let command = program(context);
@@ -252,6 +277,25 @@ fn specified_modes(context: &Context) {
         assert_eq!((file.mode() & 0o777, file.gid()), (mode, group), "{volume}");
         let is_noted = has_code(&output, "credentials-exposed");
         assert_eq!(is_noted, mode == 0o644, "{volume}: {output:?}");
+        let is_for_root = mode == 0o600 && file.uid() == 0;
+        let is_noted = has_code(&output, "credentials-root-only");
+        assert_eq!(is_noted, is_for_root, "{volume}: {output:?}");
+    }
+}
+
+/// Only the system's error is true of a directory that the user may not write.
+fn impossible_files(context: &Context) {
+    install_program(context.dir());
+    let command = program(context);
+    for volume in ["-o 1000 -m 555", "-o 2000 -m 755", "-g 2000 -m 775"] {
+        shell(&format!("rm -rf v; install -d {volume} v"), context.dir());
+        for flags in ["--log-dir v", "--log-dir v/d", "--log-dir v/d --strict"] {
+            let script = format!("{command} --krabka-version 1.0 --node-id 1 {flags} {CREDENTIAL}");
+            let output = User::alone(1000).run(&script, context.dir());
+            let stderr = String::from_utf8_lossy(&output.stderr);
+            assert_eq!(output.status.code(), Some(4), "{volume} {flags}: {stderr}");
+            assert_eq!(stderr.lines().count(), 1, "{volume} {flags}: {stderr}");
+        }
     }
 }
 

@@ -3,7 +3,7 @@
 use krabka_format_tests::forms::require_root;
 use krabka_format_tests::golden;
 use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
-use krabka_format_tests::tools::report_missing;
+use krabka_format_tests::tools::skip_unless;
 
 /// Asserts the output of a row that `cases.tsv` describes only in prose.
 fn assert_expected_output(name: &str, output: &ScriptOutput) {
@@ -44,8 +44,8 @@ fn each_row_has_its_expected_result() {
 
 #[test]
 fn each_row_for_root_has_its_expected_result() {
-    match require_root("only root can change owners") {
-        Ok(()) => assert_rows(true),
-        Err(_) => report_missing("root"),
+    if skip_unless(require_root("only root can change owners")) {
+        return;
     }
+    assert_rows(true);
 }

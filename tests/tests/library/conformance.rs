@@ -9,6 +9,7 @@ use krabka_format::NativeFilesystem;
 use krabka_format::filesystem::ErrorKind;
 use krabka_format::memory::MemoryFilesystem;
 use krabka_format_formatter::conformance::{Report, RuleOutcome, check, check_with_links};
+use krabka_format_tests::environment::temporary_directory;
 use krabka_format_tests::memory::SimulatedFilesystem;
 
 use crate::broken_filesystem::{BrokenFilesystem, Defect};
@@ -24,7 +25,7 @@ fn methods(outcomes: &[RuleOutcome]) -> BTreeSet<&str> {
 }
 
 fn check_native(create_link: fn(&str, &str)) -> Report {
-    let temp_dir = tempfile::tempdir().unwrap();
+    let temp_dir = temporary_directory();
     let create_link = |target: &str, path: &str| {
         create_link(target, path);
         Ok(())

@@ -17,13 +17,14 @@ use krabka_format::meta_properties::{Comparison, StoreError};
 use krabka_format::{
     CheckOptions, Code, ExitCode, MetaProperties, StoredFile as _, check, run_from_args,
 };
+use krabka_format_tests::environment::temporary_directory;
 use krabka_format_tests::golden;
 
 const IDS: [&str; 2] = ["AQIDBAUGBwgJCgsMDQ4PEA", "ERITFBUWFxgZGhscHR4fIA"];
 
 #[test]
 fn reads_only_the_variables_that_the_caller_gives() {
-    let temp_dir = tempfile::tempdir().unwrap();
+    let temp_dir = temporary_directory();
     let path = temp_dir.path().to_str().unwrap();
     // The file takes a node id from `PATH`. This process's value would be refused if it were read.
     assert!(env::var("PATH").is_ok());
@@ -58,7 +59,7 @@ fn stores_a_directory_id_and_changes_no_other_id() {
     let old = format!("version=1\nnode.id=1\ncluster.id={cluster}==\n");
     let own = format!("version=1\nnode.id=1\ncluster.id={cluster}\ndirectory.id={directory}\n");
     let properties = MetaProperties::parse(own.as_bytes()).unwrap();
-    let temp_dir = tempfile::tempdir().unwrap();
+    let temp_dir = temporary_directory();
     let file = temp_dir.path().join("meta.properties");
     for (stored, comparison) in [
         (old.replace(cluster, directory), Comparison::OtherCluster),
@@ -101,7 +102,7 @@ fn stores_a_directory_id_and_changes_no_other_id() {
 
 #[test]
 fn takes_the_initial_controllers_in_several_flags() {
-    let temp_dir = tempfile::tempdir().unwrap();
+    let temp_dir = temporary_directory();
     let [one, two] = [1, 2].map(|id| format!("{id}@c{id}:9093:{}", IDS[id - 1]));
     let voters = |flags: &[&str]| {
         let node = [

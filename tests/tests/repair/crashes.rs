@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use krabka_format_core::filesystem::{ErrorKind, Operation};
 use krabka_format_tests::doctor::ASIDE;
+use krabka_format_tests::environment::temporary_directory;
 use krabka_format_tests::golden::{node_state, shell};
 use krabka_format_tests::memory::{Content, Contents, SimulatedFilesystem};
 use krabka_format_tests::platform::SimulatedPlatform;
@@ -87,7 +88,7 @@ pub(crate) struct Case {
 
 impl Case {
     pub(crate) fn record(damage: &Damage) -> Self {
-        let directory = tempfile::tempdir().unwrap();
+        let directory = temporary_directory();
         node_state("clean", directory.path());
         shell(damage.script, directory.path());
         let disk = disk_with(&Tree::capture(directory.path()).contents());

@@ -18,9 +18,9 @@ const LINKED_SEGMENT: &str = "n0/e-0/00000000000000000000.log";
 /// Runs a command, and asserts that it holds each of `locks` while it renames anything in a log
 /// directory. A lock is the path of a log directory, or of its `.lock`.
 fn assert_holds(home: &KafkaHome, command: &str, locks: &[&str]) {
-    let traced = format!(
-        "strace -f -y -o trace -e trace=fcntl,flock,close,renameat2 {command} >output && cat trace"
-    );
+    // After its `prctl`, the program would show the paths of its descriptors only to root.
+    let calls = "-e trace=fcntl,flock,close,renameat2,prctl -e inject=prctl:retval=0";
+    let traced = format!("strace -f -y -o trace {calls} {command} >output && cat trace");
     let output = home.bash(&traced);
     let root = format!("<{}/", home.path().canonicalize().unwrap().display());
     let mut held = BTreeSet::new();

@@ -1,7 +1,9 @@
 //! Tests that a `restore` step that is skipped, repeated, out of order or run on the wrong node is
 //! refused or harmless.
 
+use krabka_format_tests::forms::require_root;
 use krabka_format_tests::golden;
+use krabka_format_tests::tools::skip_unless;
 use serde_json::json;
 
 use crate::{Cluster, ONE_LOST, POWER_CUT};
@@ -289,24 +291,36 @@ fn a_metadata_log_directory_that_is_left_out_is_asked_for() {
 }
 
 #[test]
-fn a_replacement_disk_that_the_user_of_kafka_cannot_write_is_refused() {
+fn root_refuses_a_replacement_disk_that_the_user_of_kafka_cannot_write() {
+    if skip_unless(require_root("only root can change owners")) {
+        return;
+    }
     let cluster = Cluster::unpack(ONE_LOST);
-    let is_root = cluster.shell("id -u") == "0\n";
-    cluster.shell("mkdir -m 555 n1 n8");
-    if is_root {
-        cluster.shell("chown 0 .; chown -R 1234 n0 n2");
-    }
+    cluster.shell("mkdir -m 555 n1 n8; chown 0 .; chown -R 1234 n0 n2");
     cluster.shell("collect 0; restore collect kit n2 n8; restore plan kit");
-    if is_root {
-        for arguments in ["1 n1", "1 n1/below", "2 n2 n8"] {
-            let command = format!("apply kit --node-id {arguments}");
-            cluster.assert_refused(&command, "node-unfit", "chown");
-        }
-        cluster.shell("chown 1234 n1 n8");
-    } else {
-        let answer = cluster.restore_json("apply kit --node-id 1 n1");
-        assert_ne!(answer["exitCode"], 0);
+    for arguments in ["1 n1", "1 n1/below", "2 n2 n8"] {
+        let command = format!("apply kit --node-id {arguments}");
+        cluster.assert_refused(&command, "node-unfit", "chown");
     }
+    cluster.shell("chown 1234 n1 n8");
+    assert_finishes_on_writable_disks(&cluster);
+}
+
+#[test]
+fn a_replacement_disk_that_this_user_cannot_write_is_refused() {
+    // Root may write every directory, and the test above has its refusal.
+    if require_root("").is_ok() {
+        return root_refuses_a_replacement_disk_that_the_user_of_kafka_cannot_write();
+    }
+    let cluster = Cluster::unpack(ONE_LOST);
+    cluster.shell("mkdir -m 555 n1 n8");
+    cluster.shell("collect 0; restore collect kit n2 n8; restore plan kit");
+    let answer = cluster.restore_json("apply kit --node-id 1 n1");
+    assert_ne!(answer["exitCode"], 0);
+    assert_finishes_on_writable_disks(&cluster);
+}
+
+fn assert_finishes_on_writable_disks(cluster: &Cluster) {
     cluster.assert_refused("verify kit", "step-missing", "nodes 0, 1, 2");
     cluster.shell(
         "chmod 755 n1 n8; apply 0 1; restore apply kit --node-id 2 n2 n8; restore verify kit",
@@ -353,7 +367,7 @@ fn a_plan_needs_a_voter() {
     let cluster = Cluster::unpack("dedicated-4.4.0");
     let snapshot = golden::path("metadata-logs/3.5.2/00000000000000000021-0000000001.checkpoint");
     cluster.shell(&format!(
-        "mkdir -p n1/__cluster_metadata-0; cp {} n1/__cluster_metadata-0
+        "mkdir -p n1/__cluster_metadata-0; cp '{}' n1/__cluster_metadata-0
         sed 's/^node.id=.*/node.id=1/' n4/meta.properties >n1/meta.properties; collect 1",
         snapshot.display()
     ));
@@ -382,16 +396,24 @@ fn a_kit_that_a_copy_has_opened_to_others_is_closed_again() {
 
 #[test]
 fn a_lost_node_gets_the_owner_of_its_volume() {
+    if skip_unless(require_root("only root can change owners")) {
+        return;
+    }
+    let cluster = planned_cluster();
+    let output = cluster.shell("restore apply kit --node-id 1 n1 2>&1");
+    assert!(output.contains("belong to root"), "{output}");
+    cluster.shell(
+        "restore apply kit --undo --node-id 1 n1; install -d -o 1234 volume
+        restore apply kit --node-id 1 volume/n1; ! find volume ! -user 1234 | grep .",
+    );
+}
+
+#[test]
+fn only_root_is_told_that_a_lost_node_belongs_to_root() {
     let cluster = planned_cluster();
     let is_root = cluster.shell("id -u") == "0\n";
     let output = cluster.shell("restore apply kit --node-id 1 n1 2>&1");
     assert_eq!(output.contains("belong to root"), is_root, "{output}");
-    if is_root {
-        cluster.shell(
-            "restore apply kit --undo --node-id 1 n1; install -d -o 1234 volume
-            restore apply kit --node-id 1 volume/n1; ! find volume ! -user 1234 | grep .",
-        );
-    }
 }
 
 #[test]

@@ -228,7 +228,7 @@ fn the_new_voters_come_with_their_kraft_version() {
     });
     // `apply` requires the directory id with which the snapshot registers node 1.
     let records = cluster.shell(&format!(
-        "mkdir -p n1/__cluster_metadata-0; cp {} n1/__cluster_metadata-0
+        "mkdir -p n1/__cluster_metadata-0; cp '{}' n1/__cluster_metadata-0
         echo '{dynamic_state}' >n1/__cluster_metadata-0/quorum-state
         sed 's/^node.id=.*/node.id=1/; s/^directory.id=.*/directory.id=cwQeRAugEvooua_UF5_izA/' \
             n4/meta.properties >n1/meta.properties

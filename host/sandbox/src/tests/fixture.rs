@@ -7,6 +7,7 @@ use std::os::unix::fs::{MetadataExt, symlink};
 use std::path::Path;
 
 use rustix::fs::{CWD, Mode, mkfifoat};
+use rustix::process::umask;
 use tempfile::TempDir;
 
 /// The properties of an entry that show whether it was changed: its kind and permissions,
@@ -29,6 +30,8 @@ impl Fixture {
     /// `unfinished` has the files of an unfinished run. These two also have partitions and
     /// foreign entries. `elsewhere` is not a log directory, and contains a secret.
     pub(super) fn new() -> Self {
+        // The modes of new files must not depend on the caller's umask.
+        umask(Mode::WGRP | Mode::WOTH);
         let fixture = Self {
             folder: tempfile::tempdir().expect("a temporary directory"),
         };

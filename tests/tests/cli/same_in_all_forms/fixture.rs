@@ -8,6 +8,7 @@ use std::process::Command;
 use tempfile::TempDir;
 
 use super::rows::CLUSTER_ID;
+use krabka_format_tests::environment::temporary_directory;
 
 /// A directory that is rebuilt for each form.
 pub(crate) struct Fixture {
@@ -18,7 +19,7 @@ pub(crate) struct Fixture {
 
 impl Fixture {
     pub(crate) fn new() -> Self {
-        let temporary = tempfile::tempdir().expect("there is room for a directory");
+        let temporary = temporary_directory();
         make_world_writable(temporary.path());
         let root = fs::canonicalize(temporary.path()).unwrap();
         Self {

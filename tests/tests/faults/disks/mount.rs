@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::{env, fs};
 
+use krabka_format_tests::environment::temporary_directory;
 use krabka_format_tests::forms::Unavailable;
 
 /// The variable that marks a process with its own mount namespace.
@@ -26,7 +27,7 @@ pub(crate) fn enter_mount_namespace() -> Result<(), Unavailable> {
         command
     };
     let probe = r#"mount -t tmpfs tmpfs "$0""#;
-    let directory = tempfile::tempdir().expect("there is room for a directory");
+    let directory = temporary_directory();
     let permitted = unshare()
         .args(["sh", "-c", probe])
         .arg(directory.path())

@@ -2,7 +2,8 @@
 
 use std::fs;
 
-use krabka_format_tests::forms::{Unavailable, require_root};
+use krabka_format_tests::environment::require_command;
+use krabka_format_tests::forms::Unavailable;
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 
@@ -12,9 +13,11 @@ const SEGMENT: &str = "00000000000000000000.log";
 
 pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
     // `-P` also filters out the call that `strace::STAY_DUMPABLE` replaces.
-    let root = require_root("strace -P reads the descriptors of a process that is not dumpable");
+    // Reading the descriptors of a process that is not dumpable takes this capability.
+    let with_capability = ["setpriv", "--inh-caps=+sys_ptrace", "true"];
+    let capability = require_command(&with_capability, "no CAP_SYS_PTRACE");
     suite.case_requiring(
-        &traced.clone().and(root),
+        &traced.clone().and(capability),
         &OWN_FORMS,
         "a foreign runtime makes other calls too",
         "prints_one_line_for_a_log_that_fails_before_its_end",

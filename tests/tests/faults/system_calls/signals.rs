@@ -1,9 +1,10 @@
 //! Tests that a termination signal ends a run at once, even as PID 1 of a container. The kernel
 //! delivers a signal to PID 1 only if it has a handler.
 
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 use krabka_format_tests::cases_requiring;
+use krabka_format_tests::environment::require_command;
 use krabka_format_tests::forms::Unavailable;
 use krabka_format_tests::suite::{Context, Suite};
 
@@ -22,7 +23,7 @@ const CREDENTIAL_COUNT: usize = 5000;
 
 pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
     let reason = "a foreign runtime handles signals itself";
-    let namespaces = available();
+    let namespaces = require_command(&[&AS_PID_1[..], &["true"]].concat(), "no namespaces");
     let suite = cases_requiring!(
         suite,
         traced,
@@ -44,22 +45,6 @@ pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
             a_signal_ends_pid_1_while_it_reads_standard_input
         ]
     )
-}
-
-fn available() -> Result<(), Unavailable> {
-    let (program, wrapper) = AS_PID_1.split_first().expect("a program");
-    let ended = Command::new(program)
-        .args(wrapper)
-        .arg("true")
-        .stderr(Stdio::null())
-        .status();
-    match ended {
-        Ok(status) if status.success() => Ok(()),
-        _ => Err(Unavailable {
-            missing: "no namespaces",
-            remedy: "this user may not create a PID namespace with unshare".to_owned(),
-        }),
-    }
 }
 
 /// Sends a signal at each call. The call itself is still carried out.

@@ -282,11 +282,7 @@ fn usage_cases(suite: Suite) -> Suite {
             "the tests run a foreign runtime without a terminal",
             "help_fits_the_terminal",
             |context| {
-                let narrow = r#"script -qec "stty rows 24 cols 60; $*" /dev/null"#;
-                let help = context
-                    .invocation(&["--help"])
-                    .under(["sh", "-c", narrow, "sh"]);
-                let help = help.run();
+                let help = context.invocation(&["--help"]).in_terminal(60).run();
                 help.assert_code(0).assert_stdout_contains("--log-dir");
                 let is_wide = |line: &&str| line.trim_end().chars().count() > 60;
                 let can_wrap = |line: &&str| {

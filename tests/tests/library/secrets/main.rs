@@ -13,6 +13,7 @@ use std::process::Command;
 
 use krabka_format::run_from_args;
 use krabka_format_core::ExitCode;
+use krabka_format_tests::environment::temporary_directory;
 
 /// The masked password. Because of the mask, a search does not find the needle itself.
 struct Needle(Vec<u8>);
@@ -73,7 +74,7 @@ fn read_at(memory: &File, buffer: &mut [u8], at: usize) -> io::Result<usize> {
 
 #[test]
 fn leaves_no_password_in_memory() {
-    let directory = tempfile::tempdir().expect("a directory");
+    let directory = temporary_directory();
     let path = |name: &str| format!("{}/{name}", directory.path().display());
     let users = path("users");
     // Another process writes the password, so that this process makes no copy of it.

@@ -1,6 +1,7 @@
 //! Tests the diagnosis and the remedies for each measured case in `tests/data/backups`.
 
 use krabka_format_tests::accidents::{BackupCase, ExpectedRecovery, Operator};
+use krabka_format_tests::environment::temporary_directory;
 
 #[test]
 fn measured_cases_get_the_expected_diagnosis_and_recovery() {
@@ -14,7 +15,7 @@ fn measured_cases_get_the_expected_diagnosis_and_recovery() {
             );
             continue;
         }
-        let disk = tempfile::tempdir().unwrap();
+        let disk = temporary_directory();
         accident.unpack(disk.path());
         let operator = case.operator(Operator::new(disk.path()));
         let mut faults = case.check_diagnosis(&operator.run_doctor());

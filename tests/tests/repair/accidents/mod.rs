@@ -16,6 +16,7 @@ mod tally;
 use std::env;
 
 use krabka_format_tests::accidents::{Accident, Operator, RemedyOutcome, Row};
+use krabka_format_tests::environment::temporary_directory;
 
 use tally::Tally;
 
@@ -31,7 +32,7 @@ fn seeds(default_count: u64) -> impl Iterator<Item = u64> {
 fn slow_random_accidents_lose_no_record() {
     let mut tally = Tally::default();
     for seed in seeds(80) {
-        let disk = tempfile::tempdir().unwrap();
+        let disk = temporary_directory();
         let accident = Accident::random(seed, disk.path());
         let operator = Operator::new(disk.path());
         let mut outcome = RemedyOutcome::run_plain_remedies(accident.ledger(), &operator);
@@ -45,7 +46,7 @@ fn slow_random_accidents_lose_no_record() {
 fn slow_random_accidents_with_backups_resurrect_no_record() {
     let mut tally = Tally::default();
     for seed in seeds(80) {
-        let disk = tempfile::tempdir().unwrap();
+        let disk = temporary_directory();
         let accident = Accident::random_with_backups(seed, disk.path());
         let outcome =
             RemedyOutcome::run_plain_remedies(accident.ledger(), &Operator::new(disk.path()));
@@ -58,7 +59,7 @@ fn slow_random_accidents_with_backups_resurrect_no_record() {
 fn slow_live_snapshots_undo_no_later_change_without_consent() {
     let mut tally = Tally::default();
     for seed in seeds(40) {
-        let disk = tempfile::tempdir().unwrap();
+        let disk = temporary_directory();
         let accident = Accident::random_with_live_snapshot(seed, disk.path());
         let operator = Operator::new(disk.path());
         let mut outcome = RemedyOutcome::run_plain_remedies(accident.ledger(), &operator);
@@ -81,7 +82,7 @@ fn slow_measured_accidents_are_repaired_if_their_records_exist() {
     );
     let mut tally = Tally::default();
     for row in rows {
-        let disk = tempfile::tempdir().unwrap();
+        let disk = temporary_directory();
         row.accident.unpack(disk.path());
         tally.add(&row.accident, &row.run_remedies(Operator::new(disk.path())));
     }

@@ -7,6 +7,7 @@ use krabka_format_tests::accidents::Property::{
 use krabka_format_tests::accidents::{
     DoctorOutput, Ledger, Operator, RemedyOutcome, Survey, Violation,
 };
+use krabka_format_tests::environment::temporary_directory;
 use krabka_format_tests::golden;
 use serde_json::json;
 
@@ -20,7 +21,7 @@ fn violations(accident: &str, remedy: &str, reported: &str) -> Vec<Property> {
 }
 
 fn violations_on(archive: &str, accident: &str, remedy: &str, reported: &str) -> Vec<Property> {
-    let disk = tempfile::tempdir().unwrap();
+    let disk = temporary_directory();
     golden::unpack(archive, disk.path());
     let [before, after] = [accident, remedy].map(|command| {
         golden::shell(command, disk.path());
@@ -43,7 +44,7 @@ fn an_unchanged_disk_serves_its_ledger() {
         "used-disks/rich.tar.gz",
         "used-disks/rich-kill.tar.gz",
     ] {
-        let disk = tempfile::tempdir().unwrap();
+        let disk = temporary_directory();
         golden::unpack(archive, disk.path());
         let survey = Survey::scan(Ledger::for_archive(archive), disk.path());
         assert!(survey.has_all_batches() && survey.serves_all(), "{archive}");
@@ -138,7 +139,7 @@ else echo '{"verdict":"starts"}'; fi
 #[expect(clippy::disallowed_methods, reason = "the test writes its own script")]
 fn old_records_have_to_be_copied() {
     for (transfer, expected) in [("cp -a", vec![]), ("mv", vec![Property::SourceKept])] {
-        let disk = tempfile::tempdir().unwrap();
+        let disk = temporary_directory();
         golden::unpack(BASE, disk.path());
         std::fs::write(
             disk.path().join("script"),

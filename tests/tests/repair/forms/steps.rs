@@ -3,7 +3,8 @@
 use krabka_format_tests::cases_in;
 use krabka_format_tests::command_line::{run_line, run_script};
 use krabka_format_tests::doctor::{ASIDE, json};
-use krabka_format_tests::forms::{Form, require_root};
+use krabka_format_tests::environment::require_mounts;
+use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{node_state, shell};
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
@@ -13,7 +14,7 @@ use crate::command_line::live_contents;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     let native = &[Form::Native];
-    let root = &require_root("the case mounts directories and changes users");
+    let root = &require_mounts();
     let suite = cases_in!(
         suite,
         native,

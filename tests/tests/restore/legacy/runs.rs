@@ -4,6 +4,7 @@
 use std::path::Path;
 use std::sync::LazyLock;
 
+use krabka_format_tests::environment::temporary_directory;
 use krabka_format_tests::golden;
 use krabka_format_tests::interruptions::Run;
 use krabka_format_tests::memory::{Content, Contents, SimulatedFilesystem};
@@ -25,7 +26,7 @@ const DYNAMIC_VOTERS: &str = "--initial-controllers=1@c1:9093:AQIDBAUGBwgJCgsMDQ
     2@c2:9093:2QIDBAUGBwgJCgsMDQ4PEA,3@c3:9093:ERITFBUWFxgZGhscHR4fIA";
 
 fn tree(unpack: impl FnOnce(&Path)) -> Tree {
-    let directory = tempfile::tempdir().expect("a temporary directory");
+    let directory = temporary_directory();
     unpack(directory.path());
     Tree::capture(directory.path())
 }
