@@ -1,14 +1,14 @@
 # Builds, tests and packages krabka-format. docs/internals/development.md says what each target needs.
 
 .PHONY: help run unit test lint build
-.PHONY: test-tools test-programs test-kafka test-krabka test-nodes test-platforms check-compatible advisories
+.PHONY: test-tools test-remaining test-programs test-kafka test-krabka test-nodes test-platforms check-compatible advisories
 .PHONY: rehearsal-programs test-packages
 .PHONY: init-container npm image deb wheel
 .PHONY: dist check-dist check-release wasm bench size fuzz mutants reference troubleshooting
 
 CARGO ?= cargo
 # The latest release.
-RELEASED := ccbd76de
+RELEASED := 7e4ab0f9
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 # Another choice of packages would give the dependencies other features, and compile them again.
 SHARED := --locked --workspace
@@ -17,14 +17,18 @@ TEST_PROFILE ?= test
 TESTED := --profile $(TEST_PROFILE) $(SHARED)
 PROGRAMS := --bin krabka-format --bin kafka-storage
 WASM_TARGET := scripts/rust-target wasm32-wasip1
+WITH_TOOLS := PATH="$(CURDIR)/target/runtimes/bin:$$PATH"
 # Runs tests with the programs of `make test-tools`, and prints their summary.
-SUMMARIZE := PATH="$(CURDIR)/target/runtimes/bin:$$PATH" scripts/summarize-tests
+SUMMARIZE := $(WITH_TOOLS) scripts/summarize-tests
+# The tests that the last `make test` could not run.
+REMAINING := $(TARGET)/remaining-tests.tsv
 
 define HELP
 Every day:
   make run                build what is missing, and format a node under $(TARGET)/, or run ARGS='…'
   make unit TEST=…        run the core's unit tests with this in their name, or those of one CRATE=…
   make test               run the suites that need no JVM; SLOW=yes adds their long tables
+  make test-remaining     as root, run the tests that `make test` could not run
   make lint               check formatting, lints, docs and licences
   make build              build the optimised programs into $(TARGET)/release
 
@@ -98,7 +102,11 @@ test-tools:
 	@scripts/test-tools || test -z "$$CI"
 
 test: test-tools test-programs
-	$(SUMMARIZE) $(CARGO) test $(TESTED) --no-fail-fast --exclude krabka-format-kafka-tests $(if $(SLOW),,-- --skip slow_)
+	KRABKA_FORMAT_REMAINING="$(REMAINING)" \
+		$(SUMMARIZE) $(CARGO) test $(TESTED) --no-fail-fast --exclude krabka-format-kafka-tests $(if $(SLOW),,-- --skip slow_)
+
+test-remaining:
+	$(WITH_TOOLS) scripts/run-remaining-tests "$(REMAINING)"
 
 test-kafka: test-tools test-programs
 	scripts/kafka
