@@ -2,7 +2,8 @@
 
 use krabka_format_core::dump::GivenTime;
 use krabka_format_core::features::{
-    Feature, FeatureSettings, MetadataVersion, QuorumKind, parse_feature_argument, resolve,
+    Feature, FeatureSettings, KrabkaRelease, MetadataVersion, QuorumKind, TargetKafka,
+    parse_feature_argument, resolve,
 };
 use krabka_format_core::ids::{DirectoryId, GivenClusterId, Uuid};
 use krabka_format_core::seed::{AclSpecification, ScramSpecification, parse_scram_file};
@@ -88,6 +89,7 @@ pub(super) fn voters(bytes: &[u8]) {
 
 /// Checks that all resolved feature levels are supported, and that the metadata version is known.
 pub(super) fn features(bytes: &[u8]) {
+    check_version(&String::from_utf8_lossy(bytes));
     let mut input = FuzzInput::new(bytes);
     let mut settings = FeatureSettings::default();
     settings.unstable = input.flag();
@@ -112,6 +114,19 @@ pub(super) fn features(bytes: &[u8]) {
         }
         Err(error) => assert_printable(&error.to_string()),
     }
+}
+
+/// Checks that no text before a flag or a second version hides them, and that the commit
+/// that Kafka's tools print does not change a version.
+fn check_version(text: &str) {
+    for rest in [" --dry-run", ",3.9.1"] {
+        for version in [format!("{text}{rest}"), format!("4.3.1-{text}{rest}")] {
+            assert!(version.parse::<TargetKafka>().is_err(), "{version}");
+            assert!(version.parse::<KrabkaRelease>().is_err(), "{version}");
+        }
+    }
+    let printed = format!("{text} (Commit:2e1947d240607d53)");
+    assert_eq!(printed.parse::<TargetKafka>(), text.parse(), "{text}");
 }
 
 /// Checks that messages about credentials and access control entries have no

@@ -53,7 +53,7 @@ fn expected_of_slip(name: &str) -> (i64, &'static str) {
         "log-dir-swallows-short-flag" => (3, "--log-dir includes --cluster-id"),
         "cluster-id-swallows-abbreviation" => (1, "includes --ignore-formatted"),
         "credential-swallows-bracket" => (3, "--add-scram includes --log-dir"),
-        "version-list" => (2, "it must be a version"),
+        "version-list" => (2, "a second version follows"),
         "cluster-id-swallows-credential" => (1, "Warning: the value of --cluster-id includes"),
         "log-dir-swallows-flag" => (3, "Warning: the value of --log-dir includes --dry-run"),
         "check-joined-after-unknown-value" => (2, "includes --add-scram-file"),

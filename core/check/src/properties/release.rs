@@ -75,7 +75,9 @@ pub(crate) fn newer_kafka_advice() -> String {
 pub fn parse_version(version: &str, source: &str) -> Result<Dialect, Refusal> {
     let latest = KafkaRelease::LATEST.name();
     let refusal = |advice: &str| Refusal::from(version_unknown(source, version, latest, &advice));
-    match ParsedVersion::parse_whole(version) {
+    let parsed = ParsedVersion::parse_whole(version)
+        .map_err(|cause| refusal(&format!("In that text, {}.", cause.requirement())))?;
+    match parsed {
         ParsedVersion::Known { version, build } => Ok(Dialect::of_build(version, build)),
         ParsedVersion::Newer => {
             Err(refusal(&newer_kafka_advice()).about_newer_kafka(refusal("").text))
@@ -98,6 +100,8 @@ mod tests {
             ("4.1", "4.1", false),
             ("4.1.1-vendor", "4.1", false),
             ("4.1.1-debian-12-r3", "4.1", true),
+            ("4.1.1 (Commit:be816b82d25370ce)", "4.1", true),
+            ("4.1.1-1~deb12", "4.1", false),
             ("7.9.1-ccs", "3.9", false),
             ("8.0.0", "4.0", false),
         ] {
@@ -113,7 +117,15 @@ mod tests {
 
     #[test]
     fn refuses_a_version_that_it_does_not_know() {
-        for version in ["", "4", "latest", "2.8.2", "9.0.0"] {
+        for version in [
+            "",
+            "4",
+            "latest",
+            "2.8.2",
+            "9.0.0",
+            "4.3.1,3.9.1",
+            "4.3.1 -g",
+        ] {
             let refusal = parse_version(version, "test").unwrap_err();
             assert_eq!(refusal.code, Code::UnknownRelease, "{version}");
         }

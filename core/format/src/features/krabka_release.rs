@@ -4,7 +4,7 @@ use core::str::FromStr;
 
 use derive_more::Display;
 
-use super::is_one_version;
+use super::check_suffix;
 
 /// A version of krabka's broker, such as `1.1.6` or `v1.2`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Display)]
@@ -37,9 +37,7 @@ impl FromStr for KrabkaRelease {
     /// Parses a version or an image tag, and ignores a suffix after `-` or `+`. A missing number
     /// counts as 0: assuming a newer version could select a level that stops the node.
     fn from_str(text: &str) -> Result<Self, InvalidKrabkaRelease> {
-        if !is_one_version(text) {
-            return Err(InvalidKrabkaRelease);
-        }
+        check_suffix(text).or(Err(InvalidKrabkaRelease))?;
         let text = text.strip_prefix('v').unwrap_or(text);
         let numbers = text.split(['-', '+']).next().unwrap_or_default();
         let mut numbers = numbers.splitn(3, '.');
@@ -66,7 +64,15 @@ mod tests {
         for text in ["1.1.6", "v1.1.6", "1.1.10", "1.2", "2", "1.2.0-arm64"] {
             assert!(has_4_4(text), "{text}");
         }
-        for text in ["0.8.0", "1", "1.0.9", "1.1", "1.1.5+build.7"] {
+        for text in [
+            "0.8.0",
+            "1",
+            "1.0.9",
+            "1.1",
+            "1.1.5+build.7",
+            "1.1.5-0.33",
+            "1.1.5-1~deb12",
+        ] {
             assert!(!has_4_4(text), "{text}");
         }
     }

@@ -26,7 +26,7 @@ pub use kafka_version::KafkaVersion;
 pub use kafka_version::Support;
 pub use krabka_release::{InvalidKrabkaRelease, KrabkaRelease};
 pub use metadata_version::{MetadataVersion, UnknownRelease};
-pub(crate) use parsed_version::is_one_version;
+pub(crate) use parsed_version::check_suffix;
 #[doc(hidden)]
 pub use parsed_version::{Build, Numbering, ParsedVersion};
 pub use queries::{Dependency, DependencyError, feature_dependency, version_mapping};

@@ -1,6 +1,7 @@
 //! Parses the text of a Kafka version, for every flag, variable, jar name and image tag.
 
-use super::{KafkaRelease, KafkaVersion};
+use super::{InvalidKafkaVersion, KafkaRelease, KafkaVersion};
+use crate::pasted::is_typographic_dash;
 
 /// Confluent Platform 7.x is Kafka 3.x, and 8.x is Kafka 4.x.
 const CONFLUENT_MAJOR_OFFSET: u16 = 4;
@@ -55,13 +56,22 @@ impl ParsedVersion {
         Self::parse_as(text, numbering)
     }
 
-    /// Like [`Self::parse`], for a text that has to be one version and nothing else.
-    pub fn parse_whole(text: &str) -> Self {
-        if is_one_version(text) {
-            Self::parse(text)
-        } else {
-            Self::Invalid
+    /// Like [`Self::parse`], for a text that a user has typed or pasted.
+    ///
+    /// # Errors
+    /// A flag or a second version follows the version. Any other text may follow.
+    pub fn parse_whole(text: &str) -> Result<Self, InvalidKafkaVersion> {
+        // Up to 3.4, `--version` of Kafka's tools prints the commit, which is no vendor's suffix.
+        let version = text.split(" (Commit:").next().unwrap_or(text).trim_end();
+        let parsed = match Self::parse(version) {
+            // The other text may follow the minor version directly, as in `4.3+build`.
+            Self::Invalid => Self::parse(words(version).next().unwrap_or(version)),
+            parsed => parsed,
+        };
+        if parsed != Self::Invalid {
+            check_suffix(text)?;
         }
+        Ok(parsed)
     }
 
     /// Parses a version whose numbering is known, as that of an image tag is.
@@ -98,19 +108,42 @@ impl ParsedVersion {
     }
 }
 
-/// Returns whether all that follows the numbers of a version is the suffix of a build or an image,
-/// as in `7.9.0-1-ubi8` or `4.3.1@sha256:…`. A second version, or a joined argument, is not.
-pub(crate) fn is_one_version(text: &str) -> bool {
-    let text = text.trim_end();
-    let tag = text.split_once("@sha256:").map_or(text, |(tag, _)| tag);
-    let digest = text.get(tag.len()..).unwrap_or_default();
-    let is_tag_character = |byte: u8| byte.is_ascii_alphanumeric() || b"._-+".contains(&byte);
-    let suffix = tag.split_once('-').map_or("", |(_, suffix)| suffix);
-    let first_part = suffix.split('-').next().unwrap_or_default();
-    let mut numbers = without_tag_prefix(first_part).split('.');
-    let is_range = first_part.contains('.') && numbers.all(|part| part.parse::<u16>().is_ok());
-    let mut digest = digest.bytes().skip("@sha256:".len());
-    tag.bytes().all(is_tag_character) && digest.all(|byte| byte.is_ascii_hexdigit()) && !is_range
+/// Checks the text after a version. Vendors and packagers append text of any form, so only a flag
+/// and a second version are errors: the user expects both to have an effect.
+pub(crate) fn check_suffix(text: &str) -> Result<(), InvalidKafkaVersion> {
+    if has_flag(text) {
+        return Err(InvalidKafkaVersion::FollowedByFlag);
+    }
+    if words(text).skip(1).any(is_kafka_version) {
+        return Err(InvalidKafkaVersion::FollowedByVersion);
+    }
+    Ok(())
+}
+
+/// Returns whether a dash begins a word, as in ` -g` or `--strict`. In `1-rc1`, it joins two words.
+fn has_flag(text: &str) -> bool {
+    let is_dash = |character: char| character == '-' || is_typographic_dash(character);
+    text.match_indices(is_dash).any(|(position, dash)| {
+        let (before, rest) = text.split_at_checked(position).unwrap_or_default();
+        let name = rest.strip_prefix(dash).unwrap_or_default();
+        !before.ends_with(char::is_alphanumeric) && name.starts_with(char::is_alphabetic)
+    })
+}
+
+/// Splits a text into runs of letters, digits and single dots.
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|character: char| !character.is_alphanumeric() && character != '.')
+        .flat_map(|word| word.split(".."))
+}
+
+/// Returns whether a word of a suffix is a Kafka version from 3.3 on.
+fn is_kafka_version(word: &str) -> bool {
+    match ParsedVersion::parse(word) {
+        ParsedVersion::Known { .. } => true,
+        // A major version of two digits belongs to another product, as in `-ubuntu-22.04`.
+        ParsedVersion::Newer => without_tag_prefix(word).find('.') == Some(1),
+        ParsedVersion::TooOld | ParsedVersion::Invalid => false,
+    }
 }
 
 /// Removes the `v` of a version that is spelled like a tag, as in `v4.3.1`.
@@ -126,36 +159,76 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_whole_version_may_have_a_suffix_but_no_second_version() {
-        for text in [
-            "4.3.1\n",
-            "4.3.x",
-            "4.3.1-rc1",
-            "4.1.0-debian-12-r3",
-            "3.9.0.redhat-00001",
-            "7.9.0-1-ubi8",
-            "4.3.1+build_7",
-            "4.3.1@sha256:09af",
+    fn any_suffix_of_a_vendor_or_a_packager_may_follow_a_version() {
+        for suffix in [
+            "\n",
+            ".x",
+            "+build",
+            " (LTS)",
+            ".1-rc1",
+            ".0-0.33",
+            ".1-1~deb12",
+            ".1-1.el9",
+            ".1-2.13",
+            ".1-3.2",
+            ".0-debian-12-r3",
+            ".0-ubuntu-22.04",
+            ".0-alpine3.9",
+            ".0.redhat-00001",
+            ".1.7.3.1.0-197",
+            ".1+build_7",
+            ".1 - patched",
+            ".1@sha256:09af",
         ] {
+            let parsed = ParsedVersion::parse_whole(&format!("4.1{suffix}"));
             assert!(
-                matches!(ParsedVersion::parse_whole(text), Known { .. }),
-                "{text}"
+                matches!(parsed, Ok(Known { version, .. }) if version.release.name() == "4.1"),
+                "{suffix}"
             );
         }
-        for rest in [
+    }
+
+    #[test]
+    fn the_commit_that_kafkas_tools_print_does_not_change_a_version() {
+        for version in ["3.4.0", "3.3.2", "7.4.0-ccs", "6.2.0-ce"] {
+            let printed = format!("{version} (Commit:2e1947d240607d53)\n");
+            let expected = ParsedVersion::parse(version);
+            assert_eq!(ParsedVersion::parse_whole(&printed), Ok(expected));
+        }
+    }
+
+    #[test]
+    fn refuses_a_flag_after_a_version() {
+        for suffix in [
             " --dry-run",
+            "--dry-run",
+            "\n-g",
+            ",-g",
+            " \u{2013}strict",
+            "@sha256:0 -g",
+            " (Commit:2e19) -g",
+        ] {
+            let parsed = ParsedVersion::parse_whole(&format!("4.3.1{suffix}"));
+            assert_eq!(parsed, Err(InvalidKafkaVersion::FollowedByFlag), "{suffix}");
+        }
+    }
+
+    #[test]
+    fn refuses_a_second_version_from_3_3_on() {
+        for suffix in [
             ",3.9.1",
-            " 3.9.1",
+            " 3.3",
             "/3.9.1",
             "-4.4.0",
             "-v4.4",
-            "@sha256:0 -g",
+            "..4.4.0",
+            " or 5.0.0",
+            "-rc1,7.9.0",
+            " (Commit:2e19) 3.9.1",
         ] {
-            assert_eq!(
-                ParsedVersion::parse_whole(&format!("4.3.1{rest}")),
-                Invalid,
-                "{rest}"
-            );
+            let parsed = ParsedVersion::parse_whole(&format!("4.3.1{suffix}"));
+            let expected = Err(InvalidKafkaVersion::FollowedByVersion);
+            assert_eq!(parsed, expected, "{suffix}");
         }
     }
 

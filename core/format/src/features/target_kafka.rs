@@ -34,6 +34,10 @@ pub enum InvalidKafkaVersion {
     TooOld,
     /// The text is not a version, or no release has it.
     Unknown,
+    /// A flag follows the version in the same text.
+    FollowedByFlag,
+    /// A second version, from 3.3 on, follows the first.
+    FollowedByVersion,
 }
 
 impl InvalidKafkaVersion {
@@ -45,6 +49,12 @@ impl InvalidKafkaVersion {
                 "it must be a version of Apache Kafka from 3.3 on, or of Confluent Platform from 7.3 on"
             }
             Self::Unknown => "it must be a version of Apache Kafka from 3.3 on, such as 4.3.1",
+            Self::FollowedByFlag => {
+                "a flag follows the version. Pass the flag as a separate argument"
+            }
+            Self::FollowedByVersion => {
+                "a second version follows the first. Pass only the lowest version that the nodes run"
+            }
         }
     }
 }
@@ -53,7 +63,7 @@ impl FromStr for TargetKafka {
     type Err = InvalidKafkaVersion;
 
     fn from_str(text: &str) -> Result<Self, InvalidKafkaVersion> {
-        let known = match ParsedVersion::parse_whole(text) {
+        let known = match ParsedVersion::parse_whole(text)? {
             ParsedVersion::Known { version, .. } => Some(version),
             ParsedVersion::Newer => None,
             ParsedVersion::TooOld => return Err(InvalidKafkaVersion::TooOld),

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use super::declare::declare_notes;
 use super::{Note, logins, seed};
-use crate::features::is_one_version;
+use crate::features::check_suffix;
 use crate::format::options::RunOptions;
 use crate::format::request::{Quorum, Request};
 use crate::ids::{DirectoryId, Uuid, id_in_pasted_text};
@@ -71,7 +71,7 @@ declare_notes! {
 
 /// Returns a note if the text of a Kafka version names Confluent Server.
 pub fn note_on_product(version: &str) -> Option<Note> {
-    let mut parts = version.trim_end().split('-');
+    let mut parts = version.trim_end().split(['-', ' ']);
     parts.any(|part| part == "ce").then(confluent_server)
 }
 
@@ -115,7 +115,7 @@ pub(super) fn check_bootstrap_values(
         warnings.push(Note::FormattedFor(Layout::Krabka));
     }
     let release = request.feature_settings.release.as_deref();
-    let several = release.filter(|text| !is_one_version(text));
+    let several = release.filter(|text| check_suffix(text).is_err());
     warnings.extend(several.map(|text| several_releases(Refused(text))));
     warnings.extend(check_listener_name(request));
     warnings.extend(check_credentials(request));
