@@ -82,7 +82,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 "invalid value 'h' for '--controller-listener <HOST:PORT>': Controller listener \
                  'h' has no port: use HOST:PORT or [IPv6]:PORT.",
             );
-            for text in ["", "x", "-1", "1.5", "253402300800", "99999999999999999999"] {
+            for text in [" ", "x", "-1", "1.5", "253402300800", "99999999999999999999"] {
                 let before = context.tree();
                 let invocation = context.invocation(&node_1("d", &[]));
                 let run = invocation.variable("SOURCE_DATE_EPOCH", text).run();
@@ -94,6 +94,11 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 run.assert_code(2).assert_stdout("").assert_stderr_lines(&lines);
                 context.assert_unchanged(&before);
             }
+        })
+        .case("an_empty_variable_counts_as_unset", |context| {
+            let invocation = context.invocation(&node_1("d", &[]));
+            let invocation = invocation.variable("SOURCE_DATE_EPOCH", "");
+            invocation.variable("KRABKA_FORMAT_FAIL_AFTER", "").run().assert_code(0);
         })
         .case("exit_code_3_is_a_directory_with_foreign_files", |context| {
             context.write("d/x", "");

@@ -80,9 +80,11 @@ impl ParsedFormat {
             invalid_arguments: Vec::new(),
         };
         parsed.options.inherit_owner = true;
-        let fail_after = inputs.fail_after.as_ref();
+        // A Dockerfile that copies an unset `ARG` into `ENV` leaves the variable empty.
+        let is_set = |value: &&OsStr| !value.is_empty();
+        let fail_after = inputs.fail_after.as_deref().filter(is_set);
         parsed.options.fail_after = fail_after.map(|name| name.to_string_lossy().into_owned());
-        if let Some(text) = &inputs.source_date_epoch {
+        if let Some(text) = inputs.source_date_epoch.as_deref().filter(is_set) {
             let date_ms = source_date_ms(text);
             parsed.options.source_date_ms = parsed.defer(date_ms, NeededFor::AnyDirectory)?;
         }
