@@ -131,3 +131,92 @@ fn a_line_without_a_secret_names_the_rejected_argument() {
         }
     }
 }
+
+const USER: &str = "SCRAM-SHA-256=[name=a,password=zq9hunter]";
+const NODE: &str = "--kafka-version 4.3.1 --log-dir /d";
+
+fn assert_reason_without_secret(printed: &str, reason: &str) {
+    assert!(printed.contains(reason), "no '{reason}' in: {printed}");
+    assert!(!printed.contains(MARKER), "{printed}");
+}
+
+#[test]
+fn an_error_that_hides_a_value_still_gives_its_reason() {
+    for (flags, reason) in [
+        ("--controller-listener zq9hunter", "no port"),
+        ("--controller-listener zq9hunter:0", "from 1 to 65535"),
+        ("--controller-listener c:zq9hunter", "from 1 to 65535"),
+        ("--controller-listener zq9hunter/x:1", "only letters"),
+        ("--controller-listener [zq9hunter]:1", "brackets"),
+        ("--controller-listener C://zq9hunter:1", "listener name"),
+        ("--controller-listener zq9hunter:1:2", "more than one colon"),
+        ("--controller-listener-name zq9hunter,b", "comma"),
+        ("--directory-id zq9hunter", "22-character"),
+        ("--directory-id AAAAAAAAAAAAAAAAAAAAAA", "reserved"),
+        ("--feature zq9hunter", "equals sign"),
+        ("--feature a=zq9hunter", "whole number"),
+        ("--found-until zq9hunter", "zone"),
+        ("--node-id zq9hunter", "whole number"),
+    ] {
+        for rerun in ["", " -g"] {
+            let node_id = if flags.starts_with("--node-id") {
+                ""
+            } else {
+                " --node-id 1"
+            };
+            let line = format!("{NODE}{node_id}{rerun} -S {USER} {flags}");
+            for command in [&line, "check a.nodes"] {
+                assert_reason_without_secret(&output(command, &line), reason);
+            }
+        }
+    }
+}
+
+#[test]
+fn an_error_that_hides_an_argument_names_its_stray_character() {
+    for (word, reason) in [
+        ("\u{a0}", "U+00A0"),
+        ("\u{200b}", "U+200B"),
+        ("zq9hunter\u{3000}", "U+3000"),
+        ("\u{201c}zq9hunter\u{201d}", "in quotes"),
+    ] {
+        let flags = format!("{NODE} --node-id 1 -S {USER} {word}");
+        let drop_in = format!("kafka-storage format -t {ID} -c server.properties -S {USER} {word}");
+        for line in [flags, drop_in] {
+            for command in [&line, "check a.nodes"] {
+                assert_reason_without_secret(&output(command, &line), reason);
+            }
+        }
+        assert_reason_without_secret(&output("check a.nodes", word), reason);
+    }
+}
+
+#[test]
+fn an_error_in_an_argument_file_says_what_is_wrong_with_a_hidden_line() {
+    for (line, reason) in [
+        ("", "unrecognized arguments: ''"),
+        ("  ", "a space"),
+        ("\t", "a tab"),
+        ("\"zq9hunter\"", "in quotes"),
+        ("zq9hunter", "line 4 "),
+    ] {
+        let file = format!("format\n-S\n{USER}\n{line}\n");
+        assert_reason_without_secret(&output("kafka-storage @a.nodes", &file), reason);
+    }
+}
+
+#[test]
+fn a_credential_in_quotes_is_refused_for_its_quotes() {
+    let flags = format!("{NODE} --node-id 1");
+    let drop_in =
+        format!("kafka-storage format --kafka-version 4.3.1 -t {ID} -c server.properties -s");
+    for quote in ['\'', '"', '\u{2019}'] {
+        let quoted = format!("{quote}{USER}{quote}");
+        for program in [&flags, &drop_in] {
+            for source in ["--add-scram-file a.nodes", &format!("-S {quoted}")] {
+                let printed = output(&format!("{program} {source}"), &quoted);
+                assert_reason_without_secret(&printed, "a quote");
+            }
+        }
+    }
+}

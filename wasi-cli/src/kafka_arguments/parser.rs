@@ -9,7 +9,8 @@ use krabka_format_command::names;
 use krabka_format_command::secret_arguments::{
     HiddenArgument, check_no_credential, check_split_credential, first_secret, may_contain_secret,
 };
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::pasted::{Artifact, stray_character};
+use krabka_format_formatter::shown::{Shown, needs_terminal_escape};
 use zeroize::Zeroizing;
 
 use super::{Arguments, Command, CommandFlags, Flag, GivenFlag};
@@ -38,9 +39,10 @@ pub(crate) fn parse(words: &[OsString], files: &dyn InputFiles) -> Parsed {
     let mut parser = Parser {
         words: (1..)
             .zip(&words)
-            .map(|(position, text)| Word::new(text, position))
+            .map(|(position, text)| Word::new(text, position, None))
             .collect(),
         position: 0,
+        line: None,
         first_secret: first_secret(&words),
         files,
         argument_file_count: 0,
@@ -77,12 +79,18 @@ struct Word {
     text: Zeroizing<String>,
     /// The position of the argument. The lines of a file have that of their `@FILE`.
     position: usize,
+    /// The number of the line in an argument file, from 1.
+    line: Option<usize>,
 }
 
 impl Word {
-    fn new(text: &str, position: usize) -> Self {
+    fn new(text: &str, position: usize, line: Option<usize>) -> Self {
         let text = Zeroizing::new(text.to_owned());
-        Self { text, position }
+        Self {
+            text,
+            position,
+            line,
+        }
     }
 }
 
@@ -90,6 +98,8 @@ struct Parser<'a> {
     words: VecDeque<Word>,
     /// The position of the word that was read last.
     position: usize,
+    /// The line of that word, if it is from an argument file.
+    line: Option<usize>,
     /// The first position from which the command line, or an argument file, may have a secret.
     first_secret: Option<usize>,
     files: &'a dyn InputFiles,
@@ -173,9 +183,11 @@ impl Parser<'_> {
         while let Some(Word {
             text: word,
             position,
+            line,
         }) = self.words.pop_front()
         {
             self.position = position;
+            self.line = line;
             let Some(path) = word.strip_prefix('@').filter(|path| !path.is_empty()) else {
                 return Ok(Some(word));
             };
@@ -188,9 +200,10 @@ impl Parser<'_> {
             let read = self.files.read_input_file(path, MAX_INPUT_BYTES);
             let bytes = Zeroizing::new(read.map_err(|fault| {
                 format!(
-                    "Could not read arguments from file '{}': {}",
+                    "Could not read arguments from file '{}': {}{}",
                     self.shown(path),
-                    fault.kind
+                    fault.kind,
+                    self.notes(path)
                 )
             })?);
             let text = str::from_utf8(&bytes)
@@ -206,8 +219,9 @@ impl Parser<'_> {
             if may_contain_secret(&lines) {
                 self.first_secret = Some(self.first_secret.unwrap_or(position).min(position));
             }
-            for line in lines.into_iter().rev() {
-                self.words.push_front(Word::new(line, position));
+            for (index, line) in lines.into_iter().enumerate().rev() {
+                self.words
+                    .push_front(Word::new(line, position, Some(index + 1)));
             }
         }
         Ok(None)
@@ -218,7 +232,8 @@ impl Parser<'_> {
             return Ok(false);
         };
         let is_value = !self.is_flag(&word);
-        self.words.push_front(Word::new(&word, self.position));
+        self.words
+            .push_front(Word::new(&word, self.position, self.line));
         Ok(is_value)
     }
 
@@ -300,9 +315,10 @@ impl Parser<'_> {
             ("", None) => Zeroizing::default(),
             ("", Some(value)) => {
                 return Err(format!(
-                    "{}: ignore implicit argument '{}'",
+                    "{}: ignore implicit argument '{}'{}",
                     flag.error_label(),
-                    self.shown(value)
+                    self.shown(value),
+                    self.notes(value)
                 ));
             }
             (_, Some(value)) => Zeroizing::new(value.into()),
@@ -320,19 +336,41 @@ impl Parser<'_> {
         Ok(())
     }
 
+    /// Returns whether a part of the last word may be a secret. An empty text is none.
+    fn must_hide(&self, text: &str) -> bool {
+        let follows_secret = self
+            .first_secret
+            .is_some_and(|first| first <= self.position);
+        follows_secret && !text.is_empty()
+    }
+
     /// Returns a rejected part of the last word for a message, or its position if it may be a secret.
     fn shown(&self, text: &str) -> String {
-        if self
-            .first_secret
-            .is_some_and(|first| first <= self.position)
-        {
+        if self.must_hide(text) {
             return HiddenArgument(self.position).to_string();
         }
         Shown(text).to_string()
     }
 
+    /// Returns the lines that tell what [`Self::shown`] does not: where a hidden text is in its
+    /// file, and which stray character a text has.
+    fn notes(&self, text: &str) -> String {
+        let is_hidden = self.must_hide(text);
+        let line = self.line.filter(|_| is_hidden);
+        let place = line.map(|line| format!("\nNote: that is line {line} of an argument file."));
+        // A text that is shown reveals its quotes and spaces, and has its control characters escaped.
+        let is_unseen = |artifact: &Artifact| match artifact {
+            Artifact::Invisible(named) => is_hidden || !needs_terminal_escape(named.0),
+            _ => is_hidden,
+        };
+        let artifact = stray_character(text).filter(is_unseen);
+        let cause = artifact.map(|artifact| format!("\nNote: the typed text {artifact}."));
+        place.into_iter().chain(cause).collect()
+    }
+
     fn unrecognized(&self, word: &str) -> String {
-        format!("unrecognized arguments: '{}'", self.shown(word))
+        let shown = self.shown(word);
+        format!("unrecognized arguments: '{shown}'{}", self.notes(word))
     }
 
     fn parse_command(&self, word: &str) -> Result<Command, String> {
@@ -356,9 +394,10 @@ impl Parser<'_> {
                     .chain([names::REPAIR]);
                 let all: Vec<String> = all.map(|name| format!("'{name}'")).collect();
                 Err(format!(
-                    "invalid choice: '{}' (choose from {})",
+                    "invalid choice: '{}' (choose from {}){}",
                     self.shown(word),
-                    all.join(", ")
+                    all.join(", "),
+                    self.notes(word)
                 ))
             }
             _ => Err(format!(

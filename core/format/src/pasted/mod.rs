@@ -34,7 +34,8 @@ pub(crate) enum Field {
 /// A probably unintended part of a value. Its text completes a sentence that begins with the
 /// value's name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
-pub(crate) enum Artifact {
+#[doc(hidden)]
+pub enum Artifact {
     #[display("looks like an unexpanded variable or template")]
     Template,
     #[display("stands for a missing value")]
@@ -45,6 +46,17 @@ pub(crate) enum Artifact {
     Invisible(NamedCharacter),
     #[display("begins or ends with a space")]
     Space,
+}
+
+impl Artifact {
+    /// Returns the character that makes up the artifact, if it is a single one.
+    pub const fn character(self) -> Option<char> {
+        match self {
+            Self::Quote(named) | Self::Invisible(named) => Some(named.0),
+            Self::Space => Some(' '),
+            Self::Template | Self::MissingValue => None,
+        }
+    }
 }
 
 /// Returns the first artifact in a value.
@@ -59,10 +71,21 @@ pub(crate) fn find(text: &str, field: Field) -> Option<Artifact> {
     if templates::has_reference(&text, field) {
         return Some(Artifact::Template);
     }
-    if let Some(character) = invisible_character(&text) {
+    find_stray_character(&text, field)
+}
+
+/// Returns the quote, space or invisible character that may explain why an argument is refused. A
+/// message that hides the argument can still name this character.
+#[doc(hidden)]
+pub fn stray_character(argument: &str) -> Option<Artifact> {
+    find_stray_character(argument, Field::Name)
+}
+
+fn find_stray_character(text: &str, field: Field) -> Option<Artifact> {
+    if let Some(character) = invisible_character(text) {
         return Some(Artifact::Invisible(character));
     }
-    if let Some(quote) = surrounding_quote(&text, field) {
+    if let Some(quote) = surrounding_quote(text, field) {
         return Some(Artifact::Quote(NamedCharacter(quote)));
     }
     // A password only keeps surrounding spaces if the user quoted it, so they are intentional.

@@ -58,6 +58,9 @@ pub(crate) fn expected_message(message: String) -> String {
         "Unknown SCRAM configurations",
     ];
     if message.starts_with("The add-scram mechanism ") && message.ends_with(" is not supported.") {
+        if message.contains("SCRAM-SHA-256") || message.contains("SCRAM-SHA-512") {
+            return ScramError::TextBesideMechanism.to_string();
+        }
         let hint = "The add-scram mechanism is not supported. Use SCRAM-SHA-256 or SCRAM-SHA-512.";
         return hint.to_owned();
     }

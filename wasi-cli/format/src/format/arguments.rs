@@ -304,7 +304,6 @@ pub fn matches(
             Some(text) if error.use_stderr() => Usage::new(text),
             _ => {
                 let advice = tips::for_error(&error, inputs, program);
-                let advice = advice.or_else(|| fixed_reason(&error, inputs));
                 Usage::with_advice(error, advice, inputs)
             }
         }
@@ -316,20 +315,6 @@ fn describe_slip(flags: &KnownFlags, inputs: &Inputs) -> Option<String> {
     let words = inputs.typed_words();
     check_split_credential(&words).ok()?;
     words.iter().find_map(|word| flags.describe_slip(word))
-}
-
-/// Returns why a value is invalid, if the value is hidden and the reason never repeats it.
-fn fixed_reason(error: &clap::Error, inputs: &Inputs) -> Option<String> {
-    const FLAGS: [&str; 4] = [
-        "found_until",
-        "replaced_nodes",
-        "kafka_version",
-        "krabka_version",
-    ];
-    let flag = tips::context_text(error, FLAG_ID)?;
-    let is_hidden = inputs.must_hide(tips::context_text(error, ContextKind::InvalidValue));
-    let reason = std::error::Error::source(error).filter(|_| is_hidden && FLAGS.contains(&flag))?;
-    Some(reason.to_string())
 }
 
 /// Removes from the help what the program for init containers lacks. Its flags still parse.

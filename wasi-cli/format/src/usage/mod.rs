@@ -1,16 +1,18 @@
 //! Help, the version and usage errors. No error repeats a secret.
 
 pub mod overview;
+mod reasons;
 pub mod tips;
 
 use std::borrow::Cow;
+use std::error::Error as _;
 use std::fmt::Display;
 
 use clap::Command;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::mask::HIDDEN;
-use krabka_format_formatter::pasted::{self, NamedCharacter};
+use krabka_format_formatter::pasted::{self, Artifact, NamedCharacter};
 use krabka_format_formatter::shown::{NOT_SHOWN, Refused, Shown};
 
 use crate::form::Inputs;
@@ -49,10 +51,10 @@ impl Inputs {
     }
 
     /// Returns whether a text that clap has rejected may be a secret, or a piece of one.
-    pub(crate) fn must_hide(&self, rejected: Option<&str>) -> bool {
+    fn must_hide(&self, rejected: Option<&str>) -> bool {
         let words = self.typed_words();
         // `check` masks every word that it does not know, before it parses a command line.
-        if rejected == Some(HIDDEN) {
+        if rejected.is_some_and(|text| text.starts_with(HIDDEN)) {
             return true;
         }
         let Some(first_secret) = secret_arguments::first_secret(&words) else {
@@ -123,8 +125,11 @@ impl Usage {
             ErrorKind::DisplayHelp | ErrorKind::DisplayVersion => ExitCode::Success,
             _ => ExitCode::Usage,
         };
-        let invisible = invisible_character(&error);
+        let mut artifact = invisible_character(&error).map(Artifact::Invisible);
+        let mut hidden_reason = None;
         if exit_code == ExitCode::Usage && inputs.must_hide(rejected_text(&error)) {
+            artifact = artifact.or_else(|| pasted::stray_character(rejected_text(&error)?));
+            hidden_reason = error.source().map(reasons::without_value);
             error = redact_user_input(&error, inputs);
         }
         if !inputs.is_command(names::RESTORE) {
@@ -136,12 +141,13 @@ impl Usage {
             error = with_tip(&error, advice);
         }
         let mut text = error.to_string();
-        if let Some(character) = invisible {
-            let end_of_first_line = text.find('\n').unwrap_or(text.len());
-            text.insert_str(
-                end_of_first_line,
-                &format!(" (the typed text includes {character})"),
-            );
+        // `summary` keeps only the first paragraph, so both explanations go on the first line.
+        let end_of_first_line = text.find('\n').unwrap_or(text.len());
+        if let Some(artifact) = artifact {
+            text.insert_str(end_of_first_line, &format!(" (the typed text {artifact})"));
+        }
+        if let Some(reason) = hidden_reason {
+            text.insert_str(end_of_first_line, &format!(": {reason}"));
         }
         let text = text.trim_end();
         Self {

@@ -11,7 +11,7 @@ use krabka_format_command::format;
 use krabka_format_command::secret_arguments::check_split_credential;
 use krabka_format_command::slips::KnownFlags;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::pasted::invisible_character;
+use krabka_format_formatter::pasted::{Artifact, invisible_character, stray_character};
 use zeroize::Zeroizing;
 
 use crate::commands::format::check_first_format;
@@ -77,7 +77,7 @@ fn is_long_flag(word: &str) -> bool {
 /// If the masked arguments fail with the same code, their message is used, because it also hides a
 /// secret's punctuation. Otherwise, the secret words are masked in the original message.
 fn masked_message(refusal: &Finding, words: &[String]) -> String {
-    match parse(&Zeroizing::new(masked_arguments(words)), refusal.line) {
+    match parse(&masked_with_stray_characters(words), refusal.line) {
         Err(masked) if masked.code == refusal.code => masked.message,
         _ => {
             let mut hidden = HiddenWords::default();
@@ -85,6 +85,17 @@ fn masked_message(refusal: &Finding, words: &[String]) -> String {
             hidden.mask(&refusal.message)
         }
     }
+}
+
+/// Masks the arguments. A masked word keeps its stray character, so that the error can name it.
+fn masked_with_stray_characters(words: &[String]) -> Zeroizing<Vec<String>> {
+    let mut masked_words = Zeroizing::new(masked_arguments(words));
+    for (masked, word) in masked_words.iter_mut().zip(words) {
+        if stray_character(masked).is_none() {
+            masked.extend(stray_character(word).and_then(Artifact::character));
+        }
+    }
+    masked_words
 }
 
 fn parse(words: &[String], line: usize) -> CheckResult {

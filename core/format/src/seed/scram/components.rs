@@ -24,6 +24,10 @@ pub(super) fn split_mechanism(text: &str) -> Result<(ScramMechanism, &str), Scra
     let mechanism = match mechanism {
         "SCRAM-SHA-256" => ScramMechanism::Sha256,
         "SCRAM-SHA-512" => ScramMechanism::Sha512,
+        // The error cannot show the text, so it has to say that the name itself is right.
+        other if other.contains("SCRAM-SHA-256") || other.contains("SCRAM-SHA-512") => {
+            return Err(ScramError::TextBesideMechanism);
+        }
         _ => return Err(ScramError::UnsupportedMechanism),
     };
     let components = configuration

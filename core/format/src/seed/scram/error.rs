@@ -96,6 +96,12 @@ pub enum ScramError {
          it in double quotes."
     )]
     NoComma,
+    /// The name of a supported mechanism has other text beside it, such as the quotes of a shell.
+    #[error(
+        "The add-scram mechanism is not supported, since its name has other text beside it, such \
+         as a quote, a space or a flag. Write only SCRAM-SHA-256=[...] or SCRAM-SHA-512=[...]."
+    )]
+    TextBesideMechanism,
 }
 
 /// Returns the name of the constant in Kafka's `ScramMechanism`.

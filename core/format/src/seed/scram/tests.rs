@@ -102,6 +102,9 @@ fn columns(credential: &ScramCredential) -> [String; 6] {
 /// Removes the given text from a message of Kafka, if the message repeats it.
 fn without_values(kafka: &str) -> String {
     if kafka.starts_with("The add-scram mechanism ") {
+        if kafka.contains("SCRAM-SHA-256") || kafka.contains("SCRAM-SHA-512") {
+            return ScramError::TextBesideMechanism.to_string();
+        }
         return ScramError::UnsupportedMechanism.to_string();
     }
     let value = if kafka.starts_with("Failed to find equals sign ") {
