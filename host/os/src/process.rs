@@ -17,8 +17,9 @@ use crate::read_file::OpenStream;
 /// The size of the first read buffer. The buffer doubles whenever it is full.
 const FIRST_READ_BYTES: usize = 8 << 10;
 
-/// 2027-01-01T00:00:00Z, shortly before this release. No real clock is earlier.
-const EARLIEST_TIME_MS: i64 = 1_798_761_600_000;
+/// 2023-01-01T00:00:00Z. A host without a clock says 1970, or 2022 as wazero does. The limit is the
+/// same in every release, so that an upgrade never refuses a clock that was accepted before.
+const EARLIEST_TIME_MS: i64 = 1_672_531_200_000;
 
 /// The first bytes that wazero gives to every module, unless its host names a random source. They are
 /// those of Go's `math/rand` with the seed 42. The standard library may have taken some of them.
@@ -172,5 +173,20 @@ pub fn read_bounded(mut stream: impl Read, max_bytes: usize) -> Result<Vec<u8>, 
             }
             return Ok(std::mem::take(&mut *bytes));
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use krabka_format_formatter::date_time::parse_zoned_time;
+
+    use super::EARLIEST_TIME_MS;
+
+    #[test]
+    fn the_limit_of_an_unset_clock_does_not_move_with_a_release() {
+        assert_eq!(
+            parse_zoned_time("2023-01-01T00:00:00Z"),
+            Some(EARLIEST_TIME_MS)
+        );
     }
 }

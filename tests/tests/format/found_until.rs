@@ -3,12 +3,11 @@
 
 use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{CLUSTER, codes, run_line};
+use krabka_format_tests::deadline;
 use krabka_format_tests::suite::{Context, Suite};
 
 /// The directory id of node 1 in `--initial-controllers`.
 const VOTER_ID: &str = "4znU-ou9Taa06bmEJxsjnw";
-const PAST: &str = "--found-until=2020-01-01T00:00:00Z";
-const FUTURE: &str = "--found-until=9999-01-01T01:00+01:00";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     cases!(
@@ -20,6 +19,14 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             refuses_an_invalid_or_ineffective_deadline,
         ]
     )
+}
+
+fn past() -> String {
+    format!("--found-until={}", deadline::past())
+}
+
+fn future() -> String {
+    format!("--found-until={}", deadline::future())
 }
 
 fn voters_flag() -> String {
@@ -54,7 +61,7 @@ fn assert_same_records(context: &Context, directory: &str, other: &str) {
 fn bootstraps_as_usual_before_the_deadline(context: &Context) {
     let flags = voters_flag();
     format(context, "plain", &flags);
-    assert!(format(context, "limited", &format!("{flags} {FUTURE}")).is_empty());
+    assert!(format(context, "limited", &format!("{flags} {}", future())).is_empty());
     assert_same_records(context, "limited", "plain");
     assert_eq!(
         context.meta_properties(&context.path("limited"))["directory.id"],
@@ -62,7 +69,7 @@ fn bootstraps_as_usual_before_the_deadline(context: &Context) {
     );
 
     let before = context.tree();
-    assert!(format(context, "limited", &format!("{flags} {PAST}")).is_empty());
+    assert!(format(context, "limited", &format!("{flags} {}", past())).is_empty());
     context.assert_unchanged(&before);
 }
 
@@ -75,7 +82,7 @@ fn formats_as_a_joining_node_after_the_deadline(context: &Context) {
             ("alone", "-s --controller-listener=a:1".into()),
         ] {
             let directory = format!("{mode}{number}");
-            let flags = format!("{layout} {flags} {PAST}");
+            let flags = format!("{layout} {flags} {}", past());
             assert_eq!(format(context, &directory, &flags), ["founding-over"]);
             assert_same_records(context, &directory, &joiner);
             let written = context.meta_properties(&context.path(&directory));
@@ -86,18 +93,18 @@ fn formats_as_a_joining_node_after_the_deadline(context: &Context) {
 }
 
 fn refuses_an_empty_volume_unless_its_node_is_replaced(context: &Context) {
-    let late = format!("{} {PAST}", voters_flag());
+    let late = format!("{} {}", voters_flag(), past());
     format(
         context,
         "early",
-        &format!("{} {FUTURE} --replaced-nodes=", voters_flag()),
+        &format!("{} {} --replaced-nodes=", voters_flag(), future()),
     );
     let before = context.tree();
     for flags in [
         format!("{late} --log-dir=@/d --replaced-nodes="),
         format!("{late} --log-dir=@/d --replaced-nodes=$(REPLACED) --kafka-layout"),
         format!("{late} --log-dir=@/d --replaced-nodes=2,11 --dry-run"),
-        format!("-N {PAST} --log-dir=@/d --replaced-nodes=2"),
+        format!("-N {} --log-dir=@/d --replaced-nodes=2", past()),
         format!("{late} --log-dir=@/early,@/d --replaced-nodes="),
     ] {
         let line = format!("-g --node-id=1 -r4.3 -t {CLUSTER} {flags}");
@@ -118,13 +125,16 @@ fn refuses_an_empty_volume_unless_its_node_is_replaced(context: &Context) {
 fn refuses_an_invalid_or_ineffective_deadline(context: &Context) {
     let before = context.tree();
     for (flags, message) in [
-        (PAST.to_owned(), "needs a dynamic quorum"),
+        (past(), "needs a dynamic quorum"),
         ("-N --found-until=2020-01-01T00:00".into(), "with its zone"),
         ("-N --replaced-nodes=1".into(), "--found-until"),
-        (format!("-N {PAST} --replaced-nodes=kafka-1"), "node ids"),
+        (
+            format!("-N {} --replaced-nodes=kafka-1", past()),
+            "node ids",
+        ),
         ("-N --found-until=1577836800".into(), "with its zone"),
         (
-            format!("-N {PAST} --directory-id={VOTER_ID}"),
+            format!("-N {} --directory-id={VOTER_ID}", past()),
             "cannot be used with",
         ),
     ] {

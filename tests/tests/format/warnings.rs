@@ -3,6 +3,7 @@
 
 use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{CLUSTER, invocation};
+use krabka_format_tests::deadline;
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::schema::assert_valid;
@@ -195,8 +196,11 @@ fn does_not_warn_about_correct_arguments(context: &Context) {
         "-S SCRAM-SHA-256=[name=alice,password=pa$$w0rd$Yz]",
         &format!("{USER} -S SCRAM-SHA-512=[name=alice,password=other]"),
         // The pods of a StatefulSet share their arguments.
-        &format!("{USER} {OTHER_VOTER} --found-until 2999-01-01T00:00:00Z"),
-        &format!("{USER} {OTHER_VOTER} --found-until 2000-01-01T00:00:00Z --replaced-nodes 1"),
+        &format!("{USER} {OTHER_VOTER} --found-until {}", deadline::future()),
+        &format!(
+            "{USER} {OTHER_VOTER} --found-until {} --replaced-nodes 1",
+            deadline::past()
+        ),
         "--replaced-nodes $(REPLACED)",
     ];
     for (number, flags) in rows.into_iter().enumerate() {

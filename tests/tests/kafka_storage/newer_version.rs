@@ -3,12 +3,14 @@
 //! refused.
 
 use krabka_format_core::features::KafkaRelease;
+use krabka_format_tests::deadline;
 use krabka_format_tests::golden::unpack;
 use krabka_format_tests::storage::KafkaHome;
 
 /// Each row has an exit code, expected text and a command. The variables hold flags: `$K` for the
 /// newer Kafka, `$R` for the newest known metadata.version, `$T` for the cluster id, `$FOUNDER` to
-/// bootstrap a quorum, and `$NEW` and `$DROP_IN` for an unformatted node.
+/// bootstrap a quorum, and `$NEW` and `$DROP_IN` for an unformatted node. `$PAST` and `$FUTURE` are
+/// deadlines.
 const COMMANDS: &str = "\
 0|not checked: the rules that depend|krabka-format check server.properties $K
 4|not checked: the rules that depend|krabka-format check --strict server.properties $K
@@ -36,14 +38,14 @@ const COMMANDS: &str = "\
 0|already formatted|kafka-storage format $K $T -c server.properties -g -s
 0|[newer-format]|krabka-format $NEW -N
 0|[newer-format]|krabka-format $NEW -I 2@c2:9093:hV1n8sJ2R0eK4pL6tC9zXg
-0|[newer-format]|krabka-format $NEW $FOUNDER --found-until 2020-01-01T00:00:00Z
+0|[newer-format]|krabka-format $NEW $FOUNDER --found-until $PAST
 5|--release-version NEWEST|krabka-format $NEW $FOUNDER
 5|--release-version NEWEST|krabka-format $NEW
 5|--release-version NEWEST|krabka-format $NEW $FOUNDER -g
-5|--release-version NEWEST|krabka-format $NEW $FOUNDER --found-until 2999-01-01T00:00:00Z
+5|--release-version NEWEST|krabka-format $NEW $FOUNDER --found-until $FUTURE
 0|Formatted 1|krabka-format $NEW $FOUNDER $R
 0|[newer-format]|kafka-storage format $DROP_IN -N
-0|[newer-format]|kafka-storage format $DROP_IN -s --found-until 2020-01-01T00:00:00Z
+0|[newer-format]|kafka-storage format $DROP_IN -s --found-until $PAST
 0|[newer-format]|kafka-storage format $K $T --strict -c broker.properties
 1|--release-version NEWEST|kafka-storage format $DROP_IN -s
 1|--release-version NEWEST|kafka-storage format $DROP_IN -s -g
@@ -69,8 +71,11 @@ fn every_command_treats_a_newer_version_alike() {
                  --override controller.quorum.bootstrap.servers=c2:9093\"
         echo \"$NEW $FOUNDER $R\" >flags.nodes
         echo \"kafka-storage format $T -c server.properties -s $R\" >drop-in.nodes
+        PAST={}; FUTURE={}
         rm -rf new",
-        newest.name()
+        newest.name(),
+        deadline::past(),
+        deadline::future()
     );
     let home = KafkaHome::without_jars();
     unpack("node-states/base.tar.gz", home.path());

@@ -161,7 +161,7 @@ pub(super) const OPERATING_SYSTEM: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::ClockNotSet],
-            meaning: "The clock is earlier than this release, so it cannot tell whether \
+            meaning: "The clock shows a time before 2023, so it cannot tell whether \
                       `--found-until` has passed.",
             help: "Set the clock. In wazero, set `WithSysWalltime`.",
         },
