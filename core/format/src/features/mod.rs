@@ -26,6 +26,7 @@ pub use kafka_version::KafkaVersion;
 pub use kafka_version::Support;
 pub use krabka_release::{InvalidKrabkaRelease, KrabkaRelease};
 pub use metadata_version::{MetadataVersion, UnknownRelease};
+pub use parsed_version::InvalidKafkaVersion;
 pub(crate) use parsed_version::check_suffix;
 #[doc(hidden)]
 pub use parsed_version::{Build, Numbering, ParsedVersion};
@@ -37,4 +38,4 @@ pub use releases::{
 };
 pub(crate) use resolve::resolve_for_kafka;
 pub use resolve::{FeatureSettings, QuorumKind, resolve};
-pub use target_kafka::{InvalidKafkaVersion, KafkaVersionError, TargetKafka};
+pub use target_kafka::{KafkaVersionError, TargetKafka};

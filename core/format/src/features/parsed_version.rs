@@ -1,6 +1,6 @@
 //! Parses the text of a Kafka version, for every flag, variable, jar name and image tag.
 
-use super::{InvalidKafkaVersion, KafkaRelease, KafkaVersion};
+use super::{KafkaRelease, KafkaVersion};
 use crate::pasted::is_typographic_dash;
 
 /// Confluent Platform 7.x is Kafka 3.x, and 8.x is Kafka 4.x.
@@ -38,6 +38,40 @@ pub enum ParsedVersion {
     TooOld,
     /// Not a version, or one that no release has.
     Invalid,
+}
+
+/// The reason why a text is not a [`TargetKafka`](super::TargetKafka).
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error("invalid Kafka version: {}", self.requirement())]
+#[non_exhaustive]
+pub enum InvalidKafkaVersion {
+    /// The version is from before KRaft mode was fit for production.
+    TooOld,
+    /// The text is not a version, or no release has it.
+    Unknown,
+    /// A flag follows the version in the same text.
+    FollowedByFlag,
+    /// A second version, from 3.3 on, follows the first.
+    FollowedByVersion,
+}
+
+impl InvalidKafkaVersion {
+    /// Returns the message without its subject, which the command line supplies.
+    #[doc(hidden)]
+    pub const fn requirement(self) -> &'static str {
+        match self {
+            Self::TooOld => {
+                "it must be a version of Apache Kafka from 3.3 on, or of Confluent Platform from 7.3 on"
+            }
+            Self::Unknown => "it must be a version of Apache Kafka from 3.3 on, such as 4.3.1",
+            Self::FollowedByFlag => {
+                "a flag follows the version. Pass the flag as a separate argument"
+            }
+            Self::FollowedByVersion => {
+                "a second version follows the first. Pass only the lowest version that the nodes run"
+            }
+        }
+    }
 }
 
 impl ParsedVersion {

@@ -3,7 +3,7 @@
 use alloc::string::{String, ToString as _};
 use core::str::FromStr;
 
-use super::parsed_version::ParsedVersion;
+use super::parsed_version::{InvalidKafkaVersion, ParsedVersion};
 use super::{Feature, FeatureError, FinalizedFeatures, KafkaVersion, MetadataVersion};
 use crate::ids::{GivenClusterId, Uuid, UuidError};
 use crate::shown::Refused;
@@ -23,40 +23,6 @@ const FIRST_JBOD_VERSION: &str = "3.7-IV2";
 pub struct TargetKafka {
     /// `None` for a version that is newer than all known ones.
     pub(crate) known: Option<KafkaVersion>,
-}
-
-/// The reason why a text is not a [`TargetKafka`].
-#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("invalid Kafka version: {}", self.requirement())]
-#[non_exhaustive]
-pub enum InvalidKafkaVersion {
-    /// The version is from before KRaft mode was fit for production.
-    TooOld,
-    /// The text is not a version, or no release has it.
-    Unknown,
-    /// A flag follows the version in the same text.
-    FollowedByFlag,
-    /// A second version, from 3.3 on, follows the first.
-    FollowedByVersion,
-}
-
-impl InvalidKafkaVersion {
-    /// Returns the message without its subject, which the command line supplies.
-    #[doc(hidden)]
-    pub const fn requirement(self) -> &'static str {
-        match self {
-            Self::TooOld => {
-                "it must be a version of Apache Kafka from 3.3 on, or of Confluent Platform from 7.3 on"
-            }
-            Self::Unknown => "it must be a version of Apache Kafka from 3.3 on, such as 4.3.1",
-            Self::FollowedByFlag => {
-                "a flag follows the version. Pass the flag as a separate argument"
-            }
-            Self::FollowedByVersion => {
-                "a second version follows the first. Pass only the lowest version that the nodes run"
-            }
-        }
-    }
 }
 
 impl FromStr for TargetKafka {

@@ -186,8 +186,8 @@ pub enum FormatError {
     },
     /// The deadline for bootstrapping cannot be judged, since the clock is behind.
     #[error(
-        "--found-until needs the real time, but the clock is earlier than this release of \
-         krabka-format. Set the clock. In wazero, add WithSysWalltime() to the module's configuration."
+        "--found-until needs the real time, but the clock shows a time before 2023. Set the clock. \
+         In wazero, add WithSysWalltime() to the module's configuration."
     )]
     ClockNotSet,
     /// A data directory holds a metadata log, but the run would format another directory as the
