@@ -1,7 +1,7 @@
 # Builds, tests and packages krabka-format. docs/internals/development.md says what each target needs.
 
 .PHONY: help run unit test lint build
-.PHONY: test-tools test-remaining test-programs test-kafka test-krabka test-nodes test-platforms check-compatible advisories
+.PHONY: test-tools test-remaining test-programs test-kafka test-krabka test-nodes test-platforms test-volumes check-compatible advisories
 .PHONY: rehearsal-programs test-packages
 .PHONY: init-container npm image deb wheel
 .PHONY: dist check-dist check-release wasm bench size fuzz mutants reference troubleshooting
@@ -36,6 +36,7 @@ Against the real thing:
   make test-kafka         compare with Apache Kafka; needs a JDK and Maven
   make test-nodes         run the long tables of real nodes, or one SUITE=…
   make test-platforms     run deploy/ under systemd, Kubernetes and Compose, in qemu; needs root
+  make test-volumes       format NFS, SMB and 9p volumes beside Kafka's tool, in qemu, or one VOLUME=…; needs root
   make test-krabka        read the written records with krabka's own crates
   make test-packages      pack the debug programs as `make dist` does, and try each package; needs root
   make check-compatible   check that programs for earlier releases still work
@@ -118,6 +119,9 @@ test-nodes: test-programs
 # Takes the files in dist/. PLATFORM and SCENARIO choose a part: see docs/internals/testing.md.
 test-platforms:
 	tests/platforms/run
+
+test-volumes: test-programs
+	tests/volumes/run $(TARGET)/$(if $(filter release,$(TEST_PROFILE)),release,debug)/krabka-format
 
 # tests/krabka is a workspace of its own. krabka's crates declare a newer Rust than they need.
 # clippy compiles the tests, since a run of its own would go through all dependencies again.
