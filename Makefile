@@ -2,7 +2,7 @@
 
 .PHONY: help run unit test lint build
 .PHONY: test-tools test-remaining test-programs test-kafka test-krabka test-nodes test-platforms test-volumes check-compatible advisories
-.PHONY: rehearsal-programs test-packages
+.PHONY: test-power-cuts rehearsal-programs test-packages
 .PHONY: init-container npm image deb wheel
 .PHONY: dist check-dist check-release wasm bench size fuzz mutants reference troubleshooting
 
@@ -37,6 +37,7 @@ Against the real thing:
   make test-nodes         run the long tables of real nodes, or one SUITE=…
   make test-platforms     run deploy/ under systemd, Kubernetes and Compose, in qemu; needs root
   make test-volumes       format NFS, SMB and 9p volumes beside Kafka's tool, in qemu, or one VOLUME=…; needs root
+  make test-power-cuts    cut the power under each form, on ext4, XFS and Btrfs, or one WORKLOAD=…; needs root
   make test-krabka        read the written records with krabka's own crates
   make test-packages      pack the debug programs as `make dist` does, and try each package; needs root
   make check-compatible   check that programs for earlier releases still work
@@ -122,6 +123,13 @@ test-platforms:
 
 test-volumes: test-programs
 	tests/volumes/run $(TARGET)/$(if $(filter release,$(TEST_PROFILE)),release,debug)/krabka-format
+
+# Takes the debug programs. WORKLOAD, FILE_SYSTEM and SEED choose a part: see docs/internals/testing.md.
+test-power-cuts: test-tools
+	$(MAKE) test-programs TEST_PROFILE=test
+	@scripts/rust-target wasm32-wasip2
+	$(CARGO) build --locked -p krabka-format-command --target wasm32-wasip2
+	tests/power_cuts/run "$(TARGET)"
 
 # tests/krabka is a workspace of its own. krabka's crates declare a newer Rust than they need.
 # clippy compiles the tests, since a run of its own would go through all dependencies again.
