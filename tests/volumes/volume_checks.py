@@ -174,11 +174,16 @@ class Case:
         # A user of the client meets the client's mode, which on SMB is not the server's.
         path = f"{node.log_directories[0]}/bootstrap.checkpoint"
         mode = int(guest.run(f"stat --format=%a {path}"), 8)
+        owner = int(guest.run(f"stat --format=%u {path}"))
+        # With `all_squash`, a user who is not the owner can read a file of mode 0600.
+        has_other_reader = (
+            self.user not in (ROOT, owner) and node.attempt(["cat", path]).code == 0
+        )
 
-        wanted_mode = "0644" if mode & 0o044 else "0600"
+        wanted_mode = "0644" if mode & 0o044 or has_other_reader else "0600"
         expect(
             reported["mode"] == wanted_mode,
-            f"the credentials have mode {mode:04o}, but the report says {reported['mode']}",
+            f"the credentials' mode is {reported['mode']} instead of {wanted_mode}",
         )
         codes = [note["code"] for note in report["notes"]]
         expect(
