@@ -2,12 +2,13 @@
 //! record lock on the file `.lock` in it. A repair takes both.
 
 use std::io;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 use cap_std::fs::{Dir, File, Metadata, MetadataExt as _};
-use krabka_format_formatter::filesystem::{Holder, Identity};
+use krabka_format_formatter::filesystem::{Fault, Holder, Identity, Operation, ReadFile};
+use krabka_format_os::fault;
 use rustix::fs::{FlockOperation, fcntl_lock, flock, makedev};
-use rustix::io::{Errno, retry_on_intr};
+use rustix::io::{Errno, pread, retry_on_intr};
 use rustix::process::{Flock, FlockType, fcntl_getlk};
 
 use crate::ambient;
@@ -47,11 +48,13 @@ impl DirectoryLock {
     }
 }
 
-/// The files on which this process has a [`RecordLock`].
-static LOCKED_FILES: Mutex<Vec<Identity>> = Mutex::new(Vec::new());
+/// The record locks of this process.
+static RECORD_LOCKS: Mutex<Vec<Weak<RecordLock>>> = Mutex::new(Vec::new());
 
-fn locked_files() -> MutexGuard<'static, Vec<Identity>> {
-    LOCKED_FILES.lock().unwrap_or_else(PoisonError::into_inner)
+fn record_locks() -> MutexGuard<'static, Vec<Weak<RecordLock>>> {
+    let mut locks = RECORD_LOCKS.lock().unwrap_or_else(PoisonError::into_inner);
+    locks.retain(|lock| lock.strong_count() > 0);
+    locks
 }
 
 fn identity_of(metadata: &Metadata) -> Identity {
@@ -63,54 +66,91 @@ fn identity_of(metadata: &Metadata) -> Identity {
 
 /// The POSIX record lock that a node takes on its `.lock`.
 ///
-/// A process loses such a lock when it closes any descriptor of the file. So no code may open a
-/// file for which [`is_locked_by_this_process`] is true.
+/// A process loses such a lock when it closes any descriptor of the file, and SMB refuses a second
+/// lock even to its holder. So no code may open or lock a file for which [`Self::held_on`] finds a
+/// lock, under any of its names.
 #[derive(Debug)]
 pub(crate) struct RecordLock {
     pub(crate) file: File,
     identity: Identity,
 }
 
-impl Drop for RecordLock {
-    fn drop(&mut self) {
-        locked_files().retain(|locked| *locked != self.identity);
-    }
-}
-
 impl RecordLock {
-    /// Prepares the lock of a file that is open for writing.
-    pub(crate) fn new(file: File) -> io::Result<Self> {
+    /// Locks a file that is open for reading and writing, without waiting. Fails with EBUSY if
+    /// another process holds the lock.
+    pub(crate) fn take(file: File) -> io::Result<Arc<Self>> {
         let identity = identity_of(&file.metadata()?);
-        Ok(Self { file, identity })
-    }
-
-    /// Locks the file without waiting. Fails with EBUSY if another process holds the lock, or if
-    /// `name` no longer refers to this file: a node removes `.lock` at shutdown, and recreates it
-    /// at startup.
-    pub(crate) fn take(&self, directory: &Dir, name: &str) -> io::Result<()> {
-        match retry_on_intr(|| fcntl_lock(&self.file, FlockOperation::NonBlockingLockExclusive)) {
+        match retry_on_intr(|| fcntl_lock(&file, FlockOperation::NonBlockingLockExclusive)) {
             Err(Errno::AGAIN | Errno::ACCESS) => return Err(Errno::BUSY.into()),
             locked => locked?,
         }
+        let lock = Arc::new(Self { file, identity });
+        record_locks().push(Arc::downgrade(&lock));
+        Ok(lock)
+    }
+
+    /// Finds the lock that this process holds on an entry.
+    pub(crate) fn held_on(directory: &Dir, name: &str) -> Option<Arc<Self>> {
+        if record_locks().is_empty() {
+            return None;
+        }
+        let identity = identity_of(&directory.symlink_metadata(name).ok()?);
+        record_locks()
+            .iter()
+            .filter_map(Weak::upgrade)
+            .find(|lock| lock.identity == identity)
+    }
+
+    /// Fails with EBUSY if `name` no longer refers to the locked file: a node removes `.lock` at
+    /// shutdown, and recreates it at startup.
+    pub(crate) fn require_named(&self, directory: &Dir, name: &str) -> io::Result<()> {
         match directory.symlink_metadata(name) {
-            Ok(named) if identity_of(&named) == self.identity => {}
-            Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
-            _ => return Err(Errno::BUSY.into()),
+            Ok(named) if identity_of(&named) == self.identity => Ok(()),
+            Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
+            _ => Err(Errno::BUSY.into()),
         }
-        let mut locked = locked_files();
-        if !locked.contains(&self.identity) {
-            locked.push(self.identity);
-        }
-        Ok(())
+    }
+
+    pub(crate) fn reader(self: Arc<Self>) -> Result<LockedFileReader, Fault> {
+        let metadata = self.file.metadata();
+        let metadata = metadata.map_err(|error| fault(Operation::Open, &error))?;
+        Ok(LockedFileReader {
+            lock: self,
+            metadata,
+            position: 0,
+        })
     }
 }
 
-/// Returns whether this process has a [`RecordLock`] on an entry.
-pub(crate) fn is_locked_by_this_process(directory: &Dir, name: &str) -> bool {
-    let locked = locked_files();
-    !locked.is_empty()
-        && (directory.symlink_metadata(name))
-            .is_ok_and(|metadata| locked.contains(&identity_of(&metadata)))
+/// Reads a locked file through the descriptor of its lock. A tool that links equal files can make
+/// any empty segment another name of `.lock`.
+#[derive(Debug)]
+pub(crate) struct LockedFileReader {
+    lock: Arc<RecordLock>,
+    metadata: Metadata,
+    position: u64,
+}
+
+impl io::Read for LockedFileReader {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let count = retry_on_intr(|| pread(&self.lock.file, &mut *buffer, self.position))?;
+        self.position += count as u64;
+        Ok(count)
+    }
+}
+
+impl ReadFile for LockedFileReader {
+    fn size(&self) -> u64 {
+        self.metadata.len()
+    }
+
+    fn linked_identity(&self) -> Option<Identity> {
+        (self.metadata.nlink() > 1).then_some(self.lock.identity)
+    }
+
+    fn read(&mut self, buffer: &mut [u8]) -> Result<usize, Fault> {
+        io::Read::read(self, buffer).map_err(|error| fault(Operation::Read, &error))
+    }
 }
 
 /// Finds the process that holds the `flock` of a directory. Only Linux lists the holders of locks.

@@ -58,10 +58,11 @@ pub(super) fn file(
         .handle
         .create_file(name, bytes, readers)
         .map_err(folder.at(name))?;
-    folder
-        .repairable()?
-        .set_readers(name, readers)
-        .map_err(folder.at(name))?;
+    match folder.repairable()?.set_readers(name, readers) {
+        // The mount decides the owner and the mode, as on SMB.
+        Err(fault) if fault.kind == ErrorKind::PermissionDenied => {}
+        changed => changed.map_err(folder.at(name))?,
+    }
     set_access_and_sync(FolderEntry { folder, name }, owner)
 }
 

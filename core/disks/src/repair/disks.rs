@@ -218,8 +218,8 @@ impl Disks {
         Ok(was_missing)
     }
 
-    /// Takes the node locks again. A process loses a POSIX lock when it closes any descriptor of
-    /// the file, which may have happened during the diagnosis.
+    /// Checks that each locked file is still the `.lock` of its directory. A node that was shutting
+    /// down may have removed it during the diagnosis.
     pub(super) fn confirm_locks(&mut self) -> Result<(), RepairError> {
         for disk in &mut self.all {
             match disk {

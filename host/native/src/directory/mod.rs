@@ -9,6 +9,7 @@ mod system_calls;
 use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
 use std::io::{self, Write};
+use std::sync::Arc;
 
 use cap_fs_ext::{DirExt, FollowSymlinks, OpenOptionsFollowExt, OpenOptionsSyncExt};
 use cap_std::fs::{Dir, DirEntry, File, FileType, OpenOptions};
@@ -19,9 +20,7 @@ use krabka_format_formatter::filesystem::{
 use krabka_format_os::{OpenFile, fault, read_bounded};
 
 use crate::ambient;
-use crate::lock::{
-    DirectoryLock, RecordLock, directory_lock_holder, is_locked_by_this_process, record_lock_holder,
-};
+use crate::lock::{DirectoryLock, RecordLock, directory_lock_holder, record_lock_holder};
 use crate::room::{access_to, room};
 use system_calls::{move_exclusively, sync_directory};
 
@@ -35,7 +34,7 @@ pub struct NativeDirectory {
     /// The lock of the directory, if this handle holds it.
     lock: OnceCell<DirectoryLock>,
     /// The locks that this handle holds on files, by their names.
-    file_locks: RefCell<BTreeMap<String, RecordLock>>,
+    file_locks: RefCell<BTreeMap<String, Arc<RecordLock>>>,
     creator: RefCell<EntryCreator>,
 }
 
@@ -101,6 +100,9 @@ impl Directory for NativeDirectory {
     }
 
     fn read(&self, name: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {
+        if let Some(lock) = RecordLock::held_on(&self.directory, name) {
+            return read_bounded(lock.reader()?, max_bytes);
+        }
         read_bounded(
             open_regular(&self.directory, name, Operation::Read)?,
             max_bytes,
@@ -108,6 +110,9 @@ impl Directory for NativeDirectory {
     }
 
     fn open_file(&self, name: &str) -> Result<Box<dyn ReadFile>, Fault> {
+        if let Some(lock) = RecordLock::held_on(&self.directory, name) {
+            return Ok(Box::new(lock.reader()?));
+        }
         let file = open_regular(&self.directory, name, Operation::Open)?;
         Ok(Box::new(OpenFile::new(file.into_std())?))
     }
@@ -205,7 +210,7 @@ impl Directory for NativeDirectory {
     }
 
     fn file_locked_by(&self, name: &str) -> Option<Holder> {
-        if is_locked_by_this_process(&self.directory, name) {
+        if RecordLock::held_on(&self.directory, name).is_some() {
             return None;
         }
         let file = open_regular(&self.directory, name, Operation::Inspect);

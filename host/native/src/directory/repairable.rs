@@ -2,6 +2,7 @@
 
 use std::collections::btree_map::Entry;
 use std::io;
+use std::sync::Arc;
 
 use cap_fs_ext::{DirExt as _, FollowSymlinks, OpenOptionsFollowExt as _, OpenOptionsSyncExt as _};
 use cap_std::fs::{Dir, File, MetadataExt as _, OpenOptions, Permissions, PermissionsExt as _};
@@ -31,12 +32,9 @@ impl Repairable for NativeDirectory {
         let mut locks = self.file_locks.borrow_mut();
         let lock = match locks.entry(name.to_owned()) {
             Entry::Occupied(held) => held.into_mut(),
-            Entry::Vacant(free) => {
-                let lock = RecordLock::new(open_to_lock(&self.directory, name)?);
-                free.insert(lock.map_err(to_fault(Operation::Lock))?)
-            }
+            Entry::Vacant(free) => free.insert(lock_once(&self.directory, name)?),
         };
-        lock.take(&self.directory, name)
+        lock.require_named(&self.directory, name)
             .map_err(to_fault(Operation::Lock))
     }
 
@@ -156,14 +154,23 @@ fn inherit_permissions(directory: &Dir, entry: &File) -> io::Result<()> {
     Ok(())
 }
 
-/// Opens a regular file for writing, which an exclusive record lock needs. Nothing is written.
+/// Locks a file, unless this process has locked it under another name.
+fn lock_once(directory: &Dir, name: &str) -> Result<Arc<RecordLock>, Fault> {
+    if let Some(lock) = RecordLock::held_on(directory, name) {
+        return Ok(lock);
+    }
+    RecordLock::take(open_to_lock(directory, name)?).map_err(to_fault(Operation::Lock))
+}
+
+/// Opens a regular file as Kafka does. An exclusive record lock needs write access, but nothing is
+/// written.
 fn open_to_lock(directory: &Dir, name: &str) -> Result<File, Fault> {
     let metadata = directory.symlink_metadata(name);
     if !metadata.map_err(to_fault(Operation::Lock))?.is_file() {
         return Err(Fault::new(Operation::Lock, ErrorKind::NotARegularFile));
     }
     let mut options = OpenOptions::new();
-    options.write(true).nonblock(true);
+    options.read(true).write(true).nonblock(true);
     options.follow(FollowSymlinks::No);
     let opened = directory.open_with(name, &options);
     opened.map_err(to_fault(Operation::Lock))
