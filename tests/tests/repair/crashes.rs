@@ -313,12 +313,27 @@ fn syncs_everything_before_each_rename() {
 
             let disk = case.killed_at(step + 1);
             assert_eq!(case.check(&disk), Ok(()), "{label}");
-            // If a power cut undoes the last rename, the next run only repeats that rename.
-            if !label.ends_with("/done.json") {
-                assert_eq!(disk.crash_states_up_to(2).len(), 1, "resumed: {label}");
-            }
+            assert_eq!(disk.crash_states_up_to(2).len(), 1, "resumed: {label}");
         }
     }
+}
+
+#[test]
+fn a_dry_run_of_a_finished_repair_syncs_nothing() {
+    let mut case = Case::record(&EMPTY_PROPERTIES);
+    let disk = disk_with(&case.after);
+    case.command.push("--dry-run".into());
+    assert_eq!(case.run(&disk), 0);
+    assert_eq!(disk.steps(), [""; 0]);
+}
+
+/// The rerun must not report as done what it has failed to make durable.
+#[test]
+fn the_rerun_of_a_finished_repair_fails_with_its_sync() {
+    let case = Case::record(&EMPTY_PROPERTIES);
+    let disk = disk_with(&case.after);
+    disk.fail_at(0, ErrorKind::InputOutput);
+    assert_eq!(case.run(&disk), 4);
 }
 
 #[test]

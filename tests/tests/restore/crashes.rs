@@ -296,15 +296,28 @@ fn syncs_what_a_killed_run_has_left() {
             disk.restart_process();
             let (code, output) = restore(&disk, &case.command);
             if code != 0 {
-                // The node already has its old files, and the command promises nothing.
+                // The node already has its old files, and must keep them.
                 assert!(output.contains("no restore to undo"), "{label}: {output}");
-                continue;
+                assert_eq!(disk.crash_states_up_to(2).len(), 1, "{label}");
             }
             for state in disk.crash_states_up_to(2) {
                 let is_finished = visible(&state.disk.contents(), "/") == visible(&case.after, "/");
                 assert!(is_finished, "{}: {label}", case.command);
             }
         }
+    }
+}
+
+/// A power cut must not bring the journal of the undone restore back, beside that of the new one.
+#[test]
+fn an_apply_syncs_what_a_killed_undo_has_left() {
+    for case in cases().skip(6) {
+        let is_rename = |step: &String| step.starts_with("rename");
+        let disk = case.killed_at(case.steps.iter().rposition(is_rename).unwrap() + 1);
+        disk.restart_process();
+        let apply = case.command.strip_suffix(" --undo").unwrap();
+        assert_eq!(restore(&disk, apply).0, 0);
+        assert_eq!(disk.crash_states_up_to(2).len(), 1, "{apply}");
     }
 }
 

@@ -62,6 +62,7 @@ use crate::metadata_log::Output;
 use crate::remedy::Work;
 use disks::Disks;
 use plan::{Decision, Plan};
+use previous_run::PreviousRun;
 use progress::Progress;
 use start_detector::StartDetector;
 use undo_script::UndoScript;
@@ -192,6 +193,11 @@ fn decide(
     let offers = diagnose::offers(request, machine);
     disks.require_stopped()?;
     let previous = previous_run::latest(disks, request.id)?;
+    if let PreviousRun::Finished(finished) = &previous
+        && !request.dry_run
+    {
+        previous_run::sync_finished(disks, &finished.attempt)?;
+    }
     let mut decision = plan::decide(request, &offers, previous)?;
     let (Decision::Apply(plan) | Decision::AlreadyDone(plan)) = &mut decision;
     plan.undo_script =

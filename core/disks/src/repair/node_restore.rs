@@ -19,7 +19,7 @@ use super::owner_notes;
 use super::plan::Plan;
 use super::previous_run::{self, PreviousRun};
 use super::progress::{Progress, Stage, is_done};
-use super::record::{Attempt, BEGUN, DONE, Record, VERSION, components};
+use super::record::{Attempt, BEGUN, DONE, MOVED, Record, VERSION, components};
 use super::start_detector::StartDetector;
 use super::{Machine, RepairError, create};
 use crate::remedy::{Edit, FindingId, RestoredLog, Work};
@@ -140,6 +140,7 @@ impl<'a> LockedNode<'a> {
         self.disks.require_writable(&work)?;
         self.disks.require_free_space(&work)?;
         self.complete_locking(&work)?;
+        self.sync_undone()?;
         let metadata_dir = self.disks.folder(0)?;
         // Abandon stale records. Without `meta.properties`, they would look pending again.
         for previous in PendingRestore::all(metadata_dir)?
@@ -221,6 +222,25 @@ impl<'a> LockedNode<'a> {
             }
         }
         Ok(abandon(metadata_dir, attempt)?)
+    }
+
+    /// Makes the end of every earlier undo durable. Its run may have been killed after it had moved
+    /// `meta.properties` back, or renamed its record. No restore is pending from then on.
+    pub(crate) fn sync_undone(&self) -> Result<(), FsError> {
+        if self.disks.is_absent(0) {
+            return Ok(());
+        }
+        let metadata_dir = self.disks.folder(0)?;
+        for attempt in Attempt::all(metadata_dir)? {
+            if metadata_dir.kind_below(&attempt.file(DONE))?.is_some() {
+                continue;
+            }
+            let moved = [&attempt.file(MOVED)[..], &[FILE_NAME]].concat();
+            for path in [&[FILE_NAME][..], &moved, &attempt.file(UNDONE)] {
+                sync_former_parent(metadata_dir, path)?;
+            }
+        }
+        Ok(())
     }
 
     fn prepare_to_resume(&mut self, pending: &PendingRestore) -> Result<(), RepairError> {

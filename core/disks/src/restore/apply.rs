@@ -217,9 +217,10 @@ impl TargetNode<'_> {
     fn undo(&self, machine: &Machine<'_>, answer: &mut Answer) -> Result<(), KitError> {
         let mut node = self.lock(machine)?;
         let node_id = self.node_id;
-        let pending = self
-            .matching_pending_restore(None)?
-            .ok_or(KitError::NothingToUndo)?;
+        let Some(pending) = self.matching_pending_restore(None)? else {
+            node.sync_undone()?;
+            return Err(KitError::NothingToUndo);
+        };
         let plan = pending.log.plan.clone();
         answer.plan_id = Some(plan.clone());
         // Revoke the receipt first, so that `verify` fails if the undo is interrupted.
