@@ -70,6 +70,8 @@ pub fn install_program(directory: &Path) {
 pub enum AclEntry {
     /// The user may do everything.
     WritingUser(u32),
+    /// Both users may do everything.
+    WritingUsers(u32, u32),
     /// The group may do everything.
     WritingGroup(u32),
     /// The user may list and enter.
@@ -82,6 +84,7 @@ impl AclEntry {
     pub fn command(self, directories: &str) -> String {
         let entry = match self {
             Self::WritingUser(id) => format!("(2, 7, {id})"),
+            Self::WritingUsers(first, second) => format!("(2, 7, {first}), (2, 7, {second})"),
             Self::WritingGroup(id) => format!("(8, 7, {id})"),
             Self::ReadingUser(id) => format!("(2, 5, {id})"),
         };
@@ -90,8 +93,8 @@ impl AclEntry {
 import os, struct, sys
 for path in sys.argv[1:]:
     mode = os.stat(path).st_mode
-    named, group = {entry}, mode >> 3 & 7
-    entries = [(1, mode >> 6 & 7, -1), named, (4, group, -1), (16, group | named[1], -1), (32, mode & 7, -1)]
+    named, group = [{entry}], mode >> 3 & 7
+    entries = [(1, mode >> 6 & 7, -1), *named, (4, group, -1), (16, group | named[0][1], -1), (32, mode & 7, -1)]
     value = struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *entry) for entry in sorted(entries))
     for kind in "access", "default":
         os.setxattr(path, "system.posix_acl_" + kind, value)

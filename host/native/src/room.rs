@@ -91,7 +91,7 @@ fn refuse_procfs_and_sysfs(_: &Dir) -> Result<(), Errno> {
 
 /// Checks the access of the process's effective user. If the system refuses this check with EPERM,
 /// checks the access of the real user instead.
-fn check_access(directory: &Dir, name: &str, access: Access) -> Result<(), Errno> {
+pub(crate) fn check_access(directory: &Dir, name: &str, access: Access) -> Result<(), Errno> {
     match accessat(directory, name, access, AtFlags::EACCESS) {
         // Some container runtimes return EPERM for system calls that they do not know, such as
         // `faccessat2`. Without flags, the older `faccessat` is used.

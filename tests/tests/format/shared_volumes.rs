@@ -32,10 +32,15 @@ type Case = fn(&Context);
 pub(crate) fn cases(suite: Suite) -> Suite {
     let root = require_root("only root can act as other users");
     let reason = "WASI has no owners";
-    let cases: [(&str, Case); 3] = [
+    let cases: [(&str, Case); 5] = [
         ("works_wherever_the_modes_of_kafka_work", generated_volumes),
         ("credentials_have_the_specified_modes", specified_modes),
         ("no_note_is_about_impossible_files", impossible_files),
+        ("a_umask_that_locks_out_the_owner_is_refused", locked_out),
+        (
+            "an_unusable_leftover_directory_is_replaced",
+            unusable_leftover,
+        ),
     ];
     let forms = [Form::Native, Form::Sandboxed];
     let suite = cases.into_iter().fold(suite, |suite, (name, case)| {
@@ -51,6 +56,13 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             reason,
             "the_overflow_id_is_no_owner",
             the_overflow_id_is_no_owner,
+        )
+        .case_requiring(
+            &namespaces,
+            &forms,
+            reason,
+            "an_unmapped_acl_entry_is_left_out",
+            an_unmapped_acl_entry_is_left_out,
         )
         .case_requiring(
             &namespaces,
@@ -294,8 +306,47 @@ fn impossible_files(context: &Context) {
             let output = User::alone(1000).run(&script, context.dir());
             let stderr = String::from_utf8_lossy(&output.stderr);
             assert_eq!(output.status.code(), Some(4), "{volume} {flags}: {stderr}");
-            assert_eq!(stderr.lines().count(), 1, "{volume} {flags}: {stderr}");
+            let has_note = stderr.contains("Note:") || stderr.contains("Warning:");
+            assert!(!has_note, "{volume} {flags}: {stderr}");
         }
+    }
+}
+
+/// The first umask shows in the prediction, and the second only in the staged files.
+fn locked_out(context: &Context) {
+    install_program(context.dir());
+    shell("install -d -o 1000 -g 1000 v", context.dir());
+    let command = program(context);
+    for umask in ["177", "477"] {
+        let flags = "--kafka-version 4.3.1 --node-id 1 --strict --log-dir v/d";
+        let output = User::ROOT.run(&format!("umask {umask}; {command} {flags}"), context.dir());
+        assert_eq!(output.status.code(), Some(3), "{umask}: {output:?}");
+        assert!(has_code(&output, "owner-mismatch"), "{umask}: {output:?}");
+        assert!(String::from_utf8_lossy(&output.stderr).contains("umask"));
+        assert_eq!(fs::read_dir(context.path("v")).unwrap().count(), 0);
+    }
+}
+
+/// A rerun keeps an emptied `__cluster_metadata-0` only if the node can use it.
+fn unusable_leftover(context: &Context) {
+    install_program(context.dir());
+    let node = User::alone(1000);
+    let command = program(context);
+    let flags = "--kafka-version 4.3.1 --node-id 1 -s --controller-listener c1:9093 --strict";
+    for (formatter, leftover) in [
+        (node, "-o 0 -m 755"),
+        (User::ROOT, "-o 2000 -m 755"),
+        (User::ROOT, "-o 1000 -m 600"),
+        (User::ROOT, "-o 0 -m 755"),
+    ] {
+        let create = format!(
+            "rm -rf v; install -d -o 1000 -g 1000 v; install -d {leftover} v/__cluster_metadata-0"
+        );
+        shell(&create, context.dir());
+        let output = formatter.run(&format!("{command} {flags} --log-dir v"), context.dir());
+        assert!(output.status.success(), "{leftover}: {output:?}");
+        let uses = "cd v/__cluster_metadata-0; cat *.checkpoint; touch quorum-state";
+        assert!(node.succeeds(uses, context.dir()), "{leftover}");
     }
 }
 
@@ -323,15 +374,14 @@ fn restore(context: &Context) {
     assert!(!User::ARBITRARY.succeeds("test -x kit", context.dir()));
 }
 
-/// A rootless container maps the overflow id, so a `chown` to that id succeeds. Its user could not
-/// delete such files.
-fn the_overflow_id_is_no_owner(context: &Context) {
-    install_program(context.dir());
+/// Formats as the root of a rootless container. That is user 1000, and the container's user 1 is user
+/// 100000.
+fn format_in_rootless_container(context: &Context, flags: &str) -> Output {
     let command = program(context);
     let script = format!(
-        "install -d -m 1777 v; mkfifo -m 666 ready mapped
+        "mkfifo -m 666 ready mapped
          setpriv --reuid=1000 --regid=1000 --clear-groups unshare -U sh -c 'echo >ready; read _ <mapped
-             exec {command} --kafka-version 4.3.1 --strict --node-id 1 --log-dir v/data' &
+             exec {command} --kafka-version 4.3.1 --strict --node-id 1 {flags}' &
          read _ <ready
          for map in uid_map gid_map; do
              printf '0 1000 1\\n1 100000 65536\\n' | dd iflag=fullblock status=none of=/proc/$!/$map
@@ -340,8 +390,32 @@ fn the_overflow_id_is_no_owner(context: &Context) {
     );
     let output = User::ROOT.run(&script, context.dir());
     assert!(output.status.success(), "{output:?}");
+    output
+}
+
+/// A rootless container maps the overflow id, so a `chown` to that id succeeds. Its user could not
+/// delete such files.
+fn the_overflow_id_is_no_owner(context: &Context) {
+    install_program(context.dir());
+    shell("install -d -m 1777 v", context.dir());
+    let output = format_in_rootless_container(context, "--log-dir v/data");
     for path in ["v/data", "v/data/meta.properties"] {
         let entry = fs::metadata(context.path(path)).unwrap();
         assert_eq!((entry.uid(), entry.gid()), (1000, 1000), "{path}");
     }
+    assert!(has_code(&output, "other-owner"), "{output:?}");
+    assert!(String::from_utf8_lossy(&output.stderr).contains("user 65534"));
+}
+
+/// The system refuses a whole ACL if one entry has no id, and the mapped writer needs its entry.
+fn an_unmapped_acl_entry_is_left_out(context: &Context) {
+    install_program(context.dir());
+    let node = User::alone(100_999);
+    let acl = AclEntry::WritingUsers(5000, node.id).command("v");
+    let create = format!("install -d -o 1000 -g 1000 -m 700 v; {acl}");
+    shell(&create, context.dir());
+    let flags = "--log-dir v -S SCRAM-SHA-256=[name=a,password=example]";
+    let output = format_in_rootless_container(context, flags);
+    assert!(!String::from_utf8_lossy(&output.stderr).contains("4294967295"));
+    assert!(node.succeeds("cat v/bootstrap.checkpoint", context.dir()));
 }

@@ -101,7 +101,7 @@ impl Changes {
             changes.metadata_log = Some(Rc::new(Self {
                 inode: inode.saturating_sub(1),
                 files: zero_checkpoint,
-                removed: changes.removed.clone(),
+                removed: BTreeSet::new(),
                 metadata_log: None,
             }));
         } else if removes_metadata_log {
@@ -213,10 +213,8 @@ impl Directory for PlannedDirectory {
     fn open_directory(&self, name: &str) -> Result<Box<dyn Directory>, Fault> {
         match &self.changes.metadata_log {
             Some(changes) if name == METADATA_PARTITION => Ok(Box::new(Self {
-                real: self
-                    .real
-                    .as_ref()
-                    .and_then(|real| real.open_directory(name).ok()),
+                // Whatever an interrupted run has left here is replaced, and so is the owner.
+                real: None,
                 device: self.device,
                 changes: Rc::clone(changes),
             })),

@@ -299,9 +299,10 @@ pub(super) const NOTES: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::CredentialsExposed],
-            meaning: "Everybody may write the metadata log directory, so everybody may read the \
-                      credentials in it.",
-            help: "Give the directory to the node's user, with mode 700.",
+            meaning: "Everybody may read the credentials, since everybody may write the metadata log \
+                      directory, or the file system has fixed modes.",
+            help: "Give the directory to the node's user, with mode 700. On SMB, use the mount \
+                   options `uid=` and `dir_mode=`.",
         },
         ExplainedCodes {
             codes: &[Code::CredentialsRootOnly],

@@ -72,7 +72,13 @@ pub(super) const WARNINGS: Section = Section {
             meaning: "The directories are set up for a user or a group, but no user other than \
                       root can use all of the new files.",
             help: "Create the named directory for the node's user, and run the command as that \
-                   user. Or `chown -R` it afterwards.",
+                   user. Or `chown -R` it afterwards. A umask must leave the owner all permissions.",
+        },
+        ExplainedCodes {
+            codes: &[Code::ModesUnchangeable],
+            meaning: "The user cannot change the modes of its own new files. Kafka makes each \
+                      snapshot read-only, so it writes none, and the metadata log grows for ever.",
+            help: "On SMB, set the mount option `uid=` to the node's user.",
         },
         ExplainedCodes {
             codes: &[Code::JoinedArgument],

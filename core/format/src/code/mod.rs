@@ -523,6 +523,7 @@ codes! {
     PreferRestore "prefer-restore" Note;
     // Who can use the new files
     CredentialsRootOnly "credentials-root-only" Note;
+    ModesUnchangeable "modes-unchangeable" Note;
 }
 
 impl Code {

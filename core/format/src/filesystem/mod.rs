@@ -12,6 +12,7 @@
 //! [`MemoryFilesystem`]: crate::memory::MemoryFilesystem
 
 mod access;
+mod entry_permissions;
 mod fault;
 mod finish_program;
 mod free_space;
@@ -29,6 +30,8 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 pub use access::{Access, NodeUser};
+#[doc(hidden)]
+pub use entry_permissions::EntryPermissions;
 pub use fault::{ErrorKind, Fault, FsError, Operation};
 #[doc(hidden)]
 pub use finish_program::FinishProgram;
@@ -377,6 +380,36 @@ pub trait Directory: core::fmt::Debug {
     /// the users who may write its log directory.
     #[doc(hidden)]
     fn share_credentials(&self) {}
+
+    /// Reads the permissions of the entry `name`, or of this directory for `.`. Returns `None` if the
+    /// platform hides them.
+    ///
+    /// # Errors
+    /// [`ErrorKind::NotFound`], [`ErrorKind::PermissionDenied`], [`ErrorKind::InputOutput`].
+    #[doc(hidden)]
+    fn permissions(&self, _name: &str) -> Result<Option<EntryPermissions>, Fault> {
+        Ok(None)
+    }
+
+    /// Sets the mode that the new file `name` already has, and returns whether that was refused.
+    ///
+    /// # Errors
+    /// The same as [`open_file`](Self::open_file).
+    #[doc(hidden)]
+    fn refuses_mode_change(&self, _name: &str) -> Result<bool, Fault> {
+        Ok(false)
+    }
+
+    /// Tries the [inherited owner](Self::inherit_owner) on the new directory `name`, while that has
+    /// a temporary name. If the directory does not get that user, removes it and returns the
+    /// permissions that it had. Otherwise, [`create_directory`](Self::create_directory) has to follow.
+    ///
+    /// # Errors
+    /// The same as `create_directory`.
+    #[doc(hidden)]
+    fn try_owner(&self, _name: &str) -> Result<Option<EntryPermissions>, Fault> {
+        Ok(None)
+    }
 
     /// The earlier name of [`rename_replacing`](Self::rename_replacing).
     ///

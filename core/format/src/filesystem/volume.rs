@@ -56,7 +56,7 @@ impl Users {
         }
     }
 
-    fn parse(text: &str) -> Option<Self> {
+    pub(super) fn parse(text: &str) -> Option<Self> {
         match text {
             "root" => Some(Self::Root),
             "several users" => Some(Self::Several),
@@ -97,8 +97,10 @@ pub struct Volume {
     pub new_directory_writers: Users,
     /// Who may read a new file without credentials besides its owner.
     pub new_file_readers: Users,
-    /// True if a file can name single users as its readers.
-    pub has_acls: bool,
+    /// True if the owner of a new directory may write it. A umask such as 177 forbids that.
+    pub owner_writes_new_directories: bool,
+    /// The user id that a user namespace shows for the directory, if that id counts as root.
+    pub overflow_owner: Option<u32>,
     pub process_user: u32,
     /// True if this process may create entries here.
     pub may_create: bool,
@@ -114,7 +116,8 @@ impl Volume {
             Some(self.writers.to_string()),
             Some(self.new_directory_writers.to_string()),
             Some(self.new_file_readers.to_string()),
-            Some(self.has_acls.to_string()),
+            Some(self.owner_writes_new_directories.to_string()),
+            self.overflow_owner.map(|user| user.to_string()),
             Some(self.process_user.to_string()),
             Some(self.may_create.to_string()),
             self.foreign_link_owner.map(|user| user.to_string()),
@@ -130,7 +133,8 @@ impl Volume {
             writers: Users::parse(fields.next()?)?,
             new_directory_writers: Users::parse(fields.next()?)?,
             new_file_readers: Users::parse(fields.next()?)?,
-            has_acls: fields.next()?.parse().ok()?,
+            owner_writes_new_directories: fields.next()?.parse().ok()?,
+            overflow_owner: fields.next()?.parse().ok(),
             process_user: fields.next()?.parse().ok()?,
             may_create: fields.next()?.parse().ok()?,
             foreign_link_owner: fields.next()?.parse().ok(),
@@ -176,7 +180,8 @@ mod tests {
                     writers,
                     new_directory_writers: Root,
                     new_file_readers: Everybody,
-                    has_acls: owner.is_some(),
+                    owner_writes_new_directories: owner.is_some(),
+                    overflow_owner: owner.and(Some(65534)),
                     process_user: 9,
                     may_create: owner.is_none(),
                     foreign_link_owner: owner.and(Some(10)),

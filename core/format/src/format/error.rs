@@ -232,7 +232,7 @@ pub enum FormatError {
     /// A strict run has warnings that the user has not accepted. The report has their messages.
     #[error(
         "--strict refuses this format, and {}.{}",
-        if *is_staged { "leaves it unfinished" } else { "nothing was written" },
+        if *is_staged { "has removed what it had created" } else { "nothing was written" },
         strict_advice(codes, *node_id)
     )]
     #[non_exhaustive]
@@ -241,7 +241,7 @@ pub enum FormatError {
         codes: Vec<Code>,
         /// The id of the node.
         node_id: NodeId,
-        /// True if the cause appeared only while the files were written. No directory is formatted.
+        /// True if only the new entries showed the cause. The run has removed them again.
         is_staged: bool,
     },
     /// The command line has an invalid value that this run needs. A rerun may do without it.

@@ -24,6 +24,7 @@ mod caller_records;
 mod deferred;
 mod error;
 mod host_check;
+mod new_entries;
 mod newer_kafka;
 mod notes;
 mod options;

@@ -12,7 +12,7 @@ use crate::Code;
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Stage {
     Planned,
-    /// The files are written, but no `meta.properties` has its final name.
+    /// Entries are created, but no `meta.properties` has its final name.
     Written,
 }
 

@@ -402,15 +402,25 @@ impl Steps {
         directory: Place,
         leftovers: &Leftovers,
     ) {
+        if self.remove_leftover_files(directory, leftovers).is_some() {
+            self.remove_directory(directory, METADATA_PARTITION);
+        }
+    }
+
+    /// Removes the leftover files other than `meta.properties.tmp`. Returns the place of the emptied
+    /// `__cluster_metadata-0`, if that exists.
+    pub(crate) fn remove_leftover_files(
+        &mut self,
+        directory: Place,
+        leftovers: &Leftovers,
+    ) -> Option<Place> {
         for name in &leftovers.files {
             if name != meta_properties::TEMPORARY_FILE_NAME {
                 self.remove_file(directory, name);
             }
         }
-        if leftovers.metadata_partition.is_some() {
-            self.empty_metadata_log(directory, leftovers);
-            self.remove_directory(directory, METADATA_PARTITION);
-        }
+        let has_log = leftovers.metadata_partition.is_some();
+        has_log.then(|| self.empty_metadata_log(directory, leftovers))
     }
 
     /// Removes a leftover `meta.properties.tmp`.

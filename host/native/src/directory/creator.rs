@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use cap_fs_ext::{DirExt as _, FollowSymlinks, OpenOptionsFollowExt as _};
 use cap_std::fs::{Dir, File, MetadataExt as _, OpenOptions, OpenOptionsExt as _};
-use krabka_format_formatter::filesystem::{Owner, Readers};
+use krabka_format_formatter::filesystem::{EntryPermissions, Owner, Readers};
 use krabka_format_formatter::layout::{METADATA_PARTITION, temporary_directory_name};
 use rustix::fs::{Gid, fchown};
 use rustix::io::Errno;
@@ -19,7 +19,7 @@ use rustix::process::geteuid;
 use super::owner::set_owner;
 use super::system_calls::{open_for_sync, rename_exclusively, sync_directory};
 use crate::ambient;
-use crate::permissions::{DirectoryPermissions, NodeAccess, unless_refused};
+use crate::permissions::{DirectoryPermissions, NodeAccess, entry_permissions, unless_refused};
 
 /// The number of temporary names that are tried for one directory.
 const TEMPORARY_NAMES: u8 = 16;
@@ -62,13 +62,37 @@ impl EntryCreator {
 
     /// Creates the directory `name` in `parent`.
     pub fn create_directory(&self, parent: &Dir, name: &str) -> io::Result<()> {
-        match self.owner {
-            // A temporary name would make a log directory foreign. The directory of the metadata log
-            // gets its owner with its first file instead.
-            Some(owner) if name != METADATA_PARTITION => {
-                self.create_directory_for(parent, name, owner)
+        match self.owner_before_naming(name) {
+            Some(owner) => self.create_directory_for(parent, name, owner),
+            None => parent.create_dir(name),
+        }
+    }
+
+    /// Returns the owner that the directory `name` gets under a temporary name. Such a name would make
+    /// a log directory foreign, so the directory of the metadata log gets its owner with its first file.
+    fn owner_before_naming(&self, name: &str) -> Option<Owner> {
+        self.owner.filter(|_| name != METADATA_PARTITION)
+    }
+
+    /// Prepares the directory `name` under its temporary name, where [`Self::create_directory`] finds
+    /// it. If the directory does not get its user, removes it and returns the permissions that it had.
+    #[doc(hidden)]
+    pub fn try_owner(&self, parent: &Dir, name: &str) -> io::Result<Option<EntryPermissions>> {
+        let Some(owner) = self.owner_before_naming(name) else {
+            return Ok(None);
+        };
+        let temporary = create_temporary_directory(parent, name, owner)?;
+        let given = self.give_empty_directory(parent, &temporary, owner);
+        match given.and_then(|_| entry_permissions(parent, &temporary)) {
+            Ok(permissions) if permissions.owner.user == owner.user => Ok(None),
+            Ok(permissions) => parent.remove_dir(&temporary).map(|()| Some(permissions)),
+            // A concurrent run has renamed the same temporary directory.
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+            Err(error) => {
+                // The first error is the one to report.
+                parent.remove_dir(&temporary).ok();
+                Err(error)
             }
-            _ => parent.create_dir(name),
         }
     }
 
@@ -138,7 +162,8 @@ impl EntryCreator {
         let temporary = create_temporary_directory(parent, name, owner)?;
         let published = self
             .give_empty_directory(parent, &temporary, owner)
-            .and_then(|()| rename_exclusively(parent, &temporary, name));
+            .and_then(|handle| sync_directory(&handle))
+            .and_then(|_| rename_exclusively(parent, &temporary, name));
         published.map_err(|error| {
             // The first error is the one to report.
             parent.remove_dir(&temporary).ok();
@@ -150,14 +175,14 @@ impl EntryCreator {
         })
     }
 
-    fn give_empty_directory(&self, parent: &Dir, name: &str, owner: Owner) -> io::Result<()> {
+    fn give_empty_directory(&self, parent: &Dir, name: &str, owner: Owner) -> io::Result<File> {
         let directory = parent.open_dir_nofollow(name)?;
         if directory.entries()?.next().is_some() {
             return Err(Errno::NOTEMPTY.into());
         }
         let handle = open_for_sync(&directory)?;
         self.record_refusal(set_owner(&handle, owner))?;
-        sync_directory(&handle).map(drop)
+        Ok(handle)
     }
 }
 

@@ -14,8 +14,8 @@ use std::sync::Arc;
 use cap_fs_ext::{DirExt, FollowSymlinks, OpenOptionsFollowExt, OpenOptionsSyncExt};
 use cap_std::fs::{Dir, DirEntry, File, FileType, OpenOptions};
 use krabka_format_formatter::filesystem::{
-    Access, Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Holder, Identity, Lock,
-    Operation, Owner, ReadFile, Readers, Repairable, Room, in_blocks,
+    Access, Directory, Durability, Entry, EntryKind, EntryPermissions, ErrorKind, Fault, Holder,
+    Identity, Lock, Operation, Owner, ReadFile, Readers, Repairable, Room, in_blocks,
 };
 use krabka_format_os::{OpenFile, fault, read_bounded};
 
@@ -24,6 +24,8 @@ use crate::lock::{DirectoryLock, RecordLock, directory_lock_holder, record_lock_
 use crate::room::{access_to, room};
 use system_calls::{move_exclusively, sync_directory};
 
+#[doc(hidden)]
+pub use crate::permissions::{entry_permissions, refuses_mode_change};
 pub use creator::EntryCreator;
 pub use system_calls::{open_for_sync, rename_exclusively, sync_to_disk};
 
@@ -242,6 +244,20 @@ impl Directory for NativeDirectory {
     fn share_credentials(&self) {
         self.creator.borrow_mut().shares_credentials = true;
     }
+
+    fn permissions(&self, name: &str) -> Result<Option<EntryPermissions>, Fault> {
+        let permissions = entry_permissions(&self.directory, name);
+        permissions.map(Some).map_err(to_fault(Operation::Inspect))
+    }
+
+    fn refuses_mode_change(&self, name: &str) -> Result<bool, Fault> {
+        refuses_mode_change(&self.directory, name).map_err(to_fault(Operation::Inspect))
+    }
+
+    fn try_owner(&self, name: &str) -> Result<Option<EntryPermissions>, Fault> {
+        let tried = self.creator.borrow().try_owner(&self.directory, name);
+        tried.map_err(to_fault(Operation::Create))
+    }
 }
 
 /// Creates the directory `name` in `directory`.
@@ -258,7 +274,7 @@ pub fn create_file(directory: &Dir, name: &str, readers: Readers) -> io::Result<
 
 /// Opens the entry `name` of `directory` for reading, without following a
 /// link and without waiting for the other end of a pipe.
-fn open_for_reading(directory: &Dir, name: &str) -> io::Result<File> {
+pub(crate) fn open_for_reading(directory: &Dir, name: &str) -> io::Result<File> {
     let mut options = OpenOptions::new();
     options.read(true).nonblock(true);
     options.follow(FollowSymlinks::No);

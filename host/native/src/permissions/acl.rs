@@ -99,6 +99,9 @@ impl Acl {
             let id = u32::from_le_bytes(*id);
             match u16::from_le_bytes([*tag_low, *tag_high]) {
                 OWNER_TAG => acl.owner = permissions,
+                // A user namespace shows no id for a user or a group that it does not map. Such an
+                // entry names nobody here, and the system refuses a list that has one.
+                USER_TAG | GROUP_TAG if id == NO_ID => {}
                 USER_TAG => *acl.users.entry(id).or_default() |= permissions,
                 OWNING_GROUP_TAG => acl.owning_group = permissions,
                 GROUP_TAG => *acl.groups.entry(id).or_default() |= permissions,

@@ -1,6 +1,7 @@
 //! Reads who may write a directory, and lets the same users read its credentials (INV-16).
 
 mod acl;
+mod entry;
 
 use std::io;
 
@@ -14,6 +15,7 @@ use crate::ambient::path_owners::PathOwners;
 use crate::ambient::process::{real_owner, umask};
 use crate::room::{access_to, room};
 use acl::{ACCESS_ATTRIBUTE, Acl, DEFAULT_ATTRIBUTE, ENTER, READ, WRITE};
+pub use entry::{entry_permissions, refuses_mode_change};
 
 const ROOT: u32 = 0;
 const SET_GROUP_ID: u32 = 0o2000;
@@ -38,7 +40,8 @@ pub(crate) struct DirectoryPermissions {
     /// The most that a new entry allows: the default ACL, or else what the umask leaves.
     inherited: Acl,
     passes_group_on: bool,
-    has_acls: bool,
+    /// The user as the system shows it.
+    shown_user: u32,
 }
 
 impl DirectoryPermissions {
@@ -48,15 +51,13 @@ impl DirectoryPermissions {
         let status = directory.dir_metadata()?;
         let handle = directory.open(".").ok();
         let read = |attribute| Acl::read(handle.as_ref()?, attribute).ok();
-        let access = read(ACCESS_ATTRIBUTE);
+        let access = read(ACCESS_ATTRIBUTE).flatten();
         let inherited = read(DEFAULT_ATTRIBUTE).flatten();
         Ok(Self {
             owner: real_owner(status.uid(), status.gid()),
             shown_group: status.gid(),
-            has_acls: access.is_some(),
-            access: access
-                .flatten()
-                .unwrap_or_else(|| Acl::from_mode(status.mode())),
+            shown_user: status.uid(),
+            access: access.unwrap_or_else(|| Acl::from_mode(status.mode())),
             inherited: inherited.unwrap_or_else(|| Acl::from_mode(!umask())),
             passes_group_on: status.mode() & SET_GROUP_ID != 0,
         })
@@ -176,7 +177,8 @@ pub(crate) fn volume(directory: &Dir, path: &str) -> Option<Volume> {
         writers,
         new_directory_writers: users_besides_owner(&permissions.inherited, CREATE),
         new_file_readers: users_besides_owner(&permissions.inherited, READ),
-        has_acls: permissions.has_acls,
+        owner_writes_new_directories: allows(permissions.inherited.owner, CREATE),
+        overflow_owner: Some(permissions.shown_user).filter(|user| *user != permissions.owner.user),
         process_user,
         may_create: room(directory).is_ok(),
         foreign_link_owner,

@@ -60,11 +60,12 @@ const FORMATTED_LOG_DIRECTORY: [Row; 6] = [
 /// The directory of the metadata log, in a log directory that has a `meta.properties`.
 const FORMATTED_METADATA_LOG: [Row; 2] = [(ITSELF, &[List]), (ZERO_CHECKPOINT, &FILE_TO_READ)];
 
-/// The operations on a missing directory above a log directory.
-const MISSING_ANCESTOR: [Operation; 3] = [Inspect, Enter, CreateDirectory];
+/// The operations on a missing directory above a log directory. A refused run removes it again.
+const MISSING_ANCESTOR: [Operation; 4] = [Inspect, Enter, CreateDirectory, RemoveDirectory];
 /// The operations on a missing log directory. The host locks this directory when the guest enters
 /// it, because another run may create it, too.
-const MISSING_LOG_DIRECTORY: [Operation; 4] = [Inspect, Enter, Lock, CreateDirectory];
+const MISSING_LOG_DIRECTORY: [Operation; 5] =
+    [Inspect, Enter, Lock, CreateDirectory, RemoveDirectory];
 /// A directory above a missing log directory. This directory may exist, or be missing too.
 const ANCESTOR: [Row; 3] = [
     (ITSELF, &[Sync]),

@@ -12,6 +12,7 @@
 mod fail;
 mod fixture;
 mod kill;
+mod modes;
 mod owners;
 mod read;
 mod repair;
@@ -25,6 +26,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     let traced = strace::available();
     let suite = kill::add(suite, &traced);
     let suite = fail::add(suite, &traced);
+    let suite = modes::add(suite, &traced);
     let suite = owners::add(suite, &traced);
     let suite = read::add(suite, &traced);
     let suite = repair::add(suite, &traced);

@@ -1,6 +1,9 @@
 //! Files with the names that the formatter uses. Either an unfinished run wrote
 //! these files, or they are foreign.
 
+use std::fs::{self, File};
+use std::os::unix::fs::MetadataExt as _;
+
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::Suite;
 
@@ -30,6 +33,19 @@ const LEFTOVERS: [(&str, &str); 4] = [
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite
+        .case("keeps_an_emptied_metadata_log_if_it_needs_one", |context| {
+            context.create("m/__cluster_metadata-0");
+            let log = context.dir().join("m/__cluster_metadata-0");
+            // The open handle keeps the file system from reusing the inode.
+            let before = File::open(&log).unwrap();
+            run(context, &["m"], &["--no-initial-controllers"]).assert_code(0);
+            let after = fs::metadata(&log).unwrap();
+            assert_eq!(before.metadata().unwrap().ino(), after.ino());
+
+            context.create("static/__cluster_metadata-0");
+            run(context, &["static"], &[]).assert_code(0);
+            assert!(!context.dir().join("static/__cluster_metadata-0").exists());
+        })
         .case("clears_partial_files_of_a_crashed_run", |context| {
             let mut directories = vec!["m".to_owned()];
             for (number, (name, golden_path)) in LEFTOVERS.iter().enumerate() {

@@ -152,7 +152,9 @@ fn a_file_of_credentials_that_everybody_can_read_gets_a_note(context: &Context) 
         run.assert_code(0).assert_stderr_lines(lines);
         let report: Value = serde_json::from_str(&run.stdout).expect("it is JSON");
         let notes = report["notes"].as_array().expect("notes").iter();
-        let codes: Vec<&Value> = notes.map(|note| &note["code"]).collect();
+        let mut codes: Vec<&Value> = notes.map(|note| &note["code"]).collect();
+        // Only root gets this note.
+        codes.retain(|code| *code != "credentials-root-only");
         let expected = lines.iter().map(|_| "scram-file-exposed");
         assert_eq!(codes, expected.collect::<Vec<_>>(), "{run}");
     }

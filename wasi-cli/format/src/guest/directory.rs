@@ -9,13 +9,13 @@ use std::io;
 use std::os::fd::{BorrowedFd, OwnedFd};
 
 use krabka_format_formatter::filesystem::{
-    Access, Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Holder, Identity, Lock,
-    Operation, Owner, ReadFile, Readers, Room, in_blocks, join,
+    Access, Directory, Durability, Entry, EntryKind, EntryPermissions, ErrorKind, Fault, Holder,
+    Identity, Lock, Operation, Owner, ReadFile, Readers, Room, in_blocks, join,
 };
 use krabka_format_os::{OpenFile, fault, read_bounded};
 use rustix::fs::{
     AtFlags, Dir, DirEntry, FileType, Mode, OFlags, Stat, fcntl_setfl, fstat, fsync, mkdirat,
-    openat, renameat, statat, unlinkat,
+    openat, readlinkat, renameat, statat, unlinkat,
 };
 use rustix::io::Errno;
 use rustix::path::Arg;
@@ -77,6 +77,14 @@ impl GuestDirectory {
     /// in every runtime, because that path is a directory or does not exist.
     fn probe_host(&self, name: &str) -> Option<Errno> {
         self.open(&format!("{name}/."), OFlags::WRONLY).err()
+    }
+
+    /// Asks the sandbox host a question about an entry. The answer is the target of a made-up symbolic
+    /// link. The core asks only about a volume that the host has described.
+    fn ask_host(&self, name: &str, question: &str, operation: Operation) -> Result<String, Fault> {
+        let answer = readlinkat(&self.handle, format!("{name}/{question}"), Vec::new());
+        let answer = answer.map_err(failed(operation))?;
+        Ok(answer.to_string_lossy().into_owned())
     }
 
     fn stat(&self, name: impl Arg) -> Result<Stat, Errno> {
@@ -283,8 +291,19 @@ impl Directory for GuestDirectory {
         self.new_owner
     }
 
-    fn was_owner_refused(&self) -> bool {
-        self.probe_host("owner") == Some(Errno::OWNERDEAD)
+    fn permissions(&self, name: &str) -> Result<Option<EntryPermissions>, Fault> {
+        let answer = self.ask_host(name, "permissions", Operation::Inspect)?;
+        Ok(EntryPermissions::decode(&answer))
+    }
+
+    fn refuses_mode_change(&self, name: &str) -> Result<bool, Fault> {
+        let answer = self.ask_host(name, "refuses-mode-change", Operation::Inspect)?;
+        Ok(answer == "true")
+    }
+
+    fn try_owner(&self, name: &str) -> Result<Option<EntryPermissions>, Fault> {
+        let answer = self.ask_host(name, "try-owner", Operation::Create)?;
+        Ok(EntryPermissions::decode(&answer))
     }
 
     /// Asks the sandbox host for the free space, by opening the directory for writing. After the

@@ -69,7 +69,7 @@ pub use on_request::notes_on_request;
 pub(super) use on_survey::{note_on_id_mismatch, notes_on_newer_versions};
 #[doc(hidden)]
 pub use permissions::foreign_link;
-pub(super) use permissions::{check_permissions, notes_on_new_owners, shares_credentials};
+pub(super) use permissions::{NewDirectory, Outcomes};
 pub use seed::SeedNote;
 pub use voters::VoterNote;
 

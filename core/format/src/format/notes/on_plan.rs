@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::declare::declare_notes;
 use super::differences::Passwords;
-use super::{Note, arguments, check_permissions, cluster_id, differences, directories};
+use super::{Note, Outcomes, arguments, cluster_id, differences, directories};
 use crate::Code;
 use crate::diagnostics::partitions::{self, TopicSource};
 use crate::diagnostics::{
@@ -116,7 +116,7 @@ fn check_writes(
         notes.extend(arguments::check_path(&directory.path));
     }
     notes.extend(directories::check(request, options, survey, node));
-    notes.extend(check_permissions(survey, plan));
+    notes.extend(Outcomes::predict(survey, plan).warnings());
     notes
 }
 
@@ -154,7 +154,7 @@ pub fn notes_on_supplied_log(
     let mut notes = check_directories(request, survey, plan, &node);
     let planned_log = plan.formats_metadata().then_some(TopicSource::Supplied);
     add_findings(&mut notes, &node, partitions::check(&node, planned_log));
-    notes.extend(check_permissions(survey, plan));
+    notes.extend(Outcomes::predict(survey, plan).warnings());
     notes.extend(check_file_modes(plan, filesystem));
     notes
 }

@@ -1,15 +1,15 @@
 //! Says who can use the files that a run creates (INV-16).
 //!
 //! Any user other than root who may write a volume may be the node's user. So a warning needs a
-//! result that no such user can use.
+//! result that no such user can use. The same rules judge predicted and real entries.
 
 use alloc::vec::Vec;
 
 use super::Note;
 use super::declare::declare_notes;
-use crate::filesystem::{Readers, Users, Volume, VolumeOwner};
-use crate::format::plan::Plan;
-use crate::format::planned_file::PlannedFile;
+use crate::filesystem::{EntryPermissions, Opened, Owner, Users, Volume, VolumeOwner};
+use crate::format::new_entries::NewEntries;
+use crate::format::plan::{Plan, PlannedDirectory};
 use crate::log_directories::{State, Survey, SurveyedDirectory};
 use crate::shown::Shown;
 
@@ -21,11 +21,30 @@ declare_notes! {
         "only {users} can use the new files of {path}, but {other} is set up for {owner}. Create \
          {path} for the node's user and format as that user, or chown -R it before the node starts.";
 
+    /// The new entries belong to a user whom their own modes lock out.
+    #[note(Warning, OwnerMismatch)]
+    fn owner_locked_out(path: Shown<'_>, owner: Users) =
+        "the new entries of {path} belong to {owner}, but their modes do not let that user use them. \
+         Format with a umask such as 022 or 077, or correct the default ACL or the mount options.";
+
+    /// The node's user cannot change the modes of its own files, so Kafka writes no snapshot.
+    #[note(Warning, ModesUnchangeable)]
+    fn modes_unchangeable(path: Shown<'_>, user: Users) =
+        "{user} cannot change the modes of its new files in {path}, so Kafka cannot write snapshots \
+         of the metadata log there. On SMB, set the mount option uid= to the node's user.";
+
     /// The new files do not get the volume's owner, but a user who may write the volume can use
     /// them.
     #[note(Note, OtherOwner)]
     fn other_owner(path: Shown<'_>, users: Users, volume: Shown<'_>, owner: VolumeOwner) =
         "the new files of {path} belong to {users}, although {volume} is set up for {owner}.";
+
+    /// Root keeps the new files, since the volume's owner may stand for any unmapped user.
+    #[note(Note, OtherOwner)]
+    fn overflow_owner(path: Shown<'_>, volume: Shown<'_>, user: u32) =
+        "the new files of {path} belong to root, although {volume} shows user {user}: a user \
+         namespace shows that id for every unmapped owner. If the node runs as user {user}, format \
+         as that user.";
 
     /// Root gives the new files away.
     #[note(Note, NewOwner)]
@@ -39,11 +58,11 @@ declare_notes! {
         "{path} leads through a symbolic link of user {user} into a directory of someone else, so \
          that user chooses where root writes. Use the link's target, or give the link to root.";
 
-    /// Everybody may write the directory that gets the credentials, and so may read them.
+    /// Everybody may read the credentials.
     #[note(Note, CredentialsExposed)]
     fn credentials_exposed(path: Shown<'_>) =
-        "every user who can reach {path} can read the credentials in it, because everybody may write \
-         that directory. To prevent this, give it to the node's user with mode 700.";
+        "every user who can reach {path} can read the credentials in it. To prevent this, give that \
+         directory to the node's user with mode 700: on SMB, with the mount options uid= and dir_mode=.";
 
     /// Root keeps the files with credentials for itself. Kafka's tool lets everybody read them, so a
     /// later `chown` of the directory alone is enough there.
@@ -53,195 +72,249 @@ declare_notes! {
          that directory before the node starts.";
 }
 
-/// A log directory as the run leaves it.
-struct Outcome<'a> {
-    directory: &'a SurveyedDirectory,
-    volume: Volume,
-    /// The path of the log directory, or of its nearest existing ancestor.
-    volume_path: &'a str,
-    is_missing: bool,
-    /// Empty if the directory is already formatted.
-    new_files: &'a [PlannedFile],
+/// The log directories as a run leaves them, as far as their permissions are known.
+#[derive(Debug)]
+pub(in crate::format) struct Outcomes<'a> {
+    formatted: Vec<Location<'a>>,
+    pub(in crate::format) new: Vec<NewDirectory<'a>>,
 }
 
-impl<'a> Outcome<'a> {
-    /// Returns `None` if the permissions are unknown, the node will not use the directory, or the
-    /// files cannot be created. The run then fails with the system's own error.
-    fn of(directory: &'a SurveyedDirectory, planned: Option<&'a [PlannedFile]>) -> Option<Self> {
-        let (_, opened) = directory.opened.as_ref()?;
-        let volume = directory.volume?;
-        let new_files = match planned {
-            Some(files) if volume.may_create => files,
-            None if matches!(directory.state, State::Formatted(_)) => &[],
-            Some(_) | None => return None,
-        };
+/// A log directory and its volume.
+#[derive(Debug, Clone, Copy)]
+pub(in crate::format) struct Location<'a> {
+    surveyed: &'a SurveyedDirectory,
+    /// The log directory, or its nearest existing ancestor.
+    pub(in crate::format) opened: &'a Opened,
+    volume: Volume,
+}
+
+/// A log directory that the run formats.
+#[derive(Debug)]
+pub(in crate::format) struct NewDirectory<'a> {
+    pub(in crate::format) location: Location<'a>,
+    pub(in crate::format) planned: &'a PlannedDirectory,
+    pub(in crate::format) entries: NewEntries,
+}
+
+/// A directory that shows for whom the node was set up.
+struct Expectation<'a> {
+    path: Shown<'a>,
+    owner: VolumeOwner,
+}
+
+impl<'a> Location<'a> {
+    fn of(surveyed: &'a SurveyedDirectory) -> Option<Self> {
+        let (_, opened) = surveyed.opened.as_ref()?;
         Some(Self {
-            directory,
-            volume,
-            volume_path: &opened.path,
-            is_missing: !opened.missing.is_empty(),
-            new_files,
+            surveyed,
+            opened,
+            volume: surveyed.volume?,
         })
     }
 
-    const fn is_new(&self) -> bool {
-        !self.new_files.is_empty()
+    pub(in crate::format) const fn is_missing(&self) -> bool {
+        !self.opened.missing.is_empty()
     }
 
     fn path(&self) -> Shown<'a> {
-        Shown(&self.directory.path)
+        Shown(&self.surveyed.path)
     }
 
-    fn has_credentials(&self) -> bool {
-        let mut files = self.new_files.iter();
-        files.any(|file| file.readers == Readers::Owner)
+    fn volume_path(&self) -> Shown<'a> {
+        Shown(&self.opened.path)
+    }
+
+    fn expectation(&self) -> Option<Expectation<'a>> {
+        Some(Expectation {
+            path: self.volume_path(),
+            owner: self.volume.owner?,
+        })
+    }
+}
+
+impl NewDirectory<'_> {
+    /// Returns the owner that root gives to the new files, unless the file system has refused it.
+    pub(in crate::format) fn accepted_owner(&self) -> Option<Owner> {
+        let new_owner = self.location.surveyed.new_owner;
+        new_owner.filter(|owner| *owner == self.entries.owner)
+    }
+
+    /// Returns the user behind the owner of a new entry. An NFS server that squashes root stores
+    /// root's entries under another id, which is no user that the volume was set up for.
+    fn user_behind(&self, owner: Owner) -> Users {
+        let volume = &self.location.volume;
+        let is_from_root = Users::of(volume.process_user) == Users::Root;
+        if is_from_root && volume.owner != Some(VolumeOwner::User(owner.user)) {
+            return Users::Root;
+        }
+        Users::of(owner.user)
     }
 
     fn file_owner(&self) -> Users {
-        let owner = self.directory.accepted_owner();
-        Users::of(owner.map_or(self.volume.process_user, |owner| owner.user))
+        self.user_behind(self.entries.owner)
     }
 
-    fn new_directory_writers(&self) -> Users {
-        self.volume.new_directory_writers.union(self.file_owner())
-    }
-
-    fn writers(&self) -> Users {
-        if self.is_missing {
-            self.new_directory_writers()
+    fn users_of(&self, entry: &EntryPermissions) -> Users {
+        if entry.owner_may_use {
+            entry.other_users.union(self.user_behind(entry.owner))
         } else {
-            self.volume.writers
+            entry.other_users
         }
     }
 
     /// Returns the users as whom a node can run. It writes each directory, and reads each file.
     fn node_users(&self) -> Users {
-        let mut users = self.writers();
-        if !self.is_new() {
-            return users;
-        }
-        let has_subdirectory = self.new_files.iter().any(|file| file.name.contains('/'));
-        if has_subdirectory {
-            users = users.intersection(self.new_directory_writers());
-        }
-        // The mode of a file cannot let a single other user read it.
-        if self.has_credentials() && !self.volume.has_acls && matches!(users, Users::One(_)) {
-            users = users.intersection(self.file_owner());
-        }
-        users.intersection(self.volume.new_file_readers.union(self.file_owner()))
+        let writers = match &self.entries.log_directory {
+            Some(log_directory) => self.users_of(log_directory),
+            None => self.location.volume.writers,
+        };
+        let contents = self.entries.contents().map(|entry| self.users_of(entry));
+        contents.fold(writers, Users::intersection)
+    }
+
+    fn locks_out_owner(&self) -> bool {
+        let mut entries = self.entries.contents().chain(&self.entries.log_directory);
+        self.file_owner() != Users::Root && entries.any(|entry| !entry.owner_may_use)
     }
 
     fn check_link(&self) -> Option<Note> {
-        Some(foreign_link(self.path(), self.volume.foreign_link_owner?))
+        let user = self.location.volume.foreign_link_owner?;
+        Some(foreign_link(self.location.path(), user))
     }
 
-    /// Returns whether the files with credentials are opened to anybody but their owner.
-    fn shares_credentials(&self) -> bool {
-        let has_other_writer = self.writers().union(self.file_owner()) != self.file_owner();
-        has_other_writer && self.volume.new_file_readers != Users::Root
+    /// Only its owner may change the mode of a file. So a refusal says nothing about the node if the
+    /// file belongs to a third user, as whom the node may run.
+    fn check_mode_change(&self) -> Option<Note> {
+        let process_user = Users::of(self.location.volume.process_user);
+        let owner = Users::of(self.entries.owner.user);
+        let has_no_third_user = owner == process_user || owner == Users::Root;
+        (self.entries.refuses_mode_change && has_no_third_user)
+            .then(|| modes_unchangeable(self.location.path(), process_user))
     }
 
-    fn check_exposed_credentials(&self) -> Option<Note> {
-        let readers = self.writers().intersection(self.volume.new_file_readers);
-        let is_exposed = self.has_credentials() && readers == Users::Everybody;
-        is_exposed.then(|| credentials_exposed(self.path()))
-    }
-
-    fn check_root_credentials(&self) -> Option<Note> {
-        let is_private = self.has_credentials() && !self.shares_credentials();
-        (is_private && self.file_owner() == Users::Root).then(|| credentials_root_only(self.path()))
+    fn check_credentials(&self) -> Option<Note> {
+        let path = self.location.path();
+        match self.entries.credential_readers()? {
+            Users::Everybody => Some(credentials_exposed(path)),
+            Users::Root if self.file_owner() == Users::Root => Some(credentials_root_only(path)),
+            Users::Root | Users::One(_) | Users::Several => None,
+        }
     }
 
     fn check_other_owner(&self) -> Option<Note> {
-        let owner @ VolumeOwner::User(user) = self.volume.owner? else {
+        let Location { volume, .. } = self.location;
+        let path = self.location.path();
+        let volume_path = self.location.volume_path();
+        let file_owner = self.file_owner();
+        if let (Some(user), Users::Root) = (volume.overflow_owner, file_owner) {
+            return Some(overflow_owner(path, volume_path, user));
+        }
+        let owner @ VolumeOwner::User(user) = volume.owner? else {
             return None;
         };
-        let file_owner = self.file_owner();
         let is_surprising = file_owner != Users::of(user)
             && (file_owner == Users::Root || self.node_users() == file_owner);
-        is_surprising.then(|| other_owner(self.path(), file_owner, Shown(self.volume_path), owner))
+        is_surprising.then(|| other_owner(path, file_owner, volume_path, owner))
+    }
+
+    fn describe_new_owner(&self) -> Option<Note> {
+        let Owner { user, group } = self.accepted_owner()?;
+        let location = &self.location;
+        Some(new_owner(
+            location.path(),
+            user,
+            group,
+            location.volume_path(),
+        ))
     }
 }
 
-fn outcomes<'a>(survey: &'a Survey, plan: &'a Plan) -> Vec<Outcome<'a>> {
-    // The plan has its directories in the order of the survey.
-    let mut planned = plan.directories.iter().peekable();
-    let directories = survey.directories.iter();
-    directories
-        .filter_map(|directory| {
-            let planned = planned.next_if(|planned| planned.path == directory.path);
-            Outcome::of(directory, planned.map(|planned| planned.files.as_slice()))
-        })
-        .collect()
-}
-
-/// Checks the permissions that a plan leaves. A second call, after the files are written, also finds
-/// the result of a refused `chown`.
-pub(crate) fn check_permissions(survey: &Survey, plan: &Plan) -> Vec<Note> {
-    let outcomes = outcomes(survey, plan);
-    let new = || outcomes.iter().filter(|outcome| outcome.is_new());
-    let mut notes: Vec<Note> = new().filter_map(Outcome::check_link).collect();
-    if let Some(mismatch) = check_common_user(&outcomes) {
-        notes.push(mismatch);
-    } else {
-        notes.extend(new().find_map(Outcome::check_other_owner));
-        notes.extend(new().filter_map(Outcome::check_root_credentials));
-    }
-    notes.extend(new().filter_map(Outcome::check_exposed_credentials));
-    notes
-}
-
-/// Returns whether anybody but their owner may be able to read the plan's files with credentials.
-pub(crate) fn shares_credentials(survey: &Survey, plan: &Plan) -> bool {
-    let outcomes = outcomes(survey, plan);
-    let mut with_credentials = outcomes.iter().filter(|outcome| outcome.has_credentials());
-    with_credentials.any(Outcome::shares_credentials)
-}
-
-/// Warns about the first new directory that leaves no user who can use all directories.
-fn check_common_user(outcomes: &[Outcome<'_>]) -> Option<Note> {
-    let formatted = outcomes.iter().filter(|outcome| !outcome.is_new());
-    let new = outcomes.iter().filter(|outcome| outcome.is_new());
-    let mut in_order = formatted.chain(new);
-    let mut common = Users::Everybody;
-    let mut with_single_user = None;
-    for outcome in in_order.clone() {
-        let users = outcome.node_users();
-        common = common.intersection(users);
-        if common != Users::Root {
-            if let Users::One(user) = users {
-                with_single_user.get_or_insert((outcome, VolumeOwner::User(user)));
+impl<'a> Outcomes<'a> {
+    /// Predicts the outcome of a plan. A directory in which no file can be created is left out: the
+    /// run fails there with the system's own error.
+    pub(in crate::format) fn predict(survey: &'a Survey, plan: &'a Plan) -> Self {
+        let mut formatted = Vec::new();
+        let mut new = Vec::new();
+        // The plan has its directories in the order of the survey.
+        let mut all_planned = plan.directories.iter().peekable();
+        for surveyed in &survey.directories {
+            let planned = all_planned.next_if(|planned| planned.path == surveyed.path);
+            let Some(location) = Location::of(surveyed) else {
+                continue;
+            };
+            if matches!(surveyed.state, State::Formatted(_)) {
+                formatted.push(location);
+            } else if let Some(planned) = planned.filter(|_| location.volume.may_create) {
+                let is_missing = location.is_missing();
+                let entries =
+                    NewEntries::predict(planned, &location.volume, surveyed.new_owner, is_missing);
+                new.push(NewDirectory {
+                    location,
+                    planned,
+                    entries,
+                });
             }
-            continue;
         }
-        // If only root can use the formatted directories, the node runs as root. It may also do so
-        // if no directory is set up for anybody else.
-        if !outcome.is_new() {
+        Self { formatted, new }
+    }
+
+    /// Returns the reasons why the node would not work, or why root should not write.
+    pub(in crate::format) fn warnings(&self) -> Vec<Note> {
+        let links = self.new.iter().filter_map(NewDirectory::check_link);
+        let modes = self.new.iter().filter_map(NewDirectory::check_mode_change);
+        links.chain(self.check_common_user()).chain(modes).collect()
+    }
+
+    /// Returns the notes on owners and readers.
+    pub(in crate::format) fn notes(&self) -> Vec<Note> {
+        let new = || self.new.iter();
+        let mut notes = Vec::new();
+        // The warning has said more about the owners.
+        if self.check_common_user().is_none() {
+            notes.extend(new().find_map(NewDirectory::check_other_owner));
+        }
+        notes.extend(new().filter_map(NewDirectory::check_credentials));
+        notes.extend(new().filter_map(NewDirectory::describe_new_owner));
+        notes
+    }
+
+    /// Returns whether anybody but their owner may be able to read files with credentials.
+    pub(in crate::format) fn shares_credentials(&self) -> bool {
+        let entries = self.new.iter().map(|directory| &directory.entries);
+        let mut readers = entries.filter_map(NewEntries::credential_readers);
+        readers.any(|readers| readers != Users::Root)
+    }
+
+    /// Warns about the first new directory that leaves no user who can use all directories.
+    fn check_common_user(&self) -> Option<Note> {
+        let mut common = Users::Everybody;
+        let mut single_user = None;
+        let mut narrow = |location: &Location<'a>, users: Users| {
+            common = common.intersection(users);
+            if let (Users::One(user), false) = (users, common == Users::Root) {
+                single_user.get_or_insert(Expectation {
+                    path: location.path(),
+                    owner: VolumeOwner::User(user),
+                });
+            }
+            common == Users::Root
+        };
+        // If only root can use the formatted directories, the node runs as root.
+        let mut formatted = self.formatted.iter();
+        if formatted.any(|location| narrow(location, location.volume.writers)) {
             return None;
         }
-        let (other, owner) = match with_single_user {
-            Some((other, owner)) => (other.path(), owner),
-            None => {
-                in_order.find_map(|other| Some((Shown(other.volume_path), other.volume.owner?)))?
-            }
-        };
-        return Some(owner_mismatch(outcome.path(), users, other, owner));
+        let mut new = self.new.iter();
+        let unusable = new.find(|directory| narrow(&directory.location, directory.node_users()))?;
+        // The node may also run as root if no directory is set up for anybody else.
+        let new_locations = self.new.iter().map(|directory| &directory.location);
+        let mut locations = self.formatted.iter().chain(new_locations);
+        let expected = single_user.or_else(|| locations.find_map(Location::expectation))?;
+        let path = unusable.location.path();
+        Some(if unusable.locks_out_owner() {
+            owner_locked_out(path, unusable.file_owner())
+        } else {
+            owner_mismatch(path, unusable.node_users(), expected.path, expected.owner)
+        })
     }
-    None
-}
-
-/// Says to whom root gives the new files of each directory.
-pub(crate) fn notes_on_new_owners(survey: &Survey) -> Vec<Note> {
-    let note = |directory: &SurveyedDirectory| {
-        let owner = directory.accepted_owner()?;
-        let (_, opened) = directory.opened.as_ref()?;
-        let path = Shown(&directory.path);
-        Some(new_owner(
-            path,
-            owner.user,
-            owner.group,
-            Shown(&opened.path),
-        ))
-    };
-    survey.directories.iter().filter_map(note).collect()
 }

@@ -24,7 +24,7 @@ use crate::layout::{
     METADATA_PARTITION, ZERO_CHECKPOINT,
 };
 use crate::log_directories::{
-    KeptContent, Leftovers, Place, Progress, Route, State, Steps, Survey,
+    KeptContent, Leftovers, Place, Progress, Route, State, Steps, Survey, SurveyedDirectory,
 };
 use crate::meta_properties::{self, MetaProperties};
 use crate::records::kafka::snapshot::Timestamps;
@@ -94,10 +94,10 @@ pub(super) fn build_plan(
             let interrupted_publish = survey
                 .unfinished_publication()
                 .filter(|_| assigned.index == 0);
-            contents.clean_and_stage(&mut steps, place, &directory.state, interrupted_publish);
+            contents.clean_and_stage(&mut steps, place, directory, interrupted_publish);
             contents.files()
         };
-        plan.add_directory(&directory.path, kind, assigned, files);
+        plan.add_directory(&directory.path, place, kind, assigned, files);
         staged.push((kind, place));
     }
     steps.remove_leftovers_from_formatted(survey);
@@ -157,6 +157,7 @@ impl Plan {
     fn add_directory(
         &mut self,
         path: &str,
+        place: Place,
         kind: DirectoryKind,
         assigned: &AssignedId,
         files: Vec<PlannedFile>,
@@ -167,6 +168,7 @@ impl Plan {
             directory_id: assigned.id,
             id_source: assigned.source,
             files,
+            place,
         });
     }
 }
@@ -301,50 +303,66 @@ impl Contents {
         &self,
         steps: &mut Steps,
         place: Place,
-        state: &State,
+        directory: &SurveyedDirectory,
         interrupted_publish: Option<&Leftovers>,
     ) {
-        match (state, interrupted_publish) {
-            (_, Some(leftovers)) => self.replace_leftovers(steps, place, leftovers),
-            (State::Interrupted(leftovers), _) => {
-                steps.remove_leftovers(place, leftovers);
-                self.stage(steps, place);
+        let none = Leftovers::default();
+        let leftovers = match &directory.state {
+            State::Interrupted(leftovers) => leftovers,
+            _ => &none,
+        };
+        let may_keep_log = !directory.has_unusable_leftover_log;
+        let clean = |steps: &mut Steps| self.clean(steps, place, leftovers, may_keep_log);
+        // Only the leftovers show the next run that it must finish a partly published node, so at
+        // least one of them must be durable at all times. `meta.properties.tmp` and the bootstrap
+        // files are then replaced in turn, with a sync between them.
+        match interrupted_publish.map(Leftovers::has_temporary_file) {
+            None => {
+                let emptied_log = clean(steps);
+                steps.remove_leftover_temporary_file(place, leftovers);
+                self.stage_bootstrap(steps, place, emptied_log);
+                self.stage_meta_properties(steps, place);
             }
-            _ => self.stage(steps, place),
+            Some(true) => {
+                let emptied_log = clean(steps);
+                self.stage_bootstrap(steps, place, emptied_log);
+                steps.sync(place);
+                steps.remove_leftover_temporary_file(place, leftovers);
+                self.stage_meta_properties(steps, place);
+            }
+            Some(false) => {
+                self.stage_meta_properties(steps, place);
+                steps.sync(place);
+                let emptied_log = clean(steps);
+                self.stage_bootstrap(steps, place, emptied_log);
+            }
         }
     }
 
-    /// Adds the steps that write the files, with `meta.properties` under its temporary
-    /// name.
-    fn stage(&self, steps: &mut Steps, place: Place) {
-        self.stage_bootstrap(steps, place);
-        self.stage_meta_properties(steps, place);
-    }
-
-    /// Replaces the leftovers in the metadata log directory of a partly published run.
+    /// Removes the leftovers other than `meta.properties.tmp`. Returns the place of the emptied
+    /// `__cluster_metadata-0`, if that stays.
     ///
-    /// Only these files show the next run that it must finish the job, so at least one of them must
-    /// be durable at all times. `meta.properties.tmp` and the bootstrap files are therefore
-    /// replaced in turn, with a sync between them.
-    fn replace_leftovers(&self, steps: &mut Steps, place: Place, leftovers: &Leftovers) {
-        if leftovers.has_temporary_file() {
-            steps.remove_leftover_bootstrap_files(place, leftovers);
-            self.stage_bootstrap(steps, place);
-            steps.sync(place);
-            steps.remove_leftover_temporary_file(place, leftovers);
-            self.stage_meta_properties(steps, place);
-        } else {
-            self.stage_meta_properties(steps, place);
-            steps.sync(place);
-            steps.remove_leftover_bootstrap_files(place, leftovers);
-            self.stage_bootstrap(steps, place);
+    /// The directory stays if the run needs it again. After a power cut, ext4 with `fast_commit` can
+    /// lose a directory that was removed and then created anew.
+    fn clean(
+        &self,
+        steps: &mut Steps,
+        place: Place,
+        leftovers: &Leftovers,
+        may_keep_log: bool,
+    ) -> Option<Place> {
+        let mut names = self.bootstrap.iter().map(|file| file.name);
+        if may_keep_log && names.any(|name| name == ZERO_CHECKPOINT) {
+            return steps.remove_leftover_files(place, leftovers);
         }
+        steps.remove_leftover_bootstrap_files(place, leftovers);
+        None
     }
 
-    fn stage_bootstrap(&self, steps: &mut Steps, place: Place) {
+    fn stage_bootstrap(&self, steps: &mut Steps, place: Place, emptied_log: Option<Place>) {
         for BootstrapFile { name, bytes } in &self.bootstrap {
             let place = match *name {
-                ZERO_CHECKPOINT => steps.create_metadata_log(place),
+                ZERO_CHECKPOINT => emptied_log.unwrap_or_else(|| steps.create_metadata_log(place)),
                 _ => place,
             };
             steps.write_file_for(self.readers, place, name, bytes.clone());

@@ -84,6 +84,7 @@ pub struct PlannedDirectory {
     pub id_source: IdSource,
     /// The files, with `meta.properties` last.
     pub files: Vec<PlannedFile>,
+    pub(crate) place: Place,
 }
 
 /// The source of an id.

@@ -23,6 +23,32 @@ pub(super) struct WrittenFile<'a> {
     pub(super) bytes: &'a [u8],
 }
 
+/// A file or a directory that this run has created.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct CreatedEntry<'a> {
+    pub(super) parent: Place,
+    pub(super) name: &'a str,
+    pub(super) is_directory: bool,
+}
+
+impl<'a> CreatedEntry<'a> {
+    const fn file(parent: Place, name: &'a str) -> Self {
+        Self {
+            parent,
+            name,
+            is_directory: false,
+        }
+    }
+
+    const fn directory(parent: Place, name: &'a str) -> Self {
+        Self {
+            parent,
+            name,
+            is_directory: true,
+        }
+    }
+}
+
 /// The execution of steps on the directories that a survey opened.
 #[derive(Debug)]
 pub(crate) struct Executor<'a> {
@@ -36,6 +62,8 @@ pub(crate) struct Executor<'a> {
     pub(super) written: Vec<WrittenFile<'a>>,
     /// The directories into which this run has copied a file.
     pub(super) copy_destinations: Vec<Place>,
+    /// The entries that this run has created, in that order.
+    pub(super) created: Vec<CreatedEntry<'a>>,
     durability: Durability,
     /// True if any step so far has changed anything on disk.
     pub(super) has_changed: bool,
@@ -51,6 +79,7 @@ impl<'a> Executor<'a> {
             failed: Vec::new(),
             written: Vec::new(),
             copy_destinations: Vec::new(),
+            created: Vec::new(),
             durability: Durability::Durable,
             has_changed: false,
         }
@@ -125,6 +154,7 @@ impl<'a> Executor<'a> {
                 self.with_handle(*directory, name, |handle| {
                     handle.create_file(name, bytes, *readers)
                 })?;
+                self.created.push(CreatedEntry::file(*directory, name));
                 self.written.push(WrittenFile {
                     directory: *directory,
                     name,
@@ -139,6 +169,7 @@ impl<'a> Executor<'a> {
                 readers,
             } => {
                 self.copy(*directory, name, *size, *readers)?;
+                self.created.push(CreatedEntry::file(*directory, name));
                 self.copy_destinations.push(*directory);
                 self.inject_failure(*directory, name, journal)
             }
@@ -185,16 +216,19 @@ impl<'a> Executor<'a> {
         &mut self,
         step: &Step,
         parent: Place,
-        name: &str,
+        name: &'a str,
     ) -> Result<(), StepError> {
         self.require_unchanged_meta_properties(parent)?;
         let may_exist = self
             .created_or_synced_place(step)
             .is_some_and(|new| self.is_ancestor(new));
-        self.with_handle(parent, name, |handle| match handle.create_directory(name) {
-            Err(fault) if may_exist && fault.kind == ErrorKind::AlreadyExists => Ok(()),
-            result => result,
-        })
+        match self.with_handle(parent, name, |handle| handle.create_directory(name)) {
+            Ok(()) => self.created.push(CreatedEntry::directory(parent, name)),
+            Err(StepError::File(FsError { fault, .. }))
+                if may_exist && fault.kind == ErrorKind::AlreadyExists => {}
+            Err(error) => return Err(error),
+        }
+        Ok(())
     }
 
     fn lock(&mut self, place: Place) -> Result<(), StepError> {
@@ -304,7 +338,7 @@ impl<'a> Executor<'a> {
     }
 
     /// Syncs a directory or, if the platform cannot, the file `witness` in it.
-    fn sync(&mut self, place: Place, witness: Option<&str>) -> Result<(), StepError> {
+    pub(super) fn sync(&mut self, place: Place, witness: Option<&str>) -> Result<(), StepError> {
         let durability = match self.handle(place)?.sync() {
             // A user may create entries in a directory that they may not open. An error would not
             // help: the next run would find the new entry and continue.
@@ -323,7 +357,7 @@ impl<'a> Executor<'a> {
     }
 
     /// Carries out an operation on an entry of a place, and adds the path to its error.
-    fn with_handle(
+    pub(super) fn with_handle(
         &mut self,
         place: Place,
         name: &str,
@@ -350,7 +384,7 @@ impl<'a> Executor<'a> {
 
     /// Closes the directory `name` before it is removed. As long as a removed directory is open,
     /// its inode is not free, and the run may need the inode.
-    fn close(&mut self, parent: Place, name: &str) {
+    pub(super) fn close(&mut self, parent: Place, name: &str) {
         let removed = HandleSource::Child {
             parent,
             name: name.into(),

@@ -6,20 +6,22 @@
 //! | `concurrent_changes` | the checks for another process in the same directories |
 //! | `confirm` | the syncs of directories that are formatted already |
 //! | `dry_run` | the check of the steps in a dry run |
+//! | `take_back` | the removal of what a refused run has created |
 //! | `error` | the reasons why a step fails |
 
 use core::slice;
 
 use super::progress::Journal;
-use super::steps::{PlaceOrigin, Step};
+use super::steps::{Place, PlaceOrigin, Step};
 use super::survey::Survey;
-use crate::filesystem::Durability;
+use crate::filesystem::{Directory, Durability};
 
 mod concurrent_changes;
 mod confirm;
 mod dry_run;
 mod error;
 mod executor;
+mod take_back;
 
 pub use confirm::confirm;
 pub(crate) use confirm::sync_formatted_directory;
@@ -73,9 +75,20 @@ impl<'a> Walk<'a> {
         self.executor.durability()
     }
 
-    /// Returns whether the next step publishes a directory.
-    pub(crate) fn publishes_next(&self) -> bool {
-        matches!(self.steps.as_slice().first(), Some(Step::Publish { .. }))
+    /// Returns the step that [`Self::take_step`] would carry out.
+    pub(crate) fn next_step(&self) -> Option<&'a Step> {
+        self.steps.as_slice().first()
+    }
+
+    /// Returns the handle of a directory that exists by now.
+    pub(crate) fn handle(&mut self, place: Place) -> Result<&dyn Directory, StepError> {
+        self.executor.handle(place)
+    }
+
+    /// Removes what the steps so far have created. No directory may have been published.
+    /// `keeps_marker` is a log directory whose `meta.properties.tmp` has to stay.
+    pub(crate) fn take_back(&mut self, keeps_marker: Option<Place>) -> Result<(), StepError> {
+        self.executor.take_back(keeps_marker)
     }
 
     /// Carries out the next step. Returns false if no step is left.

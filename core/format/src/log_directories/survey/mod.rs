@@ -114,6 +114,8 @@ pub struct SurveyedDirectory {
     pub(crate) new_owner: Option<filesystem::Owner>,
     /// The permissions of `opened`. They are read only if the run formats some directory.
     pub(crate) volume: Option<filesystem::Volume>,
+    /// True if an interrupted run has left a `__cluster_metadata-0` with the wrong owner or mode.
+    pub(crate) has_unusable_leftover_log: bool,
     /// The opened directory, or its nearest existing ancestor. `None` if neither could be opened.
     #[doc(hidden)]
     pub opened: Option<(Identity, Opened)>,
@@ -312,6 +314,7 @@ impl Survey {
             if let Some((_, opened)) = &directory.opened {
                 directory.volume = filesystem.volume(&directory.path, &opened.path);
                 opened.directory.share_credentials();
+                directory.has_unusable_leftover_log = directory.is_leftover_log_unusable();
             }
         }
     }
@@ -364,12 +367,25 @@ impl SurveyedDirectory {
             .then_some(opened.directory.as_ref())
     }
 
-    /// Returns the owner of what the run creates here, unless that is this process or the platform
-    /// has refused the change.
-    pub(crate) fn accepted_owner(&self) -> Option<filesystem::Owner> {
-        let (_, opened) = self.opened.as_ref()?;
-        self.new_owner
-            .filter(|_| !opened.directory.was_owner_refused())
+    /// Returns whether a leftover `__cluster_metadata-0` is known to be of less use than a new one,
+    /// since another user or another umask has made it.
+    fn is_leftover_log_unusable(&self) -> bool {
+        let has_log = matches!(
+            &self.state,
+            State::Interrupted(leftovers) if leftovers.metadata_partition.is_some()
+        );
+        let (true, Some(volume), Some(handle)) = (has_log, self.volume, self.handle()) else {
+            return false;
+        };
+        // Root gives its own empty directory to the new owner, together with the first file.
+        let is_expected = |user: u32| {
+            user == volume.process_user || self.new_owner.is_some_and(|owner| owner.user == user)
+        };
+        match handle.permissions(METADATA_PARTITION) {
+            Ok(Some(log)) => !log.owner_may_use || !is_expected(log.owner.user),
+            Ok(None) => false,
+            Err(_) => true,
+        }
     }
 
     /// Returns whether a run formats this directory.
@@ -620,6 +636,7 @@ fn classify(opened_path: OpenedPath, layout: Layout) -> SurveyedDirectory {
         subdirectories: Subdirectories::default(),
         new_owner: None,
         volume: None,
+        has_unusable_leftover_log: false,
         opened: opened.ok(),
     }
 }

@@ -1,7 +1,10 @@
 //! The guest's handle on a directory, which checks each call against the directory's [`Grant`].
 
+mod questions;
+
 use std::any::Any;
 use std::collections::BTreeSet;
+use std::path::PathBuf;
 use std::ptr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -276,12 +279,8 @@ impl GuestDirectory {
     ///
     /// The guest uses this call as a query. For `NAME/.`, see [`Self::probe`]. For `.`, EBUSY means
     /// that another run holds the lock. With `QuerySpace`, EINPROGRESS means that entries can be
-    /// created, and any other error says why not. For `owner/.`, EOWNERDEAD means that the system has
-    /// refused the owner of a new entry.
+    /// created, and any other error says why not.
     fn refuse_to_write(&self, name: &str) -> Error {
-        if name == "owner/." && self.creator.was_owner_refused() {
-            return Errno::Ownerdead.into();
-        }
         if let Some(name) = name.strip_suffix("/.")
             && self.grant.allows(name, Operation::Probe)
         {
@@ -434,16 +433,25 @@ impl WasiDir for GuestDirectory {
     }
 
     async fn unlink_file(&self, path: &str) -> Result<(), Error> {
-        self.require_change(path, Operation::Remove)?;
-        let removed = self.require_regular_file(path)?;
-        if !self.grant.allows(path, Operation::RemoveUnchecked) {
-            self.require_leftover(path)?;
+        self.require_change(path, Operation::Remove)
+            .or_else(|_| self.require_change(path, Operation::Create))?;
+        let removed = (path.to_owned(), self.require_regular_file(path)?);
+        // A refused run takes back its own files, whatever they contain.
+        if !self.created().contains(&removed) {
+            self.require(path, Operation::Remove)?;
+            if !self.grant.allows(path, Operation::RemoveUnchecked) {
+                self.require_leftover(path)?;
+            }
         }
         self.directory.remove_file(path).map_err(error)?;
         // A later file can get the same identity. Also, the set must not grow without limit if the
         // guest creates and removes many files.
-        self.created().remove(&(path.to_owned(), removed));
+        self.created().remove(&removed);
         Ok(())
+    }
+
+    async fn read_link(&self, path: &str) -> Result<PathBuf, Error> {
+        self.answer(path).map(PathBuf::from)
     }
 
     async fn get_filestat(&self) -> Result<Filestat, Error> {

@@ -186,7 +186,7 @@ impl Rules {
             let name = path.file_name().and_then(|name| name.to_str());
             let is_allowed = match (old, after) {
                 (None, Some(after)) => self.may_appear(tree, &before, name.unwrap_or(""), after),
-                (Some(old), None) => self.may_disappear(&before, name.unwrap_or(""), old),
+                (Some(old), None) => self.may_disappear(tree, &before, name.unwrap_or(""), old),
                 (Some(old), Some(after)) => self.may_differ(tree, &before, name, old, after),
                 (None, None) => true,
             };
@@ -245,17 +245,18 @@ impl Rules {
         }
     }
 
-    fn may_disappear(&self, before: &Snapshot, name: &str, old: &Entry) -> bool {
+    fn may_disappear(&self, tree: &Tree, before: &Snapshot, name: &str, old: &Entry) -> bool {
+        let is_empty = !before.values().any(|entry| entry.parent_inode == old.inode);
+        let is_empty_directory = old.is_directory() && is_empty;
+        let is_disposable = old.is_leftover || old.is_file() && !tree.is_kept(old.inode);
         match self.writable_role(before, old.parent_inode) {
-            None | Some(Role::Ancestor(_)) => false,
-            Some(Role::LogDirectory) if name == PARTITION => {
-                let is_empty = !before.values().any(|entry| entry.parent_inode == old.inode);
-                old.is_directory() && is_empty
-            }
+            None => false,
+            Some(Role::Ancestor(names)) => names.contains_key(name) && is_empty_directory,
+            Some(Role::LogDirectory) if name == PARTITION => is_empty_directory,
             Some(Role::LogDirectory) if name == TEMPORARY && self.is_published(old) => true,
-            Some(Role::LogDirectory) => is_own_file(name) && old.is_leftover,
+            Some(Role::LogDirectory) => is_own_file(name) && is_disposable,
             Some(Role::Formatted) => name == TEMPORARY && old.is_leftover,
-            Some(Role::Partition(_)) => name == CHECKPOINT && old.is_leftover,
+            Some(Role::Partition(_)) => name == CHECKPOINT && is_disposable,
         }
     }
 

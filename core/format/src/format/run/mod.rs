@@ -1,6 +1,9 @@
 //! One run, from the request to the report: survey, plan, review, apply.
 //!
-//! Only the last step changes anything on disk, so a refused run leaves no trace (INV-4).
+//! Only the last step changes anything on disk, so a refused run leaves no trace (INV-4). That step
+//! reviews the real entries before it publishes them: see [`real_entries`].
+
+mod real_entries;
 
 use alloc::borrow::Cow;
 use alloc::boxed::Box;
@@ -8,8 +11,7 @@ use alloc::vec::Vec;
 
 use super::error::FormatError;
 use super::notes::{
-    Note, check_permissions, note_on_id_mismatch, notes_on_new_owners, notes_on_newer_versions,
-    notes_on_request, review_plan, shares_credentials,
+    Note, Outcomes, note_on_id_mismatch, notes_on_newer_versions, notes_on_request, review_plan,
 };
 use super::options::RunOptions;
 use super::plan::{Plan, StageLog, plan, plan_with_log};
@@ -20,7 +22,7 @@ use super::strict::{self, Stage};
 use crate::filesystem::{Durability, Filesystem};
 use crate::layout::Layout;
 use crate::log_directories::{
-    Adoption, AllowedParents, Journal, PathSource, Progress, Survey, SurveyError,
+    Adoption, AllowedParents, Journal, PathSource, Progress, Step, Survey, SurveyError,
     SurveyedDirectory, Unreadable, Walk, confirm, observe_nested, rehearse,
 };
 
@@ -252,11 +254,12 @@ impl<'a> Run<'a> {
         platform: &dyn Platform,
         check: StagedCheck<'_>,
     ) -> Result<(), FormatError> {
-        if !platform.filesystem().sets_modes() || shares_credentials(survey, plan) {
+        let mut outcomes = Outcomes::predict(survey, plan);
+        if !platform.filesystem().sets_modes() || outcomes.shares_credentials() {
             self.report.mark_credentials_shared();
         }
         if self.options.dry_run {
-            return self.dry_run(plan, survey);
+            return self.dry_run(plan, survey, &outcomes);
         }
         let existing_durability = confirm(survey)?;
         for path in &plan.ignored {
@@ -265,8 +268,8 @@ impl<'a> Run<'a> {
         for path in &plan.skipped {
             (self.emit)(Event::Skipped(path));
         }
-        let new_durability = self.execute_steps(plan, survey, platform, check)?;
-        self.emit_notes(notes_on_new_owners(survey));
+        let new_durability = self.execute_steps(plan, survey, &mut outcomes, platform, check)?;
+        self.emit_notes(outcomes.notes());
         if existing_durability == Durability::Durable && new_durability == Durability::Durable {
             self.report.durability = Some(Durability::Durable);
         } else {
@@ -329,12 +332,17 @@ impl<'a> Run<'a> {
         error
     }
 
-    fn dry_run(&mut self, plan: &Plan, survey: &Survey) -> Result<(), FormatError> {
+    fn dry_run(
+        &mut self,
+        plan: &Plan,
+        survey: &Survey,
+        outcomes: &Outcomes<'_>,
+    ) -> Result<(), FormatError> {
         if let Some(conflict) = self.lock_conflict.take() {
             return Err(conflict.into());
         }
         self.report.foresight = Some(rehearse(&plan.steps, &plan.places, survey)?);
-        self.emit_notes(notes_on_new_owners(survey));
+        self.emit_notes(outcomes.notes());
         self.report.mark_succeeded(RunResult::Planned);
         Ok(())
     }
@@ -344,15 +352,18 @@ impl<'a> Run<'a> {
         &mut self,
         plan: &Plan,
         survey: &Survey,
+        outcomes: &mut Outcomes<'_>,
         platform: &dyn Platform,
         check: StagedCheck<'_>,
     ) -> Result<Durability, FormatError> {
         let mut walk = Walk::new(&plan.steps, &plan.places, survey);
-        let result = self.stage_and_publish(&mut walk, &mut |run| {
-            run.review_refused_owners(plan, survey)?;
-            check(platform.filesystem())
-        });
+        let mut result = self
+            .stage(&mut walk, plan, outcomes)
+            .and_then(|()| self.publish(&mut walk, platform, check));
         self.report.changed = walk.has_changed();
+        if let Err(FormatError::Strict { .. }) = result {
+            result = self.take_back(&mut walk, plan, survey).and(result);
+        }
         if result.is_err() {
             match observe(&self.request, platform) {
                 Ok(after_failure) => self.report.add_state_after_failure(&after_failure),
@@ -362,17 +373,35 @@ impl<'a> Run<'a> {
         result.map(|()| walk.durability())
     }
 
-    fn stage_and_publish(
+    /// Executes the steps before the first `meta.properties` gets its name, and reviews their result.
+    fn stage(
         &mut self,
         walk: &mut Walk<'_>,
-        check: &mut dyn FnMut(&mut Self) -> Result<(), FormatError>,
+        plan: &Plan,
+        outcomes: &mut Outcomes<'_>,
     ) -> Result<(), FormatError> {
-        while !walk.publishes_next() {
-            if !walk.take_step(&mut self.journal())? {
-                return Ok(());
+        while let Some(step) = walk.next_step() {
+            match step {
+                Step::Publish { .. } => return self.review_staged(walk, plan, outcomes),
+                Step::CreateDirectory { parent, name } => {
+                    self.review_new_owner(walk, plan, outcomes, *parent, name)?;
+                }
+                _ => {}
             }
+            walk.take_step(&mut self.journal())?;
         }
-        check(self)?;
+        Ok(())
+    }
+
+    fn publish(
+        &mut self,
+        walk: &mut Walk<'_>,
+        platform: &dyn Platform,
+        check: StagedCheck<'_>,
+    ) -> Result<(), FormatError> {
+        if walk.next_step().is_some() {
+            check(platform.filesystem())?;
+        }
         while walk.take_step(&mut self.journal())? {}
         Ok(())
     }
@@ -382,25 +411,6 @@ impl<'a> Run<'a> {
             emit: self.emit,
             fail_after: self.options.fail_after.as_deref(),
         }
-    }
-
-    /// Reviews the permissions again if a file system has refused a `chown`. An NFS server that
-    /// squashes root shows this only for a real file.
-    fn review_refused_owners(&mut self, plan: &Plan, survey: &Survey) -> Result<(), FormatError> {
-        let mut has_refusal = false;
-        for (surveyed, reported) in survey.directories.iter().zip(&mut self.report.directories) {
-            reported.owner = surveyed.accepted_owner();
-            has_refusal |= reported.owner != surveyed.new_owner;
-        }
-        if !has_refusal {
-            return Ok(());
-        }
-        let mut notes = check_permissions(survey, plan);
-        notes.retain(|note| !self.report.notes.contains(&note.remark()));
-        let warnings = notes.iter().filter(|note| note.is_warning());
-        let verdict = strict::enforce(self.options, plan, warnings.map(Note::code), Stage::Written);
-        self.emit_notes(notes);
-        verdict
     }
 }
 

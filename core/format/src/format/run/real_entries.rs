@@ -1,0 +1,108 @@
+//! Reviews the owners and modes that the file system has really given to the new entries.
+//!
+//! The review before the first write can only predict them. If `--strict` refuses the real ones, the
+//! run removes what it has created (INV-4), so a retry finds the same volume and gets the same
+//! answer (INV-2).
+
+use super::Run;
+use crate::filesystem::{FsError, join};
+use crate::format::error::FormatError;
+use crate::format::new_entries::NewEntries;
+use crate::format::notes::{NewDirectory, Note, Outcomes};
+use crate::format::plan::Plan;
+use crate::format::strict::{self, Stage};
+use crate::log_directories::{Place, State, StepError, Survey, Walk, classify_concurrent_change};
+
+impl Run<'_> {
+    /// Reviews the owner of a directory that root is about to create in an existing one.
+    ///
+    /// A later run takes its owner from that directory. If the directory got its name with the wrong
+    /// owner, and the run were then interrupted, the retry would see nothing wrong.
+    pub(super) fn review_new_owner(
+        &mut self,
+        walk: &mut Walk<'_>,
+        plan: &Plan,
+        outcomes: &mut Outcomes<'_>,
+        parent: Place,
+        name: &str,
+    ) -> Result<(), FormatError> {
+        let parent_path = plan.path(parent);
+        let is_below = |directory: &&mut NewDirectory<'_>| {
+            let opened = directory.location.opened;
+            directory.accepted_owner().is_some()
+                && opened.path == parent_path
+                && opened.missing.first().is_some_and(|first| first == name)
+        };
+        let mut below = outcomes.new.iter_mut().filter(is_below).peekable();
+        if below.peek().is_none() {
+            return Ok(());
+        }
+        let tried = walk.handle(parent)?.try_owner(name);
+        let tried = tried.map_err(|fault| step_error(fault.at(join(parent_path, name))))?;
+        let Some(permissions) = tried else {
+            return Ok(());
+        };
+        below.for_each(|directory| directory.entries = NewEntries::below(permissions));
+        self.review_outcomes(plan, outcomes)
+    }
+
+    /// Replaces the predictions with the permissions of the staged entries, and reviews those.
+    pub(super) fn review_staged(
+        &mut self,
+        walk: &mut Walk<'_>,
+        plan: &Plan,
+        outcomes: &mut Outcomes<'_>,
+    ) -> Result<(), FormatError> {
+        for directory in &mut outcomes.new {
+            let handle = walk.handle(directory.planned.place)?;
+            let is_missing = directory.location.is_missing();
+            let read = NewEntries::read(directory.planned, handle, self.request.layout, is_missing);
+            if let Some(entries) = read.map_err(step_error)? {
+                directory.entries = entries;
+            }
+        }
+        self.review_outcomes(plan, outcomes)
+    }
+
+    fn review_outcomes(&mut self, plan: &Plan, outcomes: &Outcomes<'_>) -> Result<(), FormatError> {
+        // Both lists are in the order of the survey.
+        let mut reported = self.report.directories.iter_mut();
+        for directory in &outcomes.new {
+            if let Some(report) = reported.find(|report| report.path == directory.planned.path) {
+                report.owner = directory.accepted_owner();
+            }
+        }
+        if outcomes.shares_credentials() {
+            self.report.mark_credentials_shared();
+        }
+        let mut warnings = outcomes.warnings();
+        // An earlier warning with the same code has been printed and accepted.
+        warnings.retain(|new| self.report.notes.iter().all(|old| old.code != new.code()));
+        let codes = warnings.iter().map(Note::code);
+        let verdict = strict::enforce(self.options, plan, codes, Stage::Written);
+        self.emit_notes(warnings);
+        verdict
+    }
+
+    /// Removes what a refused run has created.
+    pub(super) fn take_back(
+        &mut self,
+        walk: &mut Walk<'_>,
+        plan: &Plan,
+        survey: &Survey,
+    ) -> Result<(), FormatError> {
+        // If an earlier run has published some directories, only a staged file in the metadata log
+        // directory shows that the node is unfinished.
+        let metadata = plan.directories.first();
+        let keeps_marker = metadata.filter(|_| survey.unfinished_publication().is_some());
+        walk.take_back(keeps_marker.map(|planned| planned.place))?;
+        // The leftovers of an earlier run stay removed.
+        let mut states = survey.directories.iter().map(|directory| &directory.state);
+        self.report.changed &= states.any(|state| matches!(state, State::Interrupted(_)));
+        Ok(())
+    }
+}
+
+fn step_error(error: FsError) -> StepError {
+    classify_concurrent_change(StepError::File(error))
+}

@@ -1,0 +1,40 @@
+//! Answers the guest's questions about permissions, which WASI does not have.
+//!
+//! The guest reads the symbolic link `NAME/QUESTION`, and the host makes up its target. No real link
+//! is ever read. `wasi-cli/format/src/guest/directory.rs` asks the questions.
+
+use krabka_format_formatter::meta_properties::TEMPORARY_FILE_NAME;
+use krabka_format_native::directory::{entry_permissions, refuses_mode_change};
+use wasi_common::{Error, ErrorExt};
+
+use super::GuestDirectory;
+use crate::files::errno::error;
+use crate::grant::{ITSELF, Operation, PARENT};
+
+impl GuestDirectory {
+    pub(super) fn answer(&self, path: &str) -> Result<String, Error> {
+        match path.split_once('/') {
+            Some((name, "permissions")) if name != PARENT => {
+                if name != ITSELF {
+                    self.require(name, Operation::Inspect)?;
+                }
+                let permissions = entry_permissions(&self.directory, name).map_err(error)?;
+                Ok(permissions.encode())
+            }
+            Some((name @ TEMPORARY_FILE_NAME, "refuses-mode-change")) => {
+                self.require_change(name, Operation::Create)?;
+                let is_refused = refuses_mode_change(&self.directory, name).map_err(error)?;
+                Ok(is_refused.to_string())
+            }
+            Some((name, "try-owner")) => {
+                self.require_change(name, Operation::CreateDirectory)?;
+                let tried = self
+                    .creator
+                    .try_owner(&self.directory, name)
+                    .map_err(error)?;
+                Ok(tried.map_or_else(|| "accepted".to_owned(), |real| real.encode()))
+            }
+            _ => Err(Error::not_supported()),
+        }
+    }
+}
