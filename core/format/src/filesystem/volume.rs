@@ -104,6 +104,8 @@ pub struct Volume {
     pub process_user: u32,
     /// True if this process may create entries here.
     pub may_create: bool,
+    /// True if root's new entries may belong to another user, which only a real entry shows.
+    pub may_squash_root: bool,
     /// A user who owns a symbolic link on the path, but not this directory. Only set for root.
     pub foreign_link_owner: Option<u32>,
 }
@@ -120,6 +122,7 @@ impl Volume {
             self.overflow_owner.map(|user| user.to_string()),
             Some(self.process_user.to_string()),
             Some(self.may_create.to_string()),
+            Some(self.may_squash_root.to_string()),
             self.foreign_link_owner.map(|user| user.to_string()),
         ];
         fields.map(Option::unwrap_or_default).join(",")
@@ -137,6 +140,7 @@ impl Volume {
             overflow_owner: fields.next()?.parse().ok(),
             process_user: fields.next()?.parse().ok()?,
             may_create: fields.next()?.parse().ok()?,
+            may_squash_root: fields.next()?.parse().ok()?,
             foreign_link_owner: fields.next()?.parse().ok(),
         })
     }
@@ -184,6 +188,7 @@ mod tests {
                     overflow_owner: owner.and(Some(65534)),
                     process_user: 9,
                     may_create: owner.is_none(),
+                    may_squash_root: writers == Everybody,
                     foreign_link_owner: owner.and(Some(10)),
                 };
                 assert_eq!(Volume::decode(&volume.encode()), Some(volume));

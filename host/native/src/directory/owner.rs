@@ -8,7 +8,7 @@ use rustix::io::Errno;
 use rustix::process::{getegid, geteuid};
 
 use crate::ambient::process::effective_capabilities;
-use crate::permissions::DirectoryPermissions;
+use crate::permissions::{DirectoryPermissions, is_refusal, unnamed_file};
 
 const STICKY: u32 = 0o1000;
 
@@ -45,19 +45,9 @@ fn has_capabilities(directory_mode: u32) -> bool {
 }
 
 /// Tries the owner on a file without a name, which changes nothing. If the file system has no such
-/// files, only the first real entry shows a refusal.
-#[cfg(target_os = "linux")]
+/// files, or the trial fails for another reason than a refusal, only a real entry has the answer.
 fn refuses_owner(directory: &Dir, owner: Owner) -> bool {
-    use rustix::fs::{Mode, OFlags, openat};
-
-    let flags = OFlags::TMPFILE | OFlags::WRONLY | OFlags::CLOEXEC;
-    let unnamed = openat(directory, ".", flags, Mode::empty());
-    unnamed.is_ok_and(|unnamed| set_owner(unnamed, owner).is_err())
-}
-
-#[cfg(not(target_os = "linux"))]
-const fn refuses_owner(_: &Dir, _: Owner) -> bool {
-    false
+    unnamed_file(directory).is_some_and(|file| set_owner(file, owner).is_err_and(is_refusal))
 }
 
 pub(super) fn set_owner(handle: impl AsFd, owner: Owner) -> Result<(), Errno> {

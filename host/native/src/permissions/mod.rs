@@ -4,6 +4,7 @@ mod acl;
 mod entry;
 
 use std::io;
+use std::os::fd::OwnedFd;
 
 use cap_std::fs::{Dir, File, MetadataExt as _, Permissions, PermissionsExt as _};
 use krabka_format_formatter::filesystem::{Owner, Users, Volume, VolumeOwner};
@@ -172,8 +173,14 @@ pub(crate) fn volume(directory: &Dir, path: &str) -> Option<Volume> {
         ROOT => foreign_link_owner(path, permissions.owner.user),
         _ => None,
     };
+    let owner = permissions.volume_owner();
+    // A squashed root can create entries in root's directory only if everybody can.
+    let may_squash_root = process_user == ROOT
+        && owner.is_none()
+        && writers == Users::Everybody
+        && unnamed_file(directory).is_none();
     Some(Volume {
-        owner: permissions.volume_owner(),
+        owner,
         writers,
         new_directory_writers: users_besides_owner(&permissions.inherited, CREATE),
         new_file_readers: users_besides_owner(&permissions.inherited, READ),
@@ -181,8 +188,24 @@ pub(crate) fn volume(directory: &Dir, path: &str) -> Option<Volume> {
         overflow_owner: Some(permissions.shown_user).filter(|user| *user != permissions.owner.user),
         process_user,
         may_create: room(directory).is_ok(),
+        may_squash_root,
         foreign_link_owner,
     })
+}
+
+/// Creates a file without a name, on which root can try an owner without changing the directory.
+/// Returns `None` if the file system has no such files, as NFS and SMB do not.
+#[cfg(target_os = "linux")]
+pub(crate) fn unnamed_file(directory: &Dir) -> Option<OwnedFd> {
+    use rustix::fs::{Mode, OFlags, openat};
+
+    let flags = OFlags::TMPFILE | OFlags::WRONLY | OFlags::CLOEXEC;
+    openat(directory, ".", flags, Mode::empty()).ok()
+}
+
+#[cfg(not(target_os = "linux"))]
+pub(crate) const fn unnamed_file(_: &Dir) -> Option<OwnedFd> {
+    None
 }
 
 /// Finds a user who owns a symbolic link on `path`, but not the directory at its end. A link into

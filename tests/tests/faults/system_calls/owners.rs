@@ -117,7 +117,9 @@ fn disturb_each_call(context: &Context, format: &Invocation) {
                 reset();
                 let label = format!("{fault} at {call} {number}");
                 let disturbed = strace::inject(format, call, fault, number);
-                assert_ne!(disturbed.code, 0, "{label}\n{disturbed}");
+                // The first two are trials, one for each log directory, whose error ends no run.
+                let is_trial = call == "fchown" && number <= 2;
+                assert!(disturbed.code != 0 || is_trial, "{label}\n{disturbed}");
                 let rerun = format.run();
                 assert_eq!(rerun.code, 0, "{label}\n{rerun}");
                 assert_eq!(list_volume(context), complete, "{label}");
