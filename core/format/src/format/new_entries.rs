@@ -20,6 +20,8 @@ const ITSELF: &str = ".";
 pub(super) struct NewEntries {
     /// The owner of `meta.properties`.
     pub(super) owner: Owner,
+    /// False for a prediction that the file system may overrule.
+    pub(super) is_owner_certain: bool,
     /// `None` if the log directory existed before the run.
     pub(super) log_directory: Option<EntryPermissions>,
     pub(super) with_credentials: Vec<EntryPermissions>,
@@ -63,6 +65,7 @@ impl NewEntries {
         let metadata_log = has_metadata_log(planned).then_some(directory);
         Self {
             owner,
+            is_owner_certain: !volume.may_squash_root,
             log_directory: is_missing.then_some(directory),
             with_credentials: Vec::from_iter(has_credentials.then_some(with_credentials)),
             others: metadata_log.into_iter().chain([file]).collect(),
@@ -74,6 +77,7 @@ impl NewEntries {
     pub(super) const fn below(ancestor: EntryPermissions) -> Self {
         Self {
             owner: ancestor.owner,
+            is_owner_certain: true,
             log_directory: Some(ancestor),
             with_credentials: Vec::new(),
             others: Vec::new(),
@@ -105,6 +109,7 @@ impl NewEntries {
                 .map_err(|fault| error_at(TEMPORARY_FILE_NAME, fault))?;
         let mut entries = Self {
             owner: meta_properties.owner,
+            is_owner_certain: true,
             log_directory: if is_missing { read(ITSELF)? } else { None },
             with_credentials: Vec::new(),
             others: Vec::from([meta_properties]),

@@ -140,11 +140,15 @@ impl NewDirectory<'_> {
     }
 
     /// Returns the user behind the owner of a new entry. An NFS server that squashes root stores
-    /// root's entries under another id, which is no user that the volume was set up for.
+    /// root's entries under another id. On someone else's volume, that id still stands for root.
     fn user_behind(&self, owner: Owner) -> Users {
+        if !self.entries.is_owner_certain {
+            return Users::Several;
+        }
         let volume = &self.location.volume;
         let is_from_root = Users::of(volume.process_user) == Users::Root;
-        if is_from_root && volume.owner != Some(VolumeOwner::User(owner.user)) {
+        let is_foreign = |expected| expected != VolumeOwner::User(owner.user);
+        if is_from_root && volume.owner.is_some_and(is_foreign) {
             return Users::Root;
         }
         Users::of(owner.user)
@@ -174,7 +178,7 @@ impl NewDirectory<'_> {
 
     fn locks_out_owner(&self) -> bool {
         let mut entries = self.entries.contents().chain(&self.entries.log_directory);
-        self.file_owner() != Users::Root && entries.any(|entry| !entry.owner_may_use)
+        matches!(self.file_owner(), Users::One(_)) && entries.any(|entry| !entry.owner_may_use)
     }
 
     fn check_link(&self) -> Option<Note> {
