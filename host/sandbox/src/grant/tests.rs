@@ -140,6 +140,7 @@ fn missing_directories_may_be_created_in_an_ancestor() {
         Operation::Inspect,
         Operation::Enter,
         Operation::CreateDirectory,
+        Operation::RemoveDirectory,
     ];
     assert_eq!(allowed(&grant, "."), [Operation::Sync]);
     assert_eq!(allowed(&grant, ".."), [Operation::Enter, Operation::Sync]);
@@ -153,6 +154,7 @@ fn missing_directories_may_be_created_in_an_ancestor() {
         Operation::Enter,
         Operation::Lock,
         Operation::CreateDirectory,
+        Operation::RemoveDirectory,
     ];
     assert_eq!(allowed(&grant.below("a"), "b"), to_be_created);
     assert_eq!(

@@ -210,8 +210,6 @@ fn replaces_the_marker_of_the_metadata_log_directory_last() {
          remove_file /d1/bootstrap.json
          remove_file /d1/bootstrap.records.bin
          remove_file /d1/ZERO
-         remove_directory /d1/LOG
-         create_directory /d1/LOG
          create_file /d1/ZERO
          create_file /d1/bootstrap.records.bin
          create_file /d1/bootstrap.json

@@ -15,7 +15,7 @@ use crate::runs;
 const MAX_STATES: usize = 32;
 
 /// The syncs that can be left out without an effect after any crash, each group with its reason.
-const REDUNDANT_SYNCS: [(&str, &[&str]); 5] = [
+const REDUNDANT_SYNCS: [(&str, &[&str]); 6] = [
     (
         "the test creates the log directory as durable; the runs named `killed ...` cover the \
          other case",
@@ -110,6 +110,13 @@ const REDUNDANT_SYNCS: [(&str, &[&str]); 5] = [
             "interrupted while resuming: sync /d2",
             "Kafka, resumed: sync_file /d2/meta.properties",
             "Kafka, resumed: sync /d2",
+        ],
+    ),
+    (
+        "the kept metadata log shows that the node is unfinished, and the test creates it as durable",
+        &[
+            "interrupted while publishing: sync /d1",
+            "resumed with one more directory: sync /d1",
         ],
     ),
     (
