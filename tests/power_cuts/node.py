@@ -23,7 +23,7 @@ def write_configuration() -> None:
         f"""process.roles=broker,controller
 node.id=1
 log.dirs={METADATA_DIRECTORY},{DATA_DIRECTORY}
-listeners=PLAINTEXT://127.0.0.1:9092,CONTROLLER://{CONTROLLER}
+listeners=PLAINTEXT://localhost:9092,CONTROLLER://{CONTROLLER}
 controller.listener.names=CONTROLLER
 controller.quorum.bootstrap.servers={CONTROLLER}
 log.cleaner.dedupe.buffer.size=2097152

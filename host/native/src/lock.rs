@@ -134,7 +134,8 @@ pub(crate) struct LockedFileReader {
 impl io::Read for LockedFileReader {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let count = retry_on_intr(|| pread(&self.lock.file, &mut *buffer, self.position))?;
-        self.position += count as u64;
+        let length = u64::try_from(count).unwrap_or(u64::MAX);
+        self.position = self.position.saturating_add(length);
         Ok(count)
     }
 }
