@@ -334,6 +334,14 @@ fn sync_parent(disk: &Folder, entry: &[&str]) -> Result<(), FsError> {
     disk.within(parents(entry), Folder::sync)
 }
 
+/// Makes the end of a finished attempt durable. Its run may have been killed between the last
+/// rename and its sync.
+pub(super) fn sync_finished(disks: &Disks, attempt: &Attempt) -> Result<(), FsError> {
+    disks
+        .folders()
+        .try_for_each(|folder| sync_former_parent(folder, &attempt.file(DONE)))
+}
+
 /// Syncs the directory that an entry was moved out of. If an earlier run has since moved that
 /// directory too, that run has already synced it.
 pub(super) fn sync_former_parent(disk: &Folder, entry: &[&str]) -> Result<(), FsError> {

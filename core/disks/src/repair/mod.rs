@@ -196,7 +196,7 @@ fn decide(
     if let PreviousRun::Finished(finished) = &previous
         && !request.dry_run
     {
-        previous_run::sync_finished(disks, &finished.attempt)?;
+        apply::sync_finished(disks, &finished.attempt)?;
     }
     let mut decision = plan::decide(request, &offers, previous)?;
     let (Decision::Apply(plan) | Decision::AlreadyDone(plan)) = &mut decision;

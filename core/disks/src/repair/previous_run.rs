@@ -11,7 +11,6 @@ use krabka_format_formatter::filesystem::{FsError, join_all};
 use krabka_format_formatter::layout::{ASIDE, OLD_ASIDE};
 
 use super::RepairError;
-use super::apply::sync_former_parent;
 use super::disks::Disks;
 use super::folder::Folder;
 use super::lossless::lossless_changes;
@@ -49,14 +48,6 @@ pub(super) fn latest(disks: &Disks, id: FindingId) -> Result<PreviousRun, Repair
         }
     }
     Ok(current)
-}
-
-/// Makes the end of a finished attempt durable. Its run may have been killed between the last
-/// rename and its sync.
-pub(super) fn sync_finished(disks: &Disks, attempt: &Attempt) -> Result<(), FsError> {
-    disks
-        .folders()
-        .try_for_each(|folder| sync_former_parent(folder, &attempt.file(DONE)))
 }
 
 fn latest_in(
