@@ -22,8 +22,8 @@ pub fn temporary_directory() -> TempDir {
 
 /// Removes the note `credentials-root-only`, so that a case expects the same output from every
 /// user. The tests in `format/shared_volumes.rs` choose their user, and check that note.
-pub(crate) fn without_note_for_root(stderr: &str) -> String {
-    let lines = stderr.split_inclusive('\n');
+pub(crate) fn without_note_for_root(output: &str) -> String {
+    let lines = output.split_inclusive('\n');
     lines
         .filter(|line| !line.starts_with(NOTE_FOR_ROOT))
         .collect()

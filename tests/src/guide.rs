@@ -9,6 +9,7 @@ use std::fmt::Write as _;
 use std::fs;
 use std::process::Command;
 
+use crate::environment::without_note_for_root;
 use crate::forms::binary;
 use crate::suite::Context;
 
@@ -149,7 +150,7 @@ pub fn run_guide(context: &Context, page: &str, setup: &str) {
 
     for (number, step) in steps.iter().enumerate() {
         let read = |end: &str| fs::read_to_string(context.path(&format!("out/{number}{end}")));
-        let text = read("").expect("the step has run");
+        let text = without_note_for_root(&read("").expect("the step has run"));
         let lines = text.lines().map(str::trim);
         let actual: Vec<&str> = lines.filter(|line| !line.is_empty()).collect();
         let Step {

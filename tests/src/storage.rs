@@ -9,7 +9,7 @@ use std::{env, fs};
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::environment::temporary_directory;
+use crate::environment::{temporary_directory, without_note_for_root};
 use crate::forms::binary;
 
 /// Returns the path of the program, which is built beside `krabka-format`.
@@ -26,7 +26,7 @@ pub struct ScriptOutput {
     pub exit: i64,
     /// Standard output.
     pub stdout: String,
-    /// Standard error.
+    /// Standard error, without the note that only root gets for its credentials.
     pub stderr: String,
 }
 
@@ -112,7 +112,7 @@ impl KafkaHome {
         ScriptOutput {
             exit: output.status.code().expect("no signal").into(),
             stdout: String::from_utf8_lossy(&output.stdout).into(),
-            stderr: String::from_utf8_lossy(&output.stderr).into(),
+            stderr: without_note_for_root(&String::from_utf8_lossy(&output.stderr)),
         }
     }
 }
