@@ -47,6 +47,17 @@ pub fn require_user_namespaces() -> Result<(), Unavailable> {
     require_command(&command, "no namespaces")
 }
 
+/// Checks that this process has a capability, such as `SYS_ADMIN`.
+///
+/// # Errors
+/// If it lacks the capability.
+pub fn require_capability(name: &str) -> Result<(), Unavailable> {
+    // A process can pass on only a capability that it has.
+    let inherit = format!("--inh-caps=+{}", name.to_lowercase());
+    let missing = format!("no CAP_{name}").leak();
+    require_command(&["setpriv", &inherit, "true"], missing)
+}
+
 /// Checks that a command succeeds. `missing` says in a few words what its failure shows.
 ///
 /// # Errors

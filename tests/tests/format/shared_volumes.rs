@@ -4,7 +4,7 @@ use std::fs;
 use std::os::unix::fs::MetadataExt as _;
 use std::process::Output;
 
-use krabka_format_tests::environment::require_user_namespaces;
+use krabka_format_tests::environment::{require_capability, require_user_namespaces};
 use krabka_format_tests::forms::{Form, require_root};
 use krabka_format_tests::golden::{self, shell};
 use krabka_format_tests::random::Random;
@@ -49,16 +49,18 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     let native = &[Form::Native];
     let name = "a_restore_shares_its_log_only_with_writers";
     let namespaces = root.clone().and(require_user_namespaces());
+    // Root needs this capability to map the ids of another user's namespace.
+    let id_maps = namespaces.clone().and(require_capability("SYS_ADMIN"));
     suite
         .case_requiring(
-            &namespaces,
+            &id_maps,
             &forms,
             reason,
             "the_overflow_id_is_no_owner",
             the_overflow_id_is_no_owner,
         )
         .case_requiring(
-            &namespaces,
+            &id_maps,
             &forms,
             reason,
             "an_unmapped_acl_entry_is_left_out",
@@ -382,6 +384,7 @@ fn format_in_rootless_container(context: &Context, flags: &str) -> Output {
         "mkfifo -m 666 ready mapped
          setpriv --reuid=1000 --regid=1000 --clear-groups unshare -U sh -c 'echo >ready; read _ <mapped
              exec {command} --kafka-version 4.3.1 --strict --node-id 1 {flags}' &
+         trap 'kill $! 2>/dev/null || true' EXIT
          read _ <ready
          for map in uid_map gid_map; do
              printf '0 1000 1\\n1 100000 65536\\n' | dd iflag=fullblock status=none of=/proc/$!/$map

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use krabka_format_tests::environment::require_command;
+use krabka_format_tests::environment::require_capability;
 use krabka_format_tests::forms::Unavailable;
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
@@ -14,8 +14,7 @@ const SEGMENT: &str = "00000000000000000000.log";
 pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
     // `-P` also filters out the call that `strace::STAY_DUMPABLE` replaces.
     // Reading the descriptors of a process that is not dumpable takes this capability.
-    let with_capability = ["setpriv", "--inh-caps=+sys_ptrace", "true"];
-    let capability = require_command(&with_capability, "no CAP_SYS_PTRACE");
+    let capability = require_capability("SYS_PTRACE");
     suite.case_requiring(
         &traced.clone().and(capability),
         &OWN_FORMS,
