@@ -7,6 +7,7 @@
 
 mod absent_nodes;
 mod crashes;
+mod deleted_records;
 mod finish_script;
 mod forecast;
 mod legacy;
@@ -32,8 +33,12 @@ struct Cluster(KafkaHome);
 
 impl Cluster {
     fn unpack(archive: &str) -> Self {
+        Self::unpack_from("cold-clusters", archive)
+    }
+
+    fn unpack_from(folder: &str, archive: &str) -> Self {
         let cluster = Self(KafkaHome::with_version("4.3.1"));
-        unpack(&format!("cold-clusters/{archive}.tar.gz"), cluster.0.path());
+        unpack(&format!("{folder}/{archive}.tar.gz"), cluster.0.path());
         cluster.shell("find . -name '*index' -size +1M -exec truncate -s 0 {} +");
         cluster
     }

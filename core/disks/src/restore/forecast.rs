@@ -11,6 +11,7 @@ use krabka_format_formatter::format::{KeptTopic, LossCause, PartitionLoss, Stray
 use serde::Serialize;
 
 use super::checksums::content_id;
+use super::deleted_records::ProbableStart;
 use super::replica_selection::{Hole, SetAsideReplica};
 use super::restored_state::OpenTransaction;
 
@@ -45,6 +46,9 @@ pub(super) struct Forecast {
     pub(super) holes: Vec<Hole>,
     pub(super) set_aside: Vec<SetAsideReplica>,
     pub(super) open_transactions: Vec<OpenTransaction>,
+    /// The partitions that may serve deleted records again.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) probable_starts: Vec<ProbableStart>,
     pub(super) kept_topics: Vec<KeptTopic>,
     pub(super) stray_topics: Vec<StrayTopic>,
     /// The value of `--accept-loss`, if the plan needs it.

@@ -15,7 +15,7 @@ use krabka_format_formatter::shown::{Shown, counted, joined};
 
 use super::answer::Answer;
 use super::forecast::Forecast;
-use super::{forecast_notes, format_nodes};
+use super::{deleted_records, forecast_notes, format_nodes};
 use crate::cluster::forecast::RestoreForecast;
 use crate::quorum::notes::TRANSACTION_STATE_TOPIC;
 
@@ -144,6 +144,9 @@ impl Forecast {
         }
         for log in &self.incomplete_group_logs {
             warnings.push(Remark::new(Code::ReplicasLost, log.warning()));
+        }
+        if let Some(text) = deleted_records::warning(&self.probable_starts) {
+            warnings.push(Remark::new(Code::OffsetCheckpoint, text));
         }
         if !self.quick_nodes.is_empty() {
             let text = format!(

@@ -29,6 +29,7 @@
 //! | `absent_nodes` | whether the cluster may start before all lost nodes are replaced |
 //! | `replica_selection`, `offsets` | which replicas stay in service, and what only the others have |
 //! | `restored_state`, `script` | what is left to do in the running cluster |
+//! | `deleted_records` | the deleted records that may come back |
 //! | `disk_changes` | converts a node's plan into a repair |
 //! | `answer`, `forecast`, `forecast_notes`, `forecast_text`, `error` | the result as a value, and as text |
 //! | `new_log` | the restored metadata log |
@@ -40,6 +41,7 @@ mod apply;
 mod checksums;
 mod collect;
 mod damage;
+mod deleted_records;
 mod directories;
 mod disk_changes;
 mod error;

@@ -25,8 +25,8 @@ use super::replica_selection::ReplicaSelection;
 use super::restored_state::RestoredState;
 use super::schema::{Availability, NodePlan, Plan};
 use super::script::Facts;
-use super::store::{FACTS, FORECAST, JAR, Kit, PLAN, SCRIPT, SEGMENT};
-use super::{PlanOptions, absent_nodes, format_nodes, group_logs};
+use super::store::{DELETE_RECORDS, FACTS, FORECAST, JAR, Kit, PLAN, SCRIPT, SEGMENT};
+use super::{PlanOptions, absent_nodes, deleted_records, format_nodes, group_logs};
 use crate::cluster::Quorum;
 use crate::cluster::inputs::RestoreInputs;
 use crate::dump::IsoTime;
@@ -122,6 +122,7 @@ pub(super) fn run(
     // The operator needs the full list to decide on `--accept-loss`.
     kit.copy(FORECAST, &mut full_text(&id, answer).as_bytes())?;
     let loss_id = draft.forecast.loss_id.clone();
+    let offsets_file = deleted_records::offsets_file(&draft.forecast.probable_starts);
     answer.forecast = Some(draft.forecast);
     if let Some(id) = loss_id
         && options.accepted_loss.as_ref() != Some(&id)
@@ -133,6 +134,10 @@ pub(super) fn run(
     kit.copy(SCRIPT, &mut { program.launcher })?;
     kit.copy(JAR, &mut { program.jar })?;
     kit.copy(FACTS, &mut draft.facts.as_bytes())?;
+    // The offsets of an earlier plan must not stay in the kit.
+    if plan.has_probable_starts || kit.folder.kind(DELETE_RECORDS)?.is_some() {
+        kit.copy(DELETE_RECORDS, &mut offsets_file.as_bytes())?;
+    }
     kit.write(PLAN, &plan)?;
     add_apply_step(path, &id, &plan, answer);
     answer.plan_id = Some(id);
@@ -211,6 +216,7 @@ impl Planner<'_> {
             self.options.has_backups,
         );
         forecast.open_transactions = mem::take(&mut restored_state.open_transactions);
+        forecast.probable_starts = mem::take(&mut restored_state.probable_starts);
         // After a power cut, every replica may have lost its last records without a trace.
         let is_clean = self.reports.values().all(|report| report.is_clean);
         forecast.clients_wait =
@@ -333,6 +339,7 @@ impl Planner<'_> {
             configuration: addresses.map(|voters| advice(&voters.to_string()).advice().into()),
             availability: Some(draft.availability.clone()),
             is_unprivileged,
+            has_probable_starts: !draft.forecast.probable_starts.is_empty(),
         })
     }
 }

@@ -1,4 +1,4 @@
-//! Predicts the state of the restored cluster: end offsets and open transactions.
+//! Predicts the state of the restored cluster: start and end offsets, and open transactions.
 //!
 //! The prediction uses the same `reconcile_image` as the writer of the new metadata segment, so
 //! `finish.sh` and the restored log describe the same partitions.
@@ -15,11 +15,13 @@ use core::convert::Infallible;
 use krabka_format_formatter::ids::Uuid;
 use serde::Serialize;
 
+use super::deleted_records::ProbableStart;
 use super::members::Reports;
 use crate::cluster::forecast::{MetadataChange, reconcile_image};
 use crate::cluster::inputs::RestoreInputs;
-use crate::cluster::leaders::{Loss, latest_log_end};
+use crate::cluster::leaders::{Loss, NewLeadership, latest_log_end};
 use crate::cluster::losses::LossyPartition;
+use crate::cluster::survivors::SurvivingReplica;
 use crate::metadata_log::image::{ConfigResourceType, Metadata};
 use crate::node::partition_key;
 use crate::restore::new_log::segment::TopicSetting;
@@ -44,7 +46,8 @@ const RETENTION_KEYS: [[&str; 2]; 2] = [
 const MIN_COMPACTION_LAG: &str = "min.compaction.lag.ms";
 const MAX_COMPACTION_LAG: &str = "max.compaction.lag.ms";
 
-/// Never suspended: Kafka configures these topics, and their coordinators rely on cleanup.
+/// Kafka configures and cleans these topics itself. Their coordinators rely on cleanup, so it is
+/// never suspended, and `kafka-delete-records` is refused for them.
 const INTERNAL_TOPICS: [&str; 3] = [
     "__consumer_offsets",
     "__share_group_state",
@@ -57,6 +60,7 @@ pub(super) struct RestoredState {
     pub(super) end_offsets: BTreeMap<String, Vec<i64>>,
     pub(super) topic_ids: BTreeMap<String, Uuid>,
     pub(super) open_transactions: Vec<OpenTransaction>,
+    pub(super) probable_starts: Vec<ProbableStart>,
     /// The partitions that are led by a replica from before they were moved.
     pub(super) moved: BTreeMap<String, Vec<LossyPartition>>,
     /// True if the disks have topics or elections that the source lacks.
@@ -140,9 +144,26 @@ impl RestoredState {
                 .or_default()
                 .push(LossyPartition { index, loss });
         }
-        let details = reports
-            .get(&leader.node_id)
-            .and_then(|report| report.details.get(&partition_key(topic, index)));
+        let key = partition_key(topic, index);
+        let details_of =
+            |replica: &SurvivingReplica| reports.get(&replica.node_id)?.details.get(&key);
+        // A deletion applies to the whole partition, so the highest trace on any replica counts.
+        let trimmed_start = held
+            .iter()
+            .filter_map(|replica| details_of(replica)?.trimmed_start)
+            .max();
+        // Kafka refuses to delete beyond the end of the log.
+        if let Some(offset) = trimmed_start.min(Some(leader.end.offset))
+            && may_serve_below(offset, next, held)
+            && !INTERNAL_TOPICS.contains(&topic.as_str())
+        {
+            self.probable_starts.push(ProbableStart {
+                topic: topic.clone(),
+                partition: index,
+                offset,
+            });
+        }
+        let details = details_of(leader);
         for (&producer_id, &start_offset) in details
             .iter()
             .flat_map(|details| &details.open_transactions)
@@ -180,6 +201,13 @@ impl RestoredState {
         }
         settings
     }
+}
+
+/// Returns whether a replica that Kafka may elect starts below `offset`.
+fn may_serve_below(offset: i64, leadership: &NewLeadership, held: &[SurvivingReplica]) -> bool {
+    let is_candidate = |id| leadership.isr.contains(id) || leadership.eligible.contains(id);
+    held.iter()
+        .any(|replica| is_candidate(&replica.node_id) && replica.log_start < offset)
 }
 
 /// Returns the changes that suspend one topic. They must pass Kafka's `LogConfig.validate`, or

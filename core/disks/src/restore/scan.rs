@@ -19,7 +19,7 @@ use krabka_format_formatter::shown::Shown;
 use super::directories::LogDirectories;
 use super::error::KitError;
 use super::schema::{NodeReport, ReplicaDetails};
-use super::{damage, files};
+use super::{damage, deleted_records, files};
 use crate::cluster::recovery::PlanRefusal;
 use crate::cluster::restore_safety::UnsafeRestore;
 use crate::doctor::{self, Effect, Entry, Question, walk};
@@ -246,6 +246,8 @@ fn replica_details(
         open_until: open().map(|(id, offsets)| (*id, *offsets.end())).collect(),
         damage: damage
             .map_err(|reason| unfit(format!("is corrupt and was not read, since {reason}")))?,
+        trimmed_start: deleted_records::trimmed_start(search, partition, facts)
+            .map_err(|reason| unfit(format!("was not read, since {reason}")))?,
     })
 }
 

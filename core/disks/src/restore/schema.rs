@@ -70,6 +70,9 @@ pub(super) struct ReplicaDetails {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[serde(rename = "flaw")]
     pub(super) damage: Option<Damage>,
+    /// The offset of the first leader epoch, if the replica has records before that offset.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) trimmed_start: Option<i64>,
 }
 
 /// The damage of a replica. `Report::holdings` has the replica's end after the salvage.
@@ -130,6 +133,9 @@ pub(super) struct Plan {
     /// True if every survivor is known to run as another user than root.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub(super) is_unprivileged: bool,
+    /// True if the kit lists partitions that may serve deleted records again.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub(super) has_probable_starts: bool,
 }
 
 /// Partition numbers in ascending order, by topic name.

@@ -35,6 +35,7 @@ pub(super) const SEGMENT: &str = "segment";
 pub(super) const SCRIPT: &str = "finish.sh";
 pub(super) const JAR: &str = "finish.jar";
 pub(super) const FACTS: &str = "finish.facts";
+pub(super) const DELETE_RECORDS: &str = "delete-records.json";
 const PARTIAL: &str = "partial-";
 
 const MAX_JSON_BYTES: usize = 1 << 30;

@@ -16,7 +16,7 @@ use super::answer::{Answer, restore_command};
 use super::checksums::content_id;
 use super::error::KitError;
 use super::schema::Plan;
-use super::store::{FACTS, JAR, Kit, SCRIPT, verify_file};
+use super::store::{DELETE_RECORDS, FACTS, JAR, Kit, SCRIPT, verify_file};
 use super::{absent_nodes, format_nodes};
 use crate::remedy::command_with;
 use crate::repair::Machine;
@@ -56,7 +56,11 @@ pub(super) fn run(
         answer.unavailable_partitions = absent_nodes::unavailable_partitions(&plan, absent);
         describe_unavailable(answer);
     }
+    let has_probable_starts = plan.has_probable_starts;
     add_start_steps(path, plan, absent, answer);
+    if has_probable_starts {
+        add_deletion_step(path, answer);
+    }
     Ok(())
 }
 
@@ -159,6 +163,23 @@ fn add_start_steps(path: &str, plan: Plan, absent: &BTreeSet<i32>, answer: &mut 
         restore_command("apply", path),
     );
     answer.add_next_step("Once all nodes run, finish the restore:", finish(""));
+}
+
+/// This step follows `finish.sh`. Kafka deletes only below the high watermark, which may lag until
+/// the replicas are in sync.
+fn add_deletion_step(path: &str, answer: &mut Answer) {
+    let text = format!(
+        "Deleted records may be back in the partitions that {DELETE_RECORDS} lists. Keep a \
+         partition in that file only if you know that its records below the offset were deleted, \
+         because this step cannot be undone. Then delete the records again, before consumers \
+         start and before you remove the kit:"
+    );
+    let command = command_with(
+        "kafka-delete-records.sh --bootstrap-server HOST:PORT --offset-json-file",
+        &join(path, DELETE_RECORDS),
+        "",
+    );
+    answer.add_next_step(text, command);
 }
 
 fn absent_flag(nodes: &BTreeSet<i32>) -> String {

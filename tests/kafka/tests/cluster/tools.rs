@@ -20,13 +20,17 @@ exec '{repository}/tests/kafka/kafka-run-class.sh' "$@""#,
     install(home, "run-class", &script);
 }
 
-/// Installs the tools of Kafka 4.3 that `finish.sh` names, or calls in krabka-format 0.4.0.
+/// Installs the tools of Kafka 4.3 that a restore names, or that `finish.sh` of 0.4.0 calls.
 pub(crate) fn install_command_line_tools(home: &KafkaHome) {
     for (name, class) in [
         ("configs", "kafka.admin.ConfigCommand"),
         (
             "consumer-groups",
             "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand",
+        ),
+        (
+            "delete-records",
+            "org.apache.kafka.tools.DeleteRecordsCommand",
         ),
         (
             "metadata-quorum",

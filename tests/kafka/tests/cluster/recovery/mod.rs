@@ -9,6 +9,7 @@ mod accidents;
 mod audit;
 mod backups;
 mod decisions;
+mod deleted_records;
 mod edge_cases;
 mod new_addresses;
 mod out_of_sync;
