@@ -11,6 +11,7 @@ mod deleted_records;
 mod finish_script;
 mod forecast;
 mod legacy;
+mod namesakes;
 mod operator_mistakes;
 mod records;
 mod released;

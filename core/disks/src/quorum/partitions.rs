@@ -10,6 +10,7 @@ use krabka_format_formatter::diagnostics::{Depth, DirectoryFacts, Finding, NodeF
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::partition_name::PartitionState;
 
+use crate::cluster::leaders::latest_log_end;
 use crate::cluster::report::Partitions;
 use crate::doctor::walk;
 use crate::metadata_log::Output;
@@ -234,7 +235,13 @@ impl<'a> HoldingsBuilder<'a> {
                 .zip(topic.high_watermarks.drain(..));
             let mut rows: Vec<_> = rows.collect();
             rows.sort_unstable_by_key(|(replica, _)| (replica.partition, replica.directory));
-            (topic.replicas, topic.high_watermarks) = rows.into_iter().unzip();
+            // Of two copies on one broker, the latest counts, whichever directory has it.
+            let copies = rows.chunk_by(|(left, _), (right, _)| left.partition == right.partition);
+            let latest = copies.filter_map(|copies| {
+                let end = latest_log_end(copies.iter().map(|(replica, _)| replica.end()))?;
+                copies.iter().find(|(replica, _)| replica.end() == end)
+            });
+            (topic.replicas, topic.high_watermarks) = latest.copied().unzip();
         }
         self.holdings
     }

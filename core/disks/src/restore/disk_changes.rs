@@ -56,7 +56,8 @@ pub(super) fn for_node(
     builder.move_aside(METADATA_DISK, FILE_NAME)?;
     builder.move_aside(METADATA_DISK, METADATA_PARTITION)?;
     for (name, action) in &node_plan.replica_actions {
-        builder.add_replica_action(name, action)?;
+        let planned_disk = node_plan.replica_disks.get(name).copied();
+        builder.add_replica_action(name, planned_disk, action)?;
     }
     let mut ids = Vec::from([node_plan.directory_id]);
     for (disk, kept) in directories.ids().into_iter().enumerate().skip(1) {
@@ -132,9 +133,11 @@ impl<'a> WorkBuilder<'a> {
     fn add_replica_action(
         &mut self,
         partition: &str,
+        planned_disk: Option<usize>,
         action: &ReplicaAction,
     ) -> Result<(), KitError> {
-        for disk in 0..self.directories.all.len() {
+        let disks = 0..self.directories.all.len();
+        for disk in disks.filter(|disk| planned_disk.is_none_or(|planned| planned == *disk)) {
             let Some(directory) = self.directory_with(disk, partition)? else {
                 continue;
             };

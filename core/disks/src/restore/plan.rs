@@ -297,12 +297,15 @@ impl Planner<'_> {
         let is_unprivileged = self.reports.values().all(|report| report.is_unprivileged);
         let mut node_plans = BTreeMap::new();
         for (&node_id, &directory_id) in &self.members.directory_ids {
+            let report = self.reports.remove(&node_id);
+            let details = report.iter().flat_map(|report| &report.details);
+            let replica_disks = details
+                .filter_map(|(name, details)| details.disk.map(|disk| (name.clone(), disk)))
+                .collect();
             let node_plan = NodePlan {
                 directory_id,
-                fingerprint: self
-                    .reports
-                    .remove(&node_id)
-                    .map(|report| report.fingerprint),
+                fingerprint: report.map(|report| report.fingerprint),
+                replica_disks,
                 replica_actions: self
                     .selection
                     .actions_by_node

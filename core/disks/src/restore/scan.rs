@@ -12,6 +12,7 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::{Consequence, Depth, Finding, NodeFacts, Target};
 use krabka_format_formatter::filesystem::join;
 use krabka_format_formatter::format::Remark;
+use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::layout::{Layout, METADATA_PARTITION};
 use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
 use krabka_format_formatter::shown::Shown;
@@ -94,16 +95,25 @@ pub(super) fn scan_replicas(
         }
     };
     let reader = &mut SegmentReader::new(!report.is_quick, machine.output);
-    let on_partition = &mut |location: PartitionDirectory<'_>,
+    let on_partition = &mut |mut location: PartitionDirectory<'_>,
                              facts: &PartitionFacts,
                              mut replica: Option<LoadedReplica>| {
         if let Some(replica) = &mut replica
             && location.parsed.state == PartitionState::Live
         {
-            log_starts.extend(log_start(facts, replica).map(|start| (location.name.into(), start)));
-            match replica_details(&search, location, facts, replica) {
-                Ok(details) if details == ReplicaDetails::default() => {}
-                Ok(details) => drop(report.details.insert(location.name.into(), details)),
+            let name = location.name;
+            let disk = disk_if_ambiguous(start, directories, location);
+            match replica_details(&search, location, facts, replica, disk) {
+                // A report has one entry for a name, which must describe the log that Kafka serves.
+                Ok(_) if is_superseded(start, &search, location, facts) => {
+                    location.parsed.state = PartitionState::Stray;
+                }
+                Ok(details) => {
+                    log_starts.extend(log_start(facts, replica).map(|start| (name.into(), start)));
+                    if details != ReplicaDetails::default() {
+                        report.details.insert(name.into(), details);
+                    }
+                }
                 Err(error) => _ = read_error.get_or_insert(error),
             }
         }
@@ -143,6 +153,49 @@ fn is_clean(start: &Startup<'_>) -> bool {
     start
         .log_dirs()
         .all(|log_dir| log_dir.disk.was_shut_down_cleanly || !log_dir.disk.has_partitions())
+}
+
+/// Lists the entries with a partition's name in the node's other log directories.
+fn namesakes(start: &Startup<'_>, location: PartitionDirectory<'_>) -> Vec<Target> {
+    start
+        .log_dirs()
+        .filter(|other| other.number != location.log_dir.number)
+        .filter(|other| other.disk.listing.has(location.name))
+        .map(|other| Target::new(other.path, location.name))
+        .collect()
+}
+
+/// Returns the index of a partition's log directory, if another one has an entry of the same name.
+fn disk_if_ambiguous(
+    start: &Startup<'_>,
+    directories: &LogDirectories<'_>,
+    location: PartitionDirectory<'_>,
+) -> Option<usize> {
+    if namesakes(start, location).is_empty() {
+        return None;
+    }
+    let mut all = directories.all.iter();
+    all.position(|directory| directory.path == location.log_dir.path)
+}
+
+/// Returns whether the topic's current log is in another log directory, as after the topic was
+/// created again. Kafka then renames this directory to `-stray`.
+fn is_superseded(
+    start: &Startup<'_>,
+    search: &Search<'_>,
+    location: PartitionDirectory<'_>,
+    facts: &PartitionFacts,
+) -> bool {
+    let is_current = |id: Option<Uuid>| {
+        let topic = id.and_then(|id| start.image()?.metadata.topics.with_id(id));
+        topic.is_some_and(|topic| topic.name == location.parsed.topic)
+    };
+    let is_current_log = |other: &Target| {
+        let found = search.directory(other);
+        found.is_ok_and(|found| is_current(found.topic_id))
+    };
+    !is_current(facts.files.stored_topic_id())
+        && namesakes(start, location).iter().any(is_current_log)
 }
 
 /// Returns the first offset that Kafka serves, if it has deleted earlier ones. Kafka then also trims
@@ -223,6 +276,7 @@ fn replica_details(
     location: PartitionDirectory<'_>,
     facts: &PartitionFacts,
     replica: &mut LoadedReplica,
+    disk: Option<usize>,
 ) -> Result<ReplicaDetails, KitError> {
     let partition = &Target::new(location.log_dir.path, location.name);
     let unfit = |reason: String| KitError::Unfit(format!("{} {reason}", Shown(&partition.path())));
@@ -248,6 +302,7 @@ fn replica_details(
             .map_err(|reason| unfit(format!("is corrupt and was not read, since {reason}")))?,
         trimmed_start: deleted_records::trimmed_start(search, partition, facts)
             .map_err(|reason| unfit(format!("was not read, since {reason}")))?,
+        disk,
     })
 }
 

@@ -73,6 +73,9 @@ pub(super) struct ReplicaDetails {
     /// The offset of the first leader epoch, if the replica has records before that offset.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) trimmed_start: Option<i64>,
+    /// The index of the replica's log directory, if another one has an entry of the same name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) disk: Option<usize>,
 }
 
 /// The damage of a replica. `Report::holdings` has the replica's end after the salvage.
@@ -162,6 +165,9 @@ pub(super) struct NodePlan {
     /// Keyed by partition directory name.
     #[serde(rename = "mends")]
     pub(super) replica_actions: BTreeMap<String, ReplicaAction>,
+    /// The index of the log directory of each replica whose name is in several log directories.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) replica_disks: BTreeMap<String, usize>,
 }
 
 /// What happens to a replica.
