@@ -10,6 +10,7 @@ mod collection;
 pub(crate) mod compose;
 mod disjoint_sets;
 pub(crate) mod manifests;
+mod membership;
 mod properties;
 mod run;
 
