@@ -303,8 +303,8 @@ pub(super) const DOCTOR_FINDINGS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::SeedLost],
-            meaning: "Apache Kafka runs on a directory that was formatted for krabka. The \
-                      cluster [lacks the bootstrap \
+            meaning: "Apache Kafka runs on a directory that was formatted for krabka, or for a \
+                      later Kafka. The cluster [lacks the bootstrap \
                       records](files.md#running-kafka-on-the-krabka-layout), such as \
                       SCRAM users, ACLs and feature levels.",
             help: "Before the first start, format new directories with `--kafka-version`. After \

@@ -4,6 +4,7 @@
 use alloc::collections::BTreeMap;
 use alloc::string::String;
 
+use krabka_format_formatter::layout::ZERO_CHECKPOINT;
 use krabka_format_formatter::records::kafka::schema::{Frame, decode_metadata};
 
 use crate::metadata_log::image::key;
@@ -17,7 +18,8 @@ const MAX_LEVELS: usize = 1000;
 /// The feature levels and record versions seen so far, including those that later records override.
 #[derive(Debug)]
 pub(crate) struct RequiredVersions {
-    /// Each feature level, with the path of the first file that sets it.
+    /// Each feature level, with the path of the first file that sets it. That is the zero checkpoint
+    /// only if no other file does.
     pub(crate) levels: BTreeMap<RequiredLevel, String>,
     /// The highest version of each type of record, by `apiKey`.
     versions: [Option<i16>; MAX_RECORD_TYPES],
@@ -50,8 +52,17 @@ impl RequiredVersions {
             && self.levels.len() < MAX_LEVELS
             && let Some(level) = RequiredLevel::decode(value)
         {
-            self.levels.entry(level).or_insert_with(|| path.into());
+            let first = self.levels.entry(level).or_insert_with(|| path.into());
+            if first.ends_with(ZERO_CHECKPOINT) {
+                *first = path.into();
+            }
         }
+    }
+
+    /// Returns whether the zero checkpoint has a level that has never reached the log.
+    pub(crate) fn is_only_in_zero_checkpoint(&self, level: &RequiredLevel) -> bool {
+        let path = self.levels.get(level);
+        path.is_some_and(|path| path.ends_with(ZERO_CHECKPOINT))
     }
 
     /// Lists the highest version of each type of record.

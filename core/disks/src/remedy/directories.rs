@@ -148,7 +148,8 @@ pub(crate) enum VersionFlag {
 
 pub(crate) fn format_for_kafka(flag: VersionFlag) -> Remedy {
     Remedy::new(format!(
-        "Before the cluster's first start, format new directories on every node, and add {flag}."
+        "Before the cluster's first start, format new directories on every node, with krabka-format \
+         and {flag}."
     ))
 }
 
@@ -161,8 +162,9 @@ pub(crate) fn add_seed_by_hand() -> Remedy {
 
 pub(crate) fn keep_the_only_seed(flag: VersionFlag) -> Remedy {
     Remedy::new(format!(
-        "If the cluster has no data yet, format new directories, and add {flag}. Otherwise, keep the \
-         directories of the initial controllers: only their zero checkpoints have these records."
+        "If the cluster has no data yet, format new directories with krabka-format and {flag}. \
+         Otherwise, keep the directories of the initial controllers: only their zero checkpoints \
+         have these records."
     ))
 }
 

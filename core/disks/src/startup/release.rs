@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::diagnostics::Consequence::{self, Fails, Note, Unknown};
 use krabka_format_formatter::diagnostics::{Finding, Remedy, Target, problems};
 use krabka_format_formatter::features::{
-    Feature, KafkaRelease, KafkaVersion, MetadataVersion, Support,
+    Feature, KafkaRelease, KafkaVersion, MetadataVersion, Support, ZeroCheckpointRecords,
 };
 use krabka_format_formatter::layout::BOOTSTRAP_CHECKPOINT;
 use krabka_format_formatter::shown::Shown;
@@ -99,6 +99,18 @@ impl VersionChecker<'_> {
         self.kafka.support(&level.feature, level.level)
     }
 
+    /// Returns whether a level of the metadata log stops this version. Kafka 4.3 skips the levels of
+    /// the zero checkpoint, and the `seed` module reports their loss.
+    fn is_refused(&self, log: &LoadedLog, level: &RequiredLevel) -> bool {
+        let handling = self.kafka.release.node().zero_checkpoint_records;
+        // `oldest_reader` must not propose a version that would lose the levels of a new cluster.
+        let is_proposal = self.startup.kafka.is_none() && !log.has_had_metadata_records();
+        let is_skipped = handling == ZeroCheckpointRecords::Ignored
+            && !is_proposal
+            && (log.records.required_versions).is_only_in_zero_checkpoint(level);
+        !is_skipped && self.support(level) != Support::Supported
+    }
+
     /// Returns the consequence of an unsupported level. An unstable level depends on a setting that
     /// may be unknown.
     fn consequence(&self, level: &RequiredLevel) -> Consequence {
@@ -123,7 +135,7 @@ impl VersionChecker<'_> {
                 feature: feature.into(),
                 level,
             })
-            .filter(|level| self.support(level) != Support::Supported)
+            .filter(|level| self.is_refused(log, level))
             .collect();
         let finding = |level: &RequiredLevel| {
             let text = &describe_level(level);
@@ -185,8 +197,7 @@ impl VersionChecker<'_> {
         });
         unreadable_record.or_else(|| {
             let mut levels = demands.levels.iter();
-            let (level, path) =
-                levels.find(|(level, _)| self.support(level) != Support::Supported)?;
+            let (level, path) = levels.find(|(level, _)| self.is_refused(log, level))?;
             let consequence = match self.startup.is_controller {
                 Some(true) => self.consequence(level),
                 // A broker validates each `metadata.version`, but no other feature level.
