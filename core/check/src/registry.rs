@@ -126,6 +126,7 @@ register! {
     crate::properties::listeners,
     crate::properties::listeners::parse,
     crate::properties::listeners::releases,
+    crate::properties::migration,
     crate::properties::node,
     crate::properties::own_addresses,
     crate::properties::persistence,

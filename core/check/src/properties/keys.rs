@@ -4,6 +4,7 @@ pub(crate) const ROLES: &str = "process.roles";
 pub(crate) const NODE_ID: &str = "node.id";
 pub(crate) const BROKER_ID: &str = "broker.id";
 pub(crate) const ZOOKEEPER: &str = "zookeeper.connect";
+pub(crate) const MIGRATION: &str = "zookeeper.metadata.migration.enable";
 
 pub(crate) const UNSTABLE_VERSIONS: &str = "unstable.feature.versions.enable";
 pub(crate) const PROTOCOL_VERSION: &str = "inter.broker.protocol.version";

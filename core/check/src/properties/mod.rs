@@ -24,6 +24,7 @@ pub(crate) mod internal_topics;
 pub(crate) mod keys;
 pub(crate) mod line_findings;
 pub(crate) mod listeners;
+pub(crate) mod migration;
 pub(crate) mod node;
 pub(crate) mod own_addresses;
 pub(crate) mod parsed;

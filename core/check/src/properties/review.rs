@@ -18,7 +18,7 @@ use super::partial::{ComparableConfig, NodeView, PartialConfig};
 use super::server_properties::ServerProperties;
 use super::storage::Storage;
 use super::surroundings::Surroundings;
-use super::{own_addresses, persistence, security, values};
+use super::{migration, own_addresses, persistence, security, values};
 use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
@@ -196,6 +196,7 @@ fn check_runtime_requirements(
     if let Some(storage) = node.storage {
         persistence::review(file, storage, surroundings, findings);
     }
+    findings.suspicions.extend(migration::check(file, node));
     let is_dynamic = node.quorum.is_some_and(|quorum| !quorum.is_static());
     if node.roles.is_controller && is_dynamic && !surroundings.reads_files {
         findings.mark_unchecked(UNCHECKED_INITIAL_CONTROLLERS);

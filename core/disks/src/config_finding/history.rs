@@ -8,9 +8,9 @@ use krabka_format_formatter::format::{Quorum, Request};
 use krabka_format_formatter::records::{MetadataRecord, ScramCredential, ScramMechanism};
 use krabka_format_formatter::seed::ScramSpecification;
 
-use crate::metadata_log::image::Metadata;
+use crate::metadata_log::image::{Metadata, MigrationState};
 use crate::node::LoadedLog;
-use crate::startup::Startup;
+use crate::startup::{Startup, migration};
 
 /// The bootstrap values of a format command that has not run.
 #[derive(Debug, Clone, Default)]
@@ -47,6 +47,11 @@ impl PlannedBootstrap {
 pub struct ClusterFacts<'a> {
     /// True if the metadata log has ever had a record.
     pub(super) has_run: bool,
+    /// The state of the migration from `ZooKeeper`. `None` until the cluster is bootstrapped, and if
+    /// the log does not show the state.
+    pub(super) migration: Option<MigrationState>,
+    /// True if the metadata log has ever had a metadata record. An election alone writes none.
+    pub(super) is_bootstrapped: bool,
     pub(super) has_other_voters: bool,
     pub(super) has_other_brokers: bool,
     pub(super) has_access_control_entries: bool,
@@ -60,6 +65,7 @@ pub struct ClusterFacts<'a> {
 impl<'a> ClusterFacts<'a> {
     pub(crate) fn from_disks(start: &Startup<'a>) -> Self {
         let has_run = start.log.is_some_and(LoadedLog::has_had_records);
+        let is_bootstrapped = start.log.is_some_and(LoadedLog::has_had_metadata_records);
         let metadata = start.image().map(|image| &image.metadata);
         let bootstrap = start
             .node
@@ -70,6 +76,8 @@ impl<'a> ClusterFacts<'a> {
         let initial_voters = bootstrap.and_then(|files| files.voters_before_first_record());
         Self {
             has_run,
+            migration: migration::state(start),
+            is_bootstrapped,
             has_other_voters: start.voters.len() > 1,
             has_other_brokers: metadata.is_some_and(|metadata| metadata.brokers.len() > 1),
             has_access_control_entries: if has_run {
@@ -85,7 +93,7 @@ impl<'a> ClusterFacts<'a> {
                 .flatten()
                 .map(|voter| (voter.node_id, voter.endpoint.port))
                 .collect(),
-            users: if start.log.is_some_and(LoadedLog::has_had_metadata_records) {
+            users: if is_bootstrapped {
                 metadata.map(ScramUsers::InLog)
             } else {
                 bootstrap_records.map(ScramUsers::InBootstrapFiles)
@@ -109,6 +117,8 @@ impl<'a> ClusterFacts<'a> {
         let is_voter = voters.contains(&node_id);
         Self {
             has_run: false,
+            migration: None,
+            is_bootstrapped: false,
             has_other_voters: voters.len() > 1,
             has_other_brokers: false,
             has_access_control_entries: bootstrap.has_access_control_entries,

@@ -15,4 +15,4 @@ pub use history::{ClusterFacts, PlannedBootstrap};
 pub use place::{FileLine, Place};
 pub use problem::ConfigProblem;
 pub use rule::{Rule, Severity};
-pub use suspicion::{ScramLogin, Suspicion};
+pub use suspicion::{EnabledMigration, ScramLogin, Suspicion};

@@ -15,6 +15,7 @@ use super::finding::ConfigFinding;
 use super::history::ClusterFacts;
 use super::place::Place;
 use super::problem::ConfigProblem;
+use crate::metadata_log::image::MigrationState;
 
 /// A possible finding, which facts about the cluster must confirm or rule out.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -41,6 +42,45 @@ pub enum Suspicion {
     Scram(Box<ScramLogin>),
     /// The configuration works only with certain voters or users from the format.
     Format(Box<Expectation>),
+    /// A controller has the migration from `ZooKeeper` enabled.
+    Migration(Box<EnabledMigration>),
+}
+
+/// The setting that enables the migration from `ZooKeeper` on a controller.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct EnabledMigration {
+    pub place: Place,
+    /// The problem if the cluster is new. `None` for a dedicated controller, whose first start is
+    /// the regular beginning of a migration.
+    pub in_new_cluster: Option<ConfigProblem>,
+    /// The problem if the cluster was created without a migration.
+    pub in_kraft_cluster: ConfigProblem,
+}
+
+impl EnabledMigration {
+    fn check(self, history: &ClusterFacts<'_>) -> Option<ConfigFinding> {
+        let problem = match history.migration {
+            None if !history.is_bootstrapped => self.in_new_cluster?,
+            Some(MigrationState::None) => self.in_kraft_cluster,
+            // The disk rules report a waiting cluster, because the setting makes no difference to
+            // it. Once the metadata is copied, the setting stops no node.
+            None | Some(MigrationState::Waiting | MigrationState::Copied) => return None,
+        };
+        let consequence = if problem.severity().is_note() {
+            // The Kafka version is unknown, and Kafka 4 ignores the setting.
+            Consequence::Unknown
+        } else if history.has_other_voters {
+            // Only the setting of the leader counts.
+            Consequence::MayNotStart
+        } else {
+            Consequence::Fails
+        };
+        Some(ConfigFinding::with_consequence(
+            &self.place,
+            problem,
+            consequence,
+        ))
+    }
 }
 
 /// The SCRAM settings with which a controller authenticates to the voters.
@@ -113,6 +153,7 @@ impl Suspicion {
             Self::TooFewBrokers { place, problem } => Some(ConfigFinding::new(&place, problem)),
             Self::Scram(login) => login.check(history),
             Self::Format(expectation) => expectation.check(history),
+            Self::Migration(migration) => migration.check(history),
         }
     }
 }

@@ -36,9 +36,11 @@ pub(super) const NOTES: Section = Section {
         ExplainedCodes {
             codes: &[Code::NotMigrated],
             meaning: "A ZooKeeper broker's directory has partitions, and there is no metadata \
-                      log. A KRaft node renames them to `-stray`.",
+                      log. A KRaft node renames them to `-stray`. Or the controllers wait for a \
+                      migration from ZooKeeper, and refuse every KRaft broker.",
             help: "Migrate the cluster with Kafka 3.9. Ignore the note if the controllers have \
-                   the migrated metadata.",
+                   the migrated metadata. If there is nothing to migrate, remove \
+                   `zookeeper.metadata.migration.enable`, and format new directories.",
         },
         ExplainedCodes {
             codes: &[Code::MetadataLogMissing],

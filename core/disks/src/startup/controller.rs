@@ -15,7 +15,7 @@ use krabka_format_formatter::diagnostics::{
 use krabka_format_formatter::filesystem::{ErrorKind, join};
 use krabka_format_formatter::layout::{BOOTSTRAP_CHECKPOINT, METADATA_PARTITION, ZERO_CHECKPOINT};
 
-use super::{LogDir, Startup, newer_format, raft, seed};
+use super::{LogDir, Startup, migration, newer_format, raft, seed};
 use crate::diagnostics::Effects as _;
 use crate::metadata_log::verdict::State;
 use crate::node::{LoadedLog, ReplayedFile};
@@ -50,6 +50,7 @@ pub(super) fn check(startup: &Startup<'_>) -> Vec<Finding> {
     }
     findings.extend(check_orphans(startup, facts));
     findings.extend(seed::check(startup, facts));
+    findings.extend(migration::check(startup));
     findings
 }
 

@@ -21,6 +21,7 @@ pub(crate) mod kafka;
 pub(crate) mod krabka;
 mod leader_epochs;
 mod loaded_replica;
+pub(crate) mod migration;
 pub(crate) mod misplaced_records;
 pub(crate) mod newer_format;
 pub(crate) mod raft;

@@ -9,7 +9,7 @@ use krabka_format_formatter::java::number::parse_i32;
 use krabka_format_formatter::java::text::trim;
 
 use super::validator::{Number, Validator};
-use crate::properties::keys::{PROTOCOL_VERSION, ROLES, ZOOKEEPER};
+use crate::properties::keys::{MIGRATION, PROTOCOL_VERSION, ROLES, ZOOKEEPER};
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -260,9 +260,8 @@ fn check_overrides(mut entries: Vec<&str>) -> Result<(), ConfigProblem> {
 }
 
 fn check_keys_of_zookeeper_mode(validator: &mut Validator<'_>) {
-    let key = "zookeeper.metadata.migration.enable";
-    if validator.is_enabled(key) && validator.lacks(ZOOKEEPER) {
-        validator.refuse(key, migration_without_zookeeper());
+    if validator.is_enabled(MIGRATION) && validator.lacks(ZOOKEEPER) {
+        validator.refuse(MIGRATION, migration_without_zookeeper());
     }
     let key = "control.plane.listener.name";
     if validator.explicit(key).is_some() {

@@ -34,6 +34,11 @@ causes! {
          named for a different image.",
         "For a new cluster, set the KRaft keys. A cluster that has run with ZooKeeper needs a \
          migration before Kafka 4.", RUN_CHECK;
+    Fatal ServerProperties, "Should not have ZK migrations enabled" | "does not support ZK migrations",
+        "The controller has zookeeper.metadata.migration.enable, but its cluster was created without a \
+         migration, or has a metadata.version that is too old for one.",
+        "Remove the setting from the controllers. A migration needs new controllers with a current \
+         metadata.version.", KEEP_FILES;
     Fatal ServerProperties,
         "must be included in the set of voters" | "must not be included in the set of voters",
         "node.id and process.roles do not match controller.quorum.voters, which must list all \

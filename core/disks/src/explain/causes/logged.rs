@@ -27,6 +27,7 @@ const TABLES: &[&[Logged]] = &[
     crate::startup::gaps::LOGGED,
     crate::startup::krabka::LOGGED,
     crate::startup::directory_identity::LOGGED,
+    crate::startup::migration::LOGGED,
     crate::startup::newer_format::LOGGED,
     crate::startup::raft::LOGGED,
     crate::startup::files::LOGGED,

@@ -2,7 +2,13 @@
 //!
 //! Each row is `Kind Codes, patterns, meaning, advice;`. The parent module defines the syntax.
 
-use super::{KEEP_FILES, KEEP_IDENTITY, RUN_CHECK, RUN_DOCTOR, RUN_QUORUM};
+use super::{Advice, KEEP_FILES, KEEP_IDENTITY, RUN_CHECK, RUN_DOCTOR, RUN_QUORUM};
+
+const END_THE_WAIT: Advice = Advice::Text(
+    "During a migration, start KRaft brokers only after the controllers have copied the metadata. \
+     If there is nothing to migrate, removing the setting is not enough, because the metadata log \
+     records the wait.",
+);
 
 causes! {
     // Permanent rejections by another node
@@ -29,6 +35,14 @@ causes! {
         RUN_DOCTOR, KEEP_IDENTITY;
 
     // Messages that a healthy start also logs for a while
+    Waiting NotMigrated, "pre-migration mode and cannot register",
+        "The cluster waits for a migration from ZooKeeper, and refuses every KRaft broker until then. \
+         Its first leader had zookeeper.metadata.migration.enable.",
+        END_THE_WAIT, RUN_DOCTOR;
+    Waiting NotMigrated, "controller returned error BROKER_ID_NOT_REGISTERED",
+        "The controller refuses this broker. A cluster that waits for a migration from ZooKeeper \
+         refuses every KRaft broker, and any other cluster refuses a broker in ZooKeeper mode.",
+        "Look for zookeeper.metadata.migration.enable on the controllers.", END_THE_WAIT, RUN_DOCTOR;
     Waiting NodeIdRepeated, "DUPLICATE_BROKER_REGISTRATION",
         "Another broker is registered with this node id. A killed broker stays registered until \
          broker.session.timeout.ms has passed.",

@@ -15,7 +15,9 @@ use krabka_format_formatter::records::kafka::schema::{Frame, Struct, Value, deco
 
 use super::error::Conflict;
 use super::partition::PartitionUpdate;
-use super::{AccessControl, ConfigResourceType, Grouped, Metadata, Registration, Token, key};
+use super::{
+    AccessControl, ConfigResourceType, Grouped, Metadata, MigrationState, Registration, Token, key,
+};
 
 /// The context that affects how a record is applied.
 #[derive(Debug, Default)]
@@ -135,6 +137,13 @@ impl Metadata {
                     (name, 0) => _ = self.features.remove(&name),
                     (name, level) => _ = self.features.insert(name, level),
                 }
+            }
+            key::ZK_MIGRATION_STATE => {
+                self.migration = match fields.int("zkMigrationState")? {
+                    0_i8 => MigrationState::None,
+                    2 => MigrationState::Waiting,
+                    _ => MigrationState::Copied,
+                };
             }
             key::REGISTER_BROKER => {
                 context.detect_krabka(fields)?;

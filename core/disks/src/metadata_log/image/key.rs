@@ -18,6 +18,7 @@ pub(crate) const BROKER_REGISTRATION_CHANGE: i16 = 17;
 pub(crate) const ACCESS_CONTROL_ENTRY: i16 = 18;
 pub(crate) const REMOVE_ACCESS_CONTROL_ENTRY: i16 = 19;
 pub(crate) const NO_OP: i16 = 20;
+pub(crate) const ZK_MIGRATION_STATE: i16 = 21;
 pub(crate) const REMOVE_USER_SCRAM_CREDENTIAL: i16 = 22;
 pub(crate) const BEGIN_TRANSACTION: i16 = 23;
 pub(crate) const END_TRANSACTION: i16 = 24;

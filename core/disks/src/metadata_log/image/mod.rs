@@ -47,6 +47,7 @@ pub(crate) struct Metadata {
     pub(crate) configurations: Grouped<(ConfigResourceType, String), String>,
     pub(crate) controllers: BTreeMap<i32, Vec<VoterEndpoint>>,
     pub(crate) features: BTreeMap<String, i16>,
+    pub(crate) migration: MigrationState,
     /// The first producer id that no broker has been given.
     pub(crate) next_producer_id: i64,
     /// The quotas of each entity, such as `user=alice,client-id=x`.
@@ -55,6 +56,18 @@ pub(crate) struct Metadata {
     pub(crate) topics: Topics,
     /// The SCRAM iteration count of each user, by mechanism.
     pub(crate) users: Grouped<String, i32>,
+}
+
+/// The progress of a migration from `ZooKeeper` (`ZkMigrationState`).
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum MigrationState {
+    /// The cluster was created without a migration.
+    #[default]
+    None,
+    /// The controllers wait for the metadata of `ZooKeeper`.
+    Waiting,
+    /// The controllers have copied that metadata.
+    Copied,
 }
 
 /// A registered broker.

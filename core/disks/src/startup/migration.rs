@@ -1,0 +1,51 @@
+//! Reports a cluster that waits for a migration from `ZooKeeper`, and therefore refuses every KRaft
+//! broker (`ClusterControlManager.registerBroker`).
+//!
+//! The first leader records that state if it has `zookeeper.metadata.migration.enable`. Only a
+//! migration ends the state, so removing the setting does not help. Kafka 4 ignores the record.
+
+use krabka_format_formatter::diagnostics::Consequence::{Fails, Unknown};
+use krabka_format_formatter::diagnostics::{Finding, Remedy, problems};
+
+use super::Startup;
+use crate::metadata_log::image::MigrationState;
+
+problems! {
+    waits_for_migration() => NotMigrated,
+        "shows that the cluster waits for a migration from ZooKeeper, because its first leader had \
+         zookeeper.metadata.migration.enable. Until the migration has run, Kafka 3.x refuses this \
+         node's broker, and the node stops";
+}
+
+/// Returns the state that the metadata log records, or `None` if the log may lack that record.
+pub(crate) fn state(startup: &Startup<'_>) -> Option<MigrationState> {
+    let log = startup.log?;
+    let is_complete = log.has_had_metadata_records()
+        && log.records.has_metadata_version()
+        && !log.lacks_beginning()
+        && !log.access_problems.has_unread_files();
+    let image = log.image().filter(|_| is_complete)?;
+    Some(image.metadata.migration)
+}
+
+pub(super) fn check(startup: &Startup<'_>) -> Option<Finding> {
+    // A broker in ZooKeeper mode also copies the metadata log, and is the broker that is awaited.
+    let mut markers = startup.node.formatted();
+    let is_kraft_broker = startup.is_broker && markers.all(|(_, marker)| marker.version() != 0);
+    if !is_kraft_broker || state(startup)? != MigrationState::Waiting {
+        return None;
+    }
+    let consequence = match startup.kafka {
+        Some(kafka) if !kafka.release.config().has_zookeeper_mode => return None,
+        Some(_) if startup.is_only_voter() => Fails,
+        // The version may be 4.x, or the other voters may have run the migration since.
+        Some(_) | None => Unknown,
+    };
+    let finding = consequence.at(&startup.log?.path, waits_for_migration());
+    Some(finding.with(Remedy::new(
+        "Removing the setting is not enough. If there is no ZooKeeper cluster to migrate, remove \
+         the setting, move the directories of all nodes aside, and format new ones: the cluster has \
+         accepted no topic. Otherwise, start KRaft brokers only after the controllers have copied \
+         the metadata.",
+    )))
+}
