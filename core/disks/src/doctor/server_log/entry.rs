@@ -206,8 +206,9 @@ impl LogEntry {
     }
 
     /// Ends the entry, and returns the first cause in the table that it matches. If only a stack
-    /// frame shows that cause, the first cause that the message shows takes its place.
-    pub(super) fn close(&mut self, matcher: &Matcher) -> Option<CauseMatch> {
+    /// frame shows that cause, the first cause that the message shows takes its place. The causes of
+    /// clients count only if `is_client` is true.
+    pub(super) fn close(&mut self, matcher: &Matcher, is_client: bool) -> Option<CauseMatch> {
         if self.seen.is_empty() {
             return None;
         }
@@ -217,7 +218,8 @@ impl LogEntry {
             let patterns = matcher
                 .fragment(seen.id)
                 .into_iter()
-                .flat_map(|fragment| &fragment.patterns);
+                .flat_map(|fragment| &fragment.patterns)
+                .filter(|pattern| is_client || !matcher.is_for_client(pattern));
             for candidate in
                 patterns.filter_map(|pattern| self.candidate(pattern, position, matcher))
             {

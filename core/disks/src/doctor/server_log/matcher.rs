@@ -13,16 +13,34 @@ use aho_corasick::nfa::contiguous::NFA;
 use super::sampled_search::{MIN_TEXT_BYTES, SampledSearch};
 use crate::explain::causes::{self, Cause, MARKS, Mark, VERSION_PREFIXES};
 
-/// Strings that only a Kafka node or its formatter prints. They identify its service in a shared
-/// log.
-const KAFKA_IDENTIFIERS: [&str; 7] = [
-    "kafka.Kafka",
-    "at kafka.server.",
-    "kafka.tools.StorageTool",
-    "KafkaDockerWrapper",
-    "RaftManager",
-    "Bitnami kafka container",
-    "kafka.Log4jController",
+/// The program that a string in a log points to, from the weakest evidence to the strongest.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Author {
+    /// A node, or one of the scripts and tools that come with it.
+    Distribution,
+    /// A Java client. A plugin of a node may have one too.
+    Client,
+    Node,
+}
+
+/// The strings that identify a program. They tell a node's service from the others in a shared log,
+/// and the log of a node from that of a client.
+const IDENTIFIERS: [(&str, Author); 15] = [
+    ("kafka.Kafka", Author::Distribution),
+    ("kafka.tools.StorageTool", Author::Distribution),
+    ("KafkaDockerWrapper", Author::Distribution),
+    ("Bitnami kafka container", Author::Distribution),
+    ("kafka.Log4jController", Author::Distribution),
+    ("[Producer clientId=", Author::Client),
+    ("[Consumer clientId=", Author::Client),
+    ("[Consumer instanceId=", Author::Client),
+    ("[ShareConsumer clientId=", Author::Client),
+    ("[AdminClient clientId=", Author::Client),
+    ("[Worker clientId=", Author::Client),
+    ("Failed to construct kafka ", Author::Client),
+    ("Failed to create new KafkaAdminClient", Author::Client),
+    ("at kafka.server.", Author::Node),
+    ("RaftManager", Author::Node),
 ];
 
 /// The automaton's states up to this depth get a full transition table. Most bytes of a line match
@@ -34,7 +52,7 @@ const DENSE_DEPTH: usize = 4;
 pub(super) struct Fragment {
     pub(super) text: &'static str,
     pub(super) mark: Option<Mark>,
-    pub(super) identifies_kafka: bool,
+    pub(super) author: Option<Author>,
     pub(super) precedes_version: bool,
     /// The patterns whose last fragment this is.
     pub(super) patterns: Vec<Pattern>,
@@ -85,9 +103,9 @@ impl Matcher {
                 fragment.is_for_any_level = is_for_any_level;
             });
         }
-        for text in KAFKA_IDENTIFIERS {
+        for (text, author) in IDENTIFIERS {
             add(text, &mut |fragment| {
-                fragment.identifies_kafka = true;
+                fragment.author = Some(author);
                 fragment.is_for_any_level = true;
             });
         }
@@ -135,6 +153,11 @@ impl Matcher {
         self.fragments.get(id)
     }
 
+    pub(super) fn is_for_client(&self, pattern: &Pattern) -> bool {
+        let cause = self.causes.get(pattern.cause_index);
+        cause.is_some_and(|cause| cause.is_for_client)
+    }
+
     /// Calls `visit` with the id and the start position of each fragment in `line`.
     pub(super) fn search(&self, line: &[u8], is_error: bool, visit: &mut dyn FnMut(usize, usize)) {
         if is_error {
@@ -158,7 +181,8 @@ impl Matcher {
         let mut patterns = seen
             .iter()
             .filter_map(|fragment| self.fragment(*fragment))
-            .flat_map(|fragment| &fragment.patterns);
+            .flat_map(|fragment| &fragment.patterns)
+            .filter(|pattern| !self.is_for_client(pattern));
         patterns.any(|pattern| {
             pattern
                 .fragments

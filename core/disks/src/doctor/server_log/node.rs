@@ -10,7 +10,7 @@ use smallvec::SmallVec;
 
 use super::entry::{CauseMatch, LogEntry, Quote, is_in_stack_frame};
 use super::line::{Level, Line, Origin};
-use super::matcher::Matcher;
+use super::matcher::{Author, Matcher};
 use super::start::{Outcome, StartAttempt};
 use crate::explain::causes::{FormatScript, Mark, STRIMZI_BANNER};
 
@@ -23,6 +23,8 @@ pub(super) struct Node {
     /// The Kubernetes operator that generates the node's configuration.
     pub(super) operator: Option<&'static str>,
     has_kafka_output: bool,
+    /// The strongest evidence so far of the program that has written the lines.
+    author: Option<Author>,
     /// True if any line has a known layout, or a known startup message.
     pub(super) is_understood: bool,
     /// The format that the previous line has announced.
@@ -43,10 +45,13 @@ pub(super) struct AnnouncedFormat {
 }
 
 /// The result of reading one node's log.
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub(super) struct NodeSummary {
     pub(super) last: Outcome,
     pub(super) note: Option<CauseMatch>,
     pub(super) is_understood: bool,
+    /// True if the log has the output of a client, and none of a node.
+    pub(super) is_client: bool,
     /// True if the log includes the beginning of the last start.
     pub(super) has_beginning: bool,
     /// True if the last start has formatted a directory.
@@ -65,6 +70,7 @@ impl Node {
             name: name.into(),
             operator: None,
             has_kafka_output: false,
+            author: None,
             is_understood: false,
             format: None,
             entry: LogEntry::default(),
@@ -82,6 +88,11 @@ impl Node {
             || NODE_NAMES
                 .iter()
                 .any(|name| last.ends_with(name.as_bytes()))
+    }
+
+    /// Returns whether the lines so far are those of a client, and not of a node with a client.
+    fn is_client(&self) -> bool {
+        self.author == Some(Author::Client) && !self.start.has_run_node()
     }
 
     pub(super) fn add(&mut self, line_number: u64, line: &Line<'_>, matcher: &Matcher) {
@@ -135,7 +146,9 @@ impl Node {
             if fragment.text == STRIMZI_BANNER {
                 self.operator = Some("Strimzi");
             }
-            self.has_kafka_output |= fragment.identifies_kafka;
+            self.has_kafka_output |=
+                matches!(fragment.author, Some(Author::Distribution | Author::Node));
+            self.author = self.author.max(fragment.author);
             if fragment.precedes_version && self.start.version.is_none() {
                 self.start.version =
                     version_at(line.message, at.saturating_add(fragment.text.len()));
@@ -212,7 +225,7 @@ impl Node {
         if let Some(error) = self.entry.error.take() {
             self.start.add_error(error);
         }
-        if let Some(hit) = self.entry.close(matcher) {
+        if let Some(hit) = self.entry.close(matcher, self.is_client()) {
             self.start.add(hit);
         }
     }
@@ -228,6 +241,7 @@ impl Node {
     pub(super) fn finish(mut self, matcher: &Matcher) -> NodeSummary {
         self.close_entry(matcher);
         NodeSummary {
+            is_client: self.is_client(),
             note: self.start.note.take(),
             is_understood: self.is_understood,
             has_beginning: self.start.has_beginning(),

@@ -43,6 +43,9 @@ const SHOW_BITNAMI_ERROR: &str = "Set BITNAMI_DEBUG=true to see the error, or ru
 const READ_MASKED_LINE: &str = "The masked text may be a secret: read it in the log itself.";
 const ONLY_FORMAT: &str = "The log shows a format without an error, and no start of the node.";
 const START_THE_NODE: &str = "Start the node. If that fails, pass its log.";
+const ONLY_CLIENT: &str = "The log has the output of a client, and none of a node. No known cause \
+    matches.";
+const PASS_NODE_LOG: &str = "Pass the log of the broker, from the beginning of its startup.";
 const NOT_UNDERSTOOD: &str = "No line was understood: the input is empty, or is not a Kafka log in a \
     known format.";
 const USE_KNOWN_FORMAT: &str = "Pass the node's output as text, as JSON lines or as a Loki JSON \
@@ -175,6 +178,9 @@ impl<'a> ReportBuilder<'a> {
     }
 
     fn node_findings(&self, summary: NodeSummary) -> Vec<RankedEntry> {
+        if let Some(finding) = self.client_finding(&summary) {
+            return Vec::from([finding]);
+        }
         let finding = match (summary.last, summary.previous) {
             (
                 Outcome::Degraded {
@@ -243,6 +249,23 @@ impl<'a> ReportBuilder<'a> {
             }
         };
         Vec::from([finding])
+    }
+
+    /// Describes the log of a client that has no fatal error. A client has no startup whose
+    /// beginning or end could be missing.
+    fn client_finding(&self, summary: &NodeSummary) -> Option<RankedEntry> {
+        match &summary.last {
+            _ if !summary.is_client => None,
+            Outcome::Failed { .. } | Outcome::Degraded { .. } => None,
+            Outcome::Waiting(hit) | Outcome::BeginningMissing(hit) => {
+                Some(self.match_finding(hit, Effect::Unknown, ""))
+            }
+            Outcome::NoKnownCause { error, .. } => Some(unknown_finding(
+                ONLY_CLIENT,
+                Some(Advice::Text(PASS_NODE_LOG)),
+                error.as_ref(),
+            )),
+        }
     }
 
     /// A healthy node logs the same while a peer is down, so the line is only a hint, not a cause.

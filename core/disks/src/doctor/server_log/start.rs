@@ -127,6 +127,11 @@ impl StartAttempt {
         self.stage.is_some() || self.has_initialized
     }
 
+    /// Returns whether a mark shows that a node has run. Clients have scripts and JVMs too.
+    pub(super) const fn has_run_node(&self) -> bool {
+        self.has_initialized || self.has_leader.is_some() || self.started.is_some()
+    }
+
     /// Advances to the next entry. `time` is its second of the day, which wraps at midnight.
     pub(super) fn next_entry(&mut self, time: Option<u32>) {
         self.now.entries = self.now.entries.saturating_add(1);

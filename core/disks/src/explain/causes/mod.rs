@@ -32,6 +32,7 @@ macro_rules! causes {
 }
 
 mod advice;
+mod clients;
 mod configuration;
 mod degraded;
 mod disks;
@@ -104,6 +105,8 @@ struct CauseRow {
 #[derive(Debug)]
 pub(crate) struct Cause {
     pub(crate) kind: CauseKind,
+    /// True if the cause applies only to the log of a client.
+    pub(crate) is_for_client: bool,
     /// The possible codes, the likeliest first. The log does not distinguish them.
     pub(crate) codes: Vec<Code>,
     pub(crate) patterns: Vec<&'static str>,
@@ -111,8 +114,8 @@ pub(crate) struct Cause {
     pub(crate) advice: &'static [Advice],
 }
 
-/// Returns all causes in order of precedence: the specific tables, then the log lines that disk
-/// checks predict, then the fallbacks.
+/// Returns all causes in order of precedence: those of clients, the specific tables, then the log
+/// lines that disk checks predict, then the fallbacks.
 pub(crate) fn all() -> Vec<Cause> {
     let specific = [
         launchers::ROWS,
@@ -127,12 +130,18 @@ pub(crate) fn all() -> Vec<Cause> {
     ];
     let from_row = |row: &CauseRow| Cause {
         kind: row.kind,
+        is_for_client: false,
         codes: row.codes.into(),
         patterns: row.patterns.into(),
         meaning: row.meaning,
         advice: row.advice,
     };
-    let mut causes: Vec<Cause> = specific.into_iter().flatten().map(from_row).collect();
+    let for_client = |row: &CauseRow| Cause {
+        is_for_client: true,
+        ..from_row(row)
+    };
+    let mut causes: Vec<Cause> = clients::ROWS.iter().map(for_client).collect();
+    causes.extend(specific.into_iter().flatten().map(from_row));
     let mut predicted = BTreeMap::<&str, Vec<Code>>::new();
     for row in logged().filter(|row| !AMBIGUOUS_LINES.contains(&row.line)) {
         let codes = predicted.entry(row.line).or_default();
@@ -141,10 +150,12 @@ pub(crate) fn all() -> Vec<Cause> {
         }
     }
     for (line, codes) in predicted {
-        if !causes.iter().any(|cause| cause.patterns.contains(&line)) {
+        let has_line = |cause: &Cause| !cause.is_for_client && cause.patterns.contains(&line);
+        if !causes.iter().any(has_line) {
             let explained = codes.first().and_then(|code| explanation(*code));
             causes.push(Cause {
                 kind: CauseKind::Fatal,
+                is_for_client: false,
                 codes,
                 patterns: [line].into(),
                 meaning: explained.map_or("", |text| text.meaning),
