@@ -134,6 +134,7 @@ register! {
     crate::properties::quorum,
     crate::properties::release,
     crate::properties::review,
+    crate::properties::script_edits,
     crate::properties::security::allow_lists,
     crate::properties::security::authorizer,
     crate::properties::security::classes,

@@ -18,15 +18,18 @@ pub(crate) mod servers;
 mod tests;
 pub(crate) mod voters;
 
+use alloc::collections::BTreeMap;
+use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::mem;
 
-use krabka_format_disks::config_finding::{ClusterFacts, ConfigFinding};
+use krabka_format_disks::config_finding::{ClusterFacts, ConfigFinding, Place};
 
 use crate::cluster::outside::OutsideNames;
 use crate::properties::fragment;
 use crate::properties::review::Review;
+use crate::properties::script_edits::{ScriptEdits, curable_by};
 use crate::properties::server_properties::ServerProperties;
 use crate::properties::surroundings::Surroundings;
 use crate::report::result::Checked;
@@ -43,6 +46,8 @@ pub struct Cluster {
     file_count: usize,
     /// The nodes of the files that Kafka accepts.
     nodes: Vec<ClusterNode>,
+    /// The edits of scripts, by the path of the edited file.
+    edits: BTreeMap<String, ScriptEdits>,
     report: ClusterReport,
 }
 
@@ -63,12 +68,19 @@ impl Cluster {
     }
 
     /// Adds a file that a directory search found. It may hold only part of its node's
-    /// configuration.
-    pub(crate) fn add_discovered_file(&mut self, path: &str, mut file: ServerProperties<'_>) {
+    /// configuration, and scripts may make `edits` to it.
+    pub(crate) fn add_discovered_file(
+        &mut self,
+        path: &str,
+        mut file: ServerProperties<'_>,
+        edits: Option<ScriptEdits>,
+    ) {
         self.file_count = self.file_count.saturating_add(1);
         self.report.register_file(path);
-        let node = self.add_review(None, fragment::review(&mut file), Surroundings::default());
+        let review = fragment::review(&mut file, edits.as_ref());
+        let node = self.add_review(None, review, Surroundings::default());
         self.nodes.extend(node);
+        self.edits.extend(edits.map(|edits| (path.into(), edits)));
     }
 
     /// Compares the files. The findings are in the order of the files and their lines.
@@ -91,7 +103,7 @@ impl Cluster {
                 missing_controllers::find_unchecked_controller(&nodes, outside, is_whole_cluster);
             let port_findings = servers::compare(&nodes, &|host| outside.has(host));
             for finding in unchecked.into_iter().chain(port_findings) {
-                self.report.add(&finding);
+                self.add_comparison(&finding);
             }
         }
         self.report.finish()
@@ -181,7 +193,23 @@ impl Cluster {
     pub(crate) fn compare(&mut self, nodes: &[ClusterNode], is_whole_cluster: bool) {
         self.report.add_group(nodes);
         for finding in rules::check_all(nodes, is_whole_cluster) {
-            self.report.add(&finding);
+            self.add_comparison(&finding);
+        }
+    }
+
+    /// Adds a finding of the cross-node rules. An error is not certain if a script may change one
+    /// of the compared settings.
+    fn add_comparison(&mut self, finding: &ConfigFinding) {
+        let editor = |place: &Place| {
+            let line = place.in_file()?;
+            let edits = self.edits.get(&*line.path)?;
+            let key = line.key.as_deref()?;
+            edits.may_change(key).then_some(&edits.script)
+        };
+        let script = editor(finding.place()).or_else(|| finding.other().and_then(editor));
+        match script.filter(|_| !finding.severity().is_note()) {
+            Some(script) => self.report.add(&curable_by(script, finding)),
+            None => self.report.add(finding),
         }
     }
 }

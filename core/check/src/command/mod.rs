@@ -13,6 +13,7 @@ pub(crate) mod manifests;
 mod membership;
 mod properties;
 mod run;
+mod scripts;
 
 #[doc(hidden)]
 pub use run::{Answer, run};

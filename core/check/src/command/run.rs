@@ -1,6 +1,6 @@
 //! The entry point of `check`: collects the files, checks each kind, and merges the results.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem;
@@ -10,7 +10,7 @@ use krabka_format_formatter::filesystem::{Fault, clean};
 use zeroize::Zeroizing;
 
 use super::collection::{Collection, PropertiesFile};
-use super::{compose, properties};
+use super::{compose, properties, scripts};
 use crate::cluster::Cluster;
 use crate::compose::ComposeOptions;
 use crate::discovery::comments::IgnoreComments;
@@ -68,7 +68,8 @@ fn check_inputs(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result
     files
         .properties
         .retain(|file| file.input.is_explicit || !is_mounted(&file.input));
-    let mut results = check_properties(files.properties, request, dialect, inputs);
+    let sources = &files.in_other_languages;
+    let mut results = check_properties(files.properties, sources, request, dialect, inputs);
     results.extend(files.results.into_iter().chain(projects.results));
     results.sort_by_key(|result| result.position);
     let mut results: Vec<Checked> = results.into_iter().map(|result| result.checked).collect();
@@ -122,17 +123,20 @@ fn has_wrong_directory(checked: &Checked) -> bool {
     findings.any(|finding| !finding.ignored && finding.rule.as_deref() == rule)
 }
 
+/// `sources` are the files in other languages, which may edit the files.
 fn check_properties(
     mut files: Vec<PropertiesFile>,
+    sources: &BTreeSet<String>,
     request: &Request,
     dialect: Dialect,
     inputs: &dyn Inputs,
 ) -> Vec<InputResult> {
+    let all: Vec<&Input> = files.iter().map(|file| &file.input).collect();
+    let mut edits = scripts::find_edits(sources, &all, inputs);
     let clusters = if request.is_each_alone {
         (0..files.len()).map(|file| Vec::from([file])).collect()
     } else {
-        let inputs: Vec<_> = files.iter().map(|file| &file.input).collect();
-        properties::group_into_clusters(&inputs)
+        properties::group_into_clusters(&all)
     };
     let check = |members: Vec<usize>| {
         let mut cluster = Cluster::default();
@@ -144,7 +148,9 @@ fn check_properties(
             let bytes = mem::take(&mut *input.bytes);
             let read = || ServerProperties::of_file(&input.path, bytes, dialect, inputs);
             match unreadable.take().map_or_else(read, Err) {
-                Ok(file) if !input.is_explicit => cluster.add_discovered_file(&input.path, file),
+                Ok(file) if !input.is_explicit => {
+                    cluster.add_discovered_file(&input.path, file, edits.remove(&input.path));
+                }
                 file => cluster.add_file(&input.path, file),
             }
             position = position.min(input.position);

@@ -42,6 +42,7 @@ use crate::properties::identity::is_legacy;
 use crate::properties::keys::{ROLES, ZOOKEEPER};
 use crate::properties::providers::Sources;
 use crate::properties::review::{Review, UNCHECKED_INITIAL_CONTROLLERS};
+use crate::properties::script_edits::curable_by;
 use crate::properties::server_properties::ServerProperties;
 use crate::properties::surroundings::{ContainerDetails, JAVA_OPTIONS, Surroundings};
 use crate::rule::{StaticText, declare_rules};
@@ -398,6 +399,12 @@ impl ContainerSpec {
         };
         let has_roles = file.has(ROLES);
         let mut review = Review::of(file, &surroundings);
+        for finding in &mut review.findings {
+            let is_overridable = keys.overridable.contains(&finding.place().without_key());
+            if is_overridable && !finding.severity().is_note() {
+                *finding = curable_by("a variable that was not read", finding);
+            }
+        }
         review
             .partial_config
             .take_if(|_| self.may_override_values());
@@ -730,8 +737,13 @@ impl ContainerSpec {
         self.findings
             .extend(edit_mistakes::find(mounted.as_deref().unwrap_or_default()));
         // In Apache's image, an unread variable wins over the visible value in a mounted file.
-        if image == Image::Apache && mounted.is_some() && !has_all_variables {
+        let mut overridable = Vec::new();
+        if let Some(entries) = &mounted
+            && image == Image::Apache
+            && !has_all_variables
+        {
             self.influence = Influence::Anything;
+            overridable.extend(entries.iter().map(|entry| entry.place.without_key()));
         }
         let container = Container {
             has_all_variables,
@@ -739,7 +751,9 @@ impl ContainerSpec {
             mounted_entries: mounted.as_deref(),
             ..Container::at(&self.place, &variables)
         };
-        run_script(image, dialect, &container)
+        let mut keys = run_script(image, dialect, &container)?;
+        keys.overridable = overridable;
+        Ok(keys)
     }
 
     /// Returns whether `path` is on a volume that neither the command nor another container fills.

@@ -7,7 +7,7 @@ pub(crate) mod git;
 pub(crate) mod index;
 pub(crate) mod input;
 pub(crate) mod keywords;
-mod other_languages;
+pub(crate) mod other_languages;
 pub(crate) mod patterns;
 pub(crate) mod request;
 mod scanner;

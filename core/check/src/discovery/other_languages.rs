@@ -1,5 +1,5 @@
-//! Recognises files that may define a node in a language that `check` does not read. They are only
-//! listed in the result.
+//! Recognises files that may define a node in a language that `check` does not read. They are
+//! listed in the result, and the scripts among them are searched for edits of a configuration.
 
 use krabka_format_formatter::filesystem::Directory;
 use zeroize::Zeroizing;
@@ -7,11 +7,8 @@ use zeroize::Zeroizing;
 use super::file_kind::has_extension;
 use super::keywords::{has_node_keywords, searchable};
 
-const EXTENSIONS: [&str; 28] = [
-    "bash",
-    "bat",
+const EXTENSIONS: [&str; 23] = [
     "bicep",
-    "cmd",
     "container",
     "cs",
     "cue",
@@ -28,12 +25,10 @@ const EXTENSIONS: [&str; 28] = [
     "nomad",
     "pkl",
     "pp",
-    "ps1",
     "py",
     "rb",
     "rs",
     "scala",
-    "sh",
     "tf",
     "ts",
 ];
@@ -42,7 +37,14 @@ const EXTENSIONS: [&str; 28] = [
 const MAX_BYTES: usize = 1 << 20;
 
 pub(super) fn has_source_name(name: &str) -> bool {
-    has_extension(name, &EXTENSIONS) || matches!(name, "Dockerfile" | "Containerfile" | "Makefile")
+    has_extension(name, &EXTENSIONS) || has_script_name(name)
+}
+
+/// Returns whether a file consists of shell commands.
+pub(crate) fn has_script_name(path: &str) -> bool {
+    let name = path.rsplit('/').next().unwrap_or(path);
+    has_extension(name, &["bash", "bat", "cmd", "ps1", "sh"])
+        || matches!(name, "Dockerfile" | "Containerfile" | "Makefile")
 }
 
 pub(super) fn mentions_node(directory: &dyn Directory, name: &str) -> bool {

@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use zeroize::Zeroizing;
 
 use super::container::Variable;
@@ -34,4 +34,6 @@ pub struct Translation {
     pub java_options: Option<Zeroizing<String>>,
     /// False if more keys may come from a source that was not read.
     pub is_complete: bool,
+    /// The lines of a mounted file whose values an unread variable may replace.
+    pub(crate) overridable: Vec<Place>,
 }

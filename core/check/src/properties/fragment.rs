@@ -2,7 +2,8 @@
 //!
 //! A script, an image or `--override` may add keys before Kafka reads the file. The file is
 //! therefore checked both as complete and as partial. An error that appears only in the first case
-//! becomes a "not checked" note.
+//! becomes a "not checked" note. If a script is known to edit the file, the partial check also takes
+//! the values that the script may change as unknown.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
@@ -12,6 +13,7 @@ use krabka_format_disks::config_finding::{ClusterFacts, ConfigFinding, Place};
 use krabka_format_formatter::diagnostics::Detail;
 
 use super::review::Review;
+use super::script_edits::{ScriptEdits, curable_by};
 use super::server_properties::ServerProperties;
 use super::surroundings::Surroundings;
 use crate::rule::declare_rules;
@@ -26,20 +28,26 @@ declare_rules! {
     }
 }
 
-/// Applies all rules, and reports each error that further keys could resolve as not checked.
-pub(crate) fn review(file: &mut ServerProperties<'_>) -> Review {
+/// Applies all rules, and reports each error that further keys or `edits` could resolve as not
+/// checked.
+pub(crate) fn review(file: &mut ServerProperties<'_>, edits: Option<&ScriptEdits>) -> Review {
     let mut complete = review_for_first_start(file, true);
     if !complete.findings.iter().any(is_error) {
         return complete;
     }
+    file.forget_values(|key| edits.is_some_and(|edits| edits.may_change(key)));
     let partial = review_for_first_start(file, false);
     let mut certain: Vec<ConfigFinding> = partial.findings.into_iter().filter(is_error).collect();
     let certain_places: BTreeSet<Place> = certain.iter().map(place).collect();
     let mut is_fragment = false;
     for finding in &mut complete.findings {
         if is_error(finding) && !certain_places.contains(finding.place()) {
-            let problem = may_be_completed(&finding.text().trim_end_matches('.'));
-            *finding = ConfigFinding::new(finding.place(), problem);
+            *finding = if let Some(edits) = edits {
+                curable_by(&edits.script, finding)
+            } else {
+                let problem = may_be_completed(&finding.text().trim_end_matches('.'));
+                ConfigFinding::new(finding.place(), problem)
+            };
             is_fragment = true;
         }
     }

@@ -36,6 +36,7 @@ mod redaction;
 pub(crate) mod refusal;
 pub(crate) mod release;
 pub(crate) mod review;
+pub(crate) mod script_edits;
 pub(crate) mod security;
 pub(crate) mod server_properties;
 pub(crate) mod storage;

@@ -340,6 +340,13 @@ impl<'a> ServerProperties<'a> {
         self.is_complete || self.has(key)
     }
 
+    /// Marks the values of the selected keys as unknown.
+    pub(super) fn forget_values(&mut self, is_selected: impl Fn(&str) -> bool) {
+        for (key, value) in &mut self.values {
+            value.take_if(|_| is_selected(key));
+        }
+    }
+
     /// Returns whether the key is given, but its value is not known before the node runs.
     pub(crate) fn is_unknown(&self, key: &str) -> bool {
         matches!(self.values.get(key), Some(None))

@@ -69,6 +69,14 @@ impl NodeContainer<'_> {
         (!value.is_empty()).then_some(value)
     }
 
+    /// Returns whether a variable is certainly unset or empty, so that its default applies.
+    pub(super) fn lacks_variable(&self, name: &str) -> bool {
+        match self.variables.get(name) {
+            Some(assignment) => assignment.value.known() == Some(""),
+            None => self.has_all_variables,
+        }
+    }
+
     /// Returns the line that sets a variable, or else the line of the container.
     pub(super) fn place_of(&self, name: &str) -> Place {
         match self.variables.get(name) {

@@ -62,8 +62,11 @@ pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFind
         let tool = traits
             .tool(file_name(program))
             .filter(|_| utility.is_none());
+        // An unread variable may add the directory of the tool to `PATH`.
+        let may_be_found =
+            tool.is_some() && !program.contains('/') && !container.lacks_variable("PATH");
         let suggestion = tool.unwrap_or_else(|| PORTABLE_PROBE.into());
-        let problem = if !is_absent {
+        let problem = if !is_absent || may_be_found {
             probe_program_unknown(program, &suggestion)
         } else if probe.is_required {
             probe_lacks_program(program, &suggestion)

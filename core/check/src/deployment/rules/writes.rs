@@ -136,6 +136,9 @@ declare_rules! {
     }
 }
 
+/// The variables that replace the options for the JVM's GC log.
+const GC_LOG_VARIABLES: [&str; 2] = ["KAFKA_GC_LOG_OPTS", "EXTRA_ARGS"];
+
 /// A directory that has to be writable.
 struct RequiredWrite<'a> {
     /// The reason for the write, as it appears in a message.
@@ -143,6 +146,8 @@ struct RequiredWrite<'a> {
     path: &'a str,
     /// The line that sets the path, or else the line of the container.
     place: Place,
+    /// True if the path is a default that an unknown variable may replace.
+    is_assumed: bool,
 }
 
 pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFinding>) {
@@ -151,6 +156,10 @@ pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFind
     let mut note = None;
     for write in required_writes(container) {
         match check_write(&write, container) {
+            Some(error) if !error.severity().is_note() && write.is_assumed => {
+                let problem = write_not_known(write.purpose, write.path);
+                note = Some(ConfigFinding::new(error.place(), problem));
+            }
             Some(error) if !error.severity().is_note() => return findings.push(error),
             Some(finding) if finding.is_not_checked() => note = Some(finding),
             finding => note = note.or(finding),
@@ -196,16 +205,20 @@ fn required_writes<'a>(container: &'a NodeContainer<'_>) -> Vec<RequiredWrite<'a
                 purpose: StaticText("the start script writes the node's configuration"),
                 path: traits.config.path,
                 place: container.place.clone(),
+                is_assumed: false,
             });
         }
         // The JVM exits if it cannot open its GC log.
-        let has_own_options =
-            ["KAFKA_GC_LOG_OPTS", "EXTRA_ARGS"].map(|name| container.variable(name));
+        let has_own_options = GC_LOG_VARIABLES.map(|name| container.variable(name));
+        let mut deciding = GC_LOG_VARIABLES.into_iter().chain(["LOG_DIR"]);
+        let is_assumed = container.variable("LOG_DIR").is_none()
+            && !deciding.all(|name| container.lacks_variable(name));
         if let Some(logs) = traits.logs.filter(|_| has_own_options == [None, None]) {
             writes.push(RequiredWrite {
                 purpose: StaticText("Java writes its own logs"),
                 path: container.variable("LOG_DIR").unwrap_or(logs.path),
                 place: container.place_of("LOG_DIR"),
+                is_assumed,
             });
         }
     }
@@ -218,6 +231,7 @@ fn required_writes<'a>(container: &'a NodeContainer<'_>) -> Vec<RequiredWrite<'a
             purpose: StaticText("the node stores its data"),
             path,
             place: place.clone(),
+            is_assumed: false,
         });
     }
     writes
