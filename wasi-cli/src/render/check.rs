@@ -85,7 +85,9 @@ fn clusters(checked: &Checked, layout: CheckLayout) -> Vec<Line> {
             _ if cluster.nodes == 0 && cluster.nodes_in_part == 0 => "not checked",
             _ => "not fully checked",
         };
-        by_verdict.entry(verdict).or_default().push(&cluster.name);
+        let name = other_faulty_files(checked, cluster).first().copied();
+        let names = by_verdict.entry(verdict).or_default();
+        names.push(name.unwrap_or(&cluster.name));
     }
     let lines = by_verdict.iter().map(|(verdict, names)| {
         let count = counted(names.len(), "cluster", "clusters");
@@ -94,14 +96,33 @@ fn clusters(checked: &Checked, layout: CheckLayout) -> Vec<Line> {
     lines.collect()
 }
 
-fn cluster_line(checked: &Checked, cluster: &ClusterVerdict) -> Line {
+fn cluster_errors<'a>(checked: &'a Checked, cluster: &ClusterVerdict) -> Vec<&'a Finding> {
     let findings = cluster.findings.iter();
     let findings = findings.filter_map(|position| checked.findings.get(*position));
-    let error_count = findings.filter(|finding| finding.counts()).count();
+    findings.filter(|finding| finding.counts()).collect()
+}
+
+/// Returns the files with a cluster's errors, unless the cluster is named after one of them. Its
+/// name would otherwise blame a file without an error.
+fn other_faulty_files<'a>(checked: &'a Checked, cluster: &ClusterVerdict) -> Vec<&'a str> {
+    let errors = cluster_errors(checked, cluster).into_iter();
+    let files: BTreeSet<&str> = errors.filter_map(|error| error.file.as_deref()).collect();
+    let mut named = cluster.name.split([' ', ',']).chain([&*cluster.name]);
+    if named.any(|name| files.contains(name)) {
+        return Vec::new();
+    }
+    files.into_iter().collect()
+}
+
+fn cluster_line(checked: &Checked, cluster: &ClusterVerdict) -> Line {
+    let errors = counted(cluster_errors(checked, cluster).len(), "error", "errors");
     let nodes = checked_nodes(cluster.nodes, cluster.nodes_in_part);
     let verdict = match cluster.verdict {
         Verdict::Sound => format!("{nodes}, no errors found"),
-        Verdict::Faulty => counted(error_count, "error", "errors"),
+        Verdict::Faulty => match &*other_faulty_files(checked, cluster) {
+            [] => errors,
+            files => format!("{errors}, in {}", Shown(&short_list(files))),
+        },
         _ if cluster.nodes == 0 && cluster.nodes_in_part == 0 => "not checked".into(),
         _ => format!("{nodes}, but not fully"),
     };

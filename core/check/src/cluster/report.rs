@@ -217,7 +217,9 @@ impl ClusterReport {
             .iter()
             .find(|(_, position)| **position == 0);
         let node_file = self.groups.first().map(|group| &group.file);
-        let name = node_file.or(about_node.and_then(|row| row.finding.file.as_ref()));
+        let first_error = self.rows.iter().find(|row| row.finding.counts());
+        let row = first_error.or(about_node);
+        let name = node_file.or(row.and_then(|row| row.finding.file.as_ref()));
         let name = name.or(first_file.map(|(path, _)| path));
         Some(ClusterVerdict {
             name: name.cloned().unwrap_or_default(),
