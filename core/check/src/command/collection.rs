@@ -294,7 +294,10 @@ impl Collector<'_> {
             }
             FileKind::Compose => self.collection.compose.push(input),
             FileKind::Manifest => self.collection.manifests.add(&input),
-            FileKind::Unsupported(kind) => self.add_unchecked(&kind.note(&input.path)),
+            FileKind::Unsupported(kind) => {
+                let text = searchable(&input.bytes);
+                self.add_unchecked(&kind.note_for_content(&input.path, &text));
+            }
             FileKind::Properties if input.bytes.len() > MAX_CONFIG_BYTES => {
                 let limit = MAX_CONFIG_BYTES >> 20;
                 let text = format!("{} is longer than {limit} MiB", Shown(&input.path));

@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use granit_parser::{ErrorKind, Event, Parser, ScalarStyle, ScanError, StrInput, Tag};
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_formatter::pasted::invisible_character;
 use zeroize::Zeroizing;
 
@@ -93,13 +93,28 @@ declare_rules! {
         advice: "Define the anchor in the YAML document that uses it.",
     }
 
-    pub(crate) fn template() {
+    fn unrendered(example: StaticText) {
         name: "deployment/template",
         code: NotChecked,
         severity: Note,
         message: "not checked: this is a template.",
-        help: "Check the file that it renders, as in: helm template CHART | krabka-format check -",
+        help: "Check the file that it renders{example}",
+        advice: "Check the file that it renders, as in: helm template CHART | krabka-format check -",
     }
+}
+
+/// Returns the note for the template at `path`. Helm renders neither Jinja's templates, nor
+/// properties or compose files.
+pub(crate) fn template(path: &str) -> ConfigProblem {
+    let name = path.rsplit('/').next().unwrap_or(path);
+    let extension = name.rsplit_once('.').map(|(_, extension)| extension);
+    let may_be_for_helm =
+        matches!(extension, None | Some("yaml" | "yml" | "tpl")) && !name.contains("compose");
+    unrendered(StaticText(if may_be_for_helm {
+        ", as in: helm template CHART | krabka-format check -"
+    } else {
+        "."
+    }))
 }
 
 const MERGE_KEY: &str = "<<";
@@ -362,7 +377,9 @@ pub(crate) fn parse(
         if line.is_some_and(|line| line.contains("{{"))
             || file.text.lines().any(has_template_action)
         {
-            return ConfigFinding::new(&file.whole(), template());
+            let place = file.whole();
+            let path = place.in_file().map_or("", |line| &line.path);
+            return ConfigFinding::new(&place, template(path));
         }
         error
     })

@@ -15,6 +15,12 @@ const CLIENT_TOOLS: [&str; 5] = [
     "kafka-topics",
 ];
 
+/// The top-level keys of CI pipelines, and of GitHub's actions.
+const PIPELINE_KEYS: [&str; 6] = ["jobs", "pipelines", "runs", "script", "stages", "steps"];
+
+/// The top-level keys that the values of most charts have.
+const VALUES_KEYS: [&str; 3] = ["global", "image", "replicaCount"];
+
 /// A line `KEY: VALUE`. The value of a map is empty.
 struct Field<'a> {
     indentation: usize,
@@ -53,6 +59,36 @@ pub(super) fn is_playbook(text: &[u8]) -> bool {
     let first = lines(text).find(|line| !line.starts_with("---"));
     first.is_some_and(|line| line.starts_with("- "))
         && !fields(text).any(|field| field.key == "apiVersion" && field.indentation <= 2)
+}
+
+/// The tool that turns a YAML file into a node.
+#[derive(Clone, Copy)]
+pub(super) enum Producer {
+    Helm,
+    Pipeline,
+    Ansible,
+    Unknown,
+}
+
+impl Producer {
+    pub(super) fn guess(path: &str, text: &[u8]) -> Self {
+        let has_top_key = |keys: &[&str]| {
+            fields(text).any(|field| field.indentation == 0 && keys.contains(&field.key))
+        };
+        let name = path.rsplit('/').next().unwrap_or(path);
+        if has_top_key(&PIPELINE_KEYS) || name.starts_with(".gitlab-ci") {
+            Self::Pipeline
+        } else if is_playbook(text) {
+            Self::Ansible
+        } else if name.contains("values")
+            || has_top_key(&VALUES_KEYS)
+            || has_server_values(path, text)
+        {
+            Self::Helm
+        } else {
+            Self::Unknown
+        }
+    }
 }
 
 /// Returns whether a file configures a node, or runs the image of one.

@@ -2,12 +2,13 @@
 
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 
+use super::evidence::Producer;
 use crate::cluster::Cluster;
 use crate::container::yaml::template;
 use crate::deployment::container_spec::needs_zookeeper;
 use crate::deployment::cross_node::into_result;
 use crate::report::result::Checked;
-use crate::rule::declare_rules;
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn chart() {
@@ -27,12 +28,14 @@ declare_rules! {
                compose file and check that.",
     }
 
-    fn other_yaml() {
+    fn other_yaml(next_step: StaticText) {
         name: "deployment/other-yaml",
         code: NotChecked,
         severity: Note,
         message: "not checked: this is neither a compose file nor a manifest.",
-        help: "For a Helm values file, run: helm template CHART -f FILE | krabka-format check -",
+        help: "{next_step}",
+        advice: "Check the server.properties or the manifests that the file produces. For a Helm \
+                 values file, run: helm template CHART -f FILE | krabka-format check -",
     }
 
     fn too_large() {
@@ -78,17 +81,40 @@ impl Unsupported {
         single_finding_result(&self.note(path))
     }
 
+    /// Returns the note for a file whose content is not at hand.
     pub(crate) fn note(self, path: &str) -> ConfigFinding {
+        self.note_for_content(path, &[])
+    }
+
+    /// Returns the note, whose advice depends on the tool that reads the file.
+    pub(crate) fn note_for_content(self, path: &str, text: &[u8]) -> ConfigFinding {
         let problem = match self {
-            Self::Template => template(),
+            Self::Template => template(path),
             Self::Chart => chart(),
             Self::Script => script(),
-            Self::OtherYaml => other_yaml(),
+            Self::OtherYaml => other_yaml(StaticText(next_step(Producer::guess(path, text)))),
             Self::TooLarge => too_large(),
             Self::Log => log(),
             Self::ZooKeeper => needs_zookeeper(),
         };
         ConfigFinding::new(&Place::file(path), problem)
+    }
+}
+
+const fn next_step(producer: Producer) -> &'static str {
+    match producer {
+        Producer::Helm => {
+            "For a Helm values file, run: helm template CHART -f FILE | krabka-format check -"
+        }
+        Producer::Pipeline => {
+            "In a CI pipeline, add a step that runs krabka-format check on the server.properties, \
+             before Kafka starts."
+        }
+        Producer::Ansible => {
+            "For a playbook, check the server.properties that it writes, or describe its container \
+             in a compose file and check that."
+        }
+        Producer::Unknown => "Check the server.properties or the manifests that it produces.",
     }
 }
 
