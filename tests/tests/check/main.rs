@@ -39,3 +39,4 @@ mod tracked;
 mod unknown_fields;
 mod unknowns;
 mod verdicts;
+mod wrong_verdicts;

@@ -1,6 +1,6 @@
 //! Tests cases modelled on public problem reports and on Compose's behaviour, and near misses of
-//! them. The expected results in `tests/data/reports` and `tests/data/blind-spots` are
-//! model-labelled.
+//! them. The expected results in `tests/data/reports`, `tests/data/blind-spots` and
+//! `tests/data/wrong-verdicts` are model-labelled.
 
 use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
@@ -12,7 +12,7 @@ use crate::support::run_in_copy;
 const CHANGE_CLUSTER_ID: &str = "sed -i 's/^cluster.id=..../cluster.id=abcd/' d2/meta.properties;";
 
 /// The exit code and expected text of each case that `cases.tsv` describes only in prose.
-const EXPECTED_OUTPUTS: [(&str, i64, &str); 12] = [
+const EXPECTED_OUTPUTS: [(&str, i64, &str); 15] = [
     (
         "missing-config-a",
         4,
@@ -29,6 +29,13 @@ const EXPECTED_OUTPUTS: [(&str, i64, &str); 12] = [
     ("passed-over-a", 4, "not checked: lib/bus.libsonnet"),
     ("scram-file-beside", 4, "check does not open"),
     ("env-files-variable", 2, "set of voters"),
+    ("client-login-a", 3, "this client's SCRAM user"),
+    (
+        "cluster-misfiled-a",
+        2,
+        "Cluster beta/server.properties: 1 error",
+    ),
+    ("script-workflow-a", 4, "In a CI pipeline"),
 ];
 
 fn run(case: &str, setup: &str, arguments: &str) -> ScriptOutput {
@@ -43,6 +50,11 @@ fn each_case_has_its_expected_result() {
 #[test]
 fn each_blind_spot_has_its_expected_result() {
     assert_table("blind-spots");
+}
+
+#[test]
+fn each_wrong_verdict_has_its_expected_result() {
+    assert_table("wrong-verdicts");
 }
 
 fn assert_table(directory: &str) {

@@ -1,0 +1,402 @@
+//! Tests other cases of the kinds in `tests/data/wrong-verdicts`, and their opposites.
+//!
+//! `recorded.tar.gz` has the disks and logs of real nodes. Kafka 4.4.0's tool has formatted each
+//! `QUORUM-on-VERSION-new`, and `QUORUM-on-VERSION` is that disk after a start of the version. Kafka
+//! 3.9.1 has run on `waiting` with the migration enabled, and on `kraft` without it.
+
+use krabka_format_tests::golden;
+use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
+
+use crate::support::run_in_copy;
+
+fn run(case: &str, setup: &str, arguments: &str) -> ScriptOutput {
+    run_in_copy(&format!("wrong-verdicts/{case}"), setup, arguments)
+}
+
+fn recorded() -> KafkaHome {
+    let home = KafkaHome::without_jars();
+    golden::unpack("wrong-verdicts/recorded.tar.gz", home.path());
+    home
+}
+
+#[track_caller]
+fn assert_printed(output: &ScriptOutput, exit: i64, text: &str, case: &str) {
+    let is_printed = output.stdout.contains(text) || output.stderr.contains(text);
+    assert!(output.exit == exit && is_printed, "{case}: {output:?}");
+}
+
+#[test]
+fn a_seed_is_lost_if_the_running_kafka_does_not_read_its_file() {
+    let home = recorded();
+    for (disk, flags, exit, text) in [
+        (
+            "static-on-4.3-new",
+            "4.3.1",
+            3,
+            "bootstraps without the user alice",
+        ),
+        (
+            "dynamic-on-4.3-new",
+            "4.3.1",
+            3,
+            "bootstraps without the user alice",
+        ),
+        (
+            "static-on-4.3",
+            "4.3.1",
+            3,
+            "was bootstrapped without the user alice",
+        ),
+        (
+            "dynamic-on-4.3",
+            "4.4.0",
+            3,
+            "was bootstrapped without the user alice",
+        ),
+        ("static-on-4.2-new", "4.2.0", 3, "the nodes that join"),
+        ("static-on-4.2", "4.2.0", 3, "the nodes that join"),
+        ("static-on-4.3-new", "4.4.0", 0, "starts"),
+        ("dynamic-on-4.3-new", "4.4.0", 0, "starts"),
+        ("static-on-4.4", "4.4.0", 0, "starts"),
+    ] {
+        let doctor = format!("krabka-format doctor --kafka-version {flags} -c server.properties");
+        let output = home.bash(&format!("cd {disk}; {doctor}"));
+        assert_printed(&output, exit, text, disk);
+        // Each of these nodes has started, although 4.3 does not support the levels of 4.4.
+        assert!(!output.stdout.starts_with("fails"), "{disk}: {output:?}");
+    }
+    for (disk, flags, exit, text) in [
+        ("static-on-4.3", "", 3, "was bootstrapped without"),
+        ("static-on-4.3-new", "", 0, "starts"),
+        (
+            "static-on-4.4",
+            "--kafka-version 4.3.1",
+            3,
+            "does not support",
+        ),
+    ] {
+        let output = home.bash(&format!("krabka-format doctor {flags} {disk}/data"));
+        assert_printed(&output, exit, text, disk);
+    }
+}
+
+/// A controller with a new disk has a later seed than its cluster.
+#[test]
+fn a_later_format_of_a_controller_is_no_lost_seed() {
+    recorded()
+        .bash(
+            "cp static-on-4.4-new/data/__cluster_metadata-0/*.checkpoint kraft/data/__cluster_metadata-0
+             rm kraft/data/bootstrap.checkpoint; krabka-format doctor kraft/data",
+        )
+        .assert_output(0, "starts");
+}
+
+#[test]
+fn the_disks_decide_whether_a_migration_stops_the_node() {
+    let home = recorded();
+    for (disk, flags, exit, text) in [
+        (
+            "waiting",
+            "-c on.properties --kafka-version 3.9.1",
+            3,
+            "waits for a migration",
+        ),
+        (
+            "waiting",
+            "-c off.properties --kafka-version 3.9.1",
+            3,
+            "is not enough",
+        ),
+        ("waiting", "-c off.properties", 4, "waits for a migration"),
+        (
+            "waiting",
+            "-c off.properties --kafka-version 4.1.1",
+            0,
+            "starts",
+        ),
+        (
+            "waiting",
+            "data --roles controller --kafka-version 3.9.1",
+            0,
+            "starts",
+        ),
+        (
+            "kraft",
+            "-c on.properties --kafka-version 3.9.1",
+            3,
+            "created in KRaft mode",
+        ),
+        ("kraft", "-c on.properties", 4, "created in KRaft mode"),
+        (
+            "kraft",
+            "-c on.properties --kafka-version 4.1.1",
+            0,
+            "starts",
+        ),
+        (
+            "kraft",
+            "-c off.properties --kafka-version 3.9.1",
+            0,
+            "starts",
+        ),
+        ("kraft", "server.log", 3, "created without a migration"),
+    ] {
+        let output = home.bash(&format!("cd {disk}; krabka-format doctor {flags}"));
+        assert_printed(&output, exit, text, flags);
+    }
+}
+
+#[test]
+fn only_a_combined_node_of_kafka_3_cannot_begin_a_migration() {
+    const CONTROLLER: &str = "s/=broker,/=/; s/PLAINTEXT:[^,]*,//; /inter.broker/d";
+    const BROKER: &str = "s/,controller//; s/,CONTROLLER.*//; s/node.id=1/node.id=2/";
+    for (edit, version, exit, text) in [
+        ("", "3.9.1", 2, "refuses this node's own broker"),
+        ("", "3.6.2", 2, "refuses this node's own broker"),
+        ("", "4.1.1", 0, "has no effect"),
+        ("s/enable=true/enable=false/", "3.9.1", 0, "no errors found"),
+        (CONTROLLER, "3.9.1", 0, "no errors found"),
+        (BROKER, "3.9.1", 0, "no errors found"),
+    ] {
+        let setup = format!("sed -i '{edit}' server.properties;");
+        let check = format!("check --kafka-version {version} server.properties");
+        assert_printed(
+            &run("migration-left-on-a", &setup, &check),
+            exit,
+            text,
+            edit,
+        );
+    }
+    let format =
+        "krabka-format -t q7RbTzKxQ1e8mWc2VdYh5A --kafka-version 3.9.1 -c server.properties;";
+    let doctor = "doctor --kafka-version 3.9.1 -c server.properties";
+    run("migration-left-on-a", format, doctor).assert_output(3, "Remove the key");
+}
+
+#[test]
+fn a_broker_names_the_migration_without_the_lines_of_its_controller() {
+    let setup = "sed -i '/QuorumController/d' server.log;";
+    run("migration-left-on-a", setup, "doctor server.log")
+        .assert_output(3, "Look for zookeeper.metadata.migration.enable");
+    // The wait is harmless if the migration ends in time.
+    let setup = "sed -i '150,$d' server.log; echo '[main] INFO Kafka Server started' >>server.log;";
+    run("migration-left-on-a", setup, "doctor server.log").assert_output(4, "start succeeded");
+}
+
+#[test]
+fn a_script_withholds_only_the_errors_that_its_edits_can_cure() {
+    const NOTE: &str = "start.sh may change these settings";
+    const ERROR: &str = "1 error";
+    for (commands, exit, text) in [
+        (
+            r#"sed -i "s/^listeners=.*/listeners=$L/" server.properties"#,
+            0,
+            NOTE,
+        ),
+        (
+            "F=/etc/kafka/server.properties\ncat >>\"$F\" <<END\nlisteners=$L\nEND",
+            0,
+            NOTE,
+        ),
+        ("cat extra | tee -a server.properties", 0, NOTE),
+        (
+            "sed -i -e s/node.id=1/node.id=2/ -e s/9092/$P/ server.properties",
+            0,
+            NOTE,
+        ),
+        ("set -- --override listeners=$L", 0, NOTE),
+        ("", 2, ERROR),
+        ("echo log.dirs=/data >>server.properties", 2, ERROR),
+        ("echo advertised.listeners=$L >>server.properties", 2, ERROR),
+        ("# echo listeners=$L >>server.properties", 2, ERROR),
+        ("grep ^listeners= server.properties >out.txt", 2, ERROR),
+        ("cat extra >>client.properties", 2, ERROR),
+    ] {
+        let start = "kafka-server-start.sh server.properties \"$@\" >kafka.log";
+        let setup = format!("cat >start.sh <<'SCRIPT'\n{commands}\n{start}\nSCRIPT\n");
+        assert_printed(
+            &run("appended-keys-a", &setup, "check ."),
+            exit,
+            text,
+            commands,
+        );
+    }
+    for (setup, arguments, exit) in [
+        ("", "--strict .", 4),
+        ("", "server.properties", 2),
+        ("echo num.io.threads=many >>server.properties;", ".", 2),
+        // The script edits the file beside it, and not its namesake.
+        ("mkdir a b; cp server.properties b; mv s* a;", ".", 2),
+    ] {
+        let output = run("appended-keys-a", setup, &format!("check {arguments}"));
+        assert_eq!(output.exit, exit, "{setup}: {output:?}");
+    }
+}
+
+#[test]
+fn a_script_that_sets_the_id_withholds_the_error_for_a_repeated_id() {
+    let setup = |key: &str| {
+        format!(
+            "rm -r alpha beta; cd gamma; sed -i 's/voters=.*/&,2@delta.example:22101/' *;
+             sed s/2210/2310/ server.properties | sed '/voters/s/2310/2210/g' >other.properties
+             echo 'echo {key}=2 >>other.properties; kafka-server-start.sh' >start.sh;"
+        )
+    };
+    let has_error = |key| {
+        let output = run("cluster-misfiled-a", &setup(key), "check .");
+        format!("{output:?}").contains("[node-id-repeated]")
+    };
+    assert!(has_error("num.io.threads") && !has_error("node.id"));
+}
+
+#[test]
+fn an_unread_env_file_withholds_only_the_errors_that_a_variable_can_cure() {
+    const PROBE: &str = "/read_only/c\\    healthcheck: {test: kafka-topics.sh --list}";
+    for (edit, exit, text) in [
+        ("/env_file/d", 2, "Java writes its own logs"),
+        (
+            "s/env_file.*/env_file: []/; /CLUSTER_ID/a\\      LOG_DIR: $UNSET",
+            0,
+            "not checked",
+        ),
+        (
+            "/CLUSTER_ID/a\\      LOG_DIR: /logs",
+            2,
+            "Java writes its own logs in /logs",
+        ),
+        (
+            "/CLUSTER_ID/a\\      KAFKA_LOG_DIRS: /data",
+            2,
+            "stores its data in /data",
+        ),
+        (
+            "s,/opt/kafka/config,/srv,",
+            2,
+            "writes the node's configuration",
+        ),
+        (PROBE, 0, "whether this build of the image has"),
+    ] {
+        let setup = format!("sed -i '{edit}' compose.yaml;");
+        assert_printed(
+            &run("log-dir-unread-a", &setup, "check ."),
+            exit,
+            text,
+            edit,
+        );
+    }
+}
+
+#[test]
+fn an_unread_variable_may_replace_a_value_of_a_mounted_file() {
+    let setup = "rm start.sh; echo 'services: {bus: {image: apache/kafka:4.1.0, env_file: [a.env],
+        volumes: [./server.properties:/mnt/shared/config/server.properties]}}' >compose.yaml;";
+    let output = run("appended-keys-a", setup, "check compose.yaml");
+    assert_printed(
+        &output,
+        0,
+        "a variable that was not read may change",
+        "unread",
+    );
+    let output = run(
+        "appended-keys-a",
+        &format!("{setup} touch a.env;"),
+        "check compose.yaml",
+    );
+    assert_printed(&output, 2, "controller.listener.names must", "read");
+}
+
+#[test]
+fn the_log_of_a_client_gets_advice_for_a_client() {
+    recorded()
+        .bash("krabka-format doctor client.log")
+        .assert_output(3, "this client's SCRAM user");
+    let line = |level: &str, author: &str, text: &str| {
+        format!("echo '[2026-03-02 08:00:00,000] {level} [{author}] {text}' >client.log;")
+    };
+    let refused =
+        "Connection to node -1 failed authentication due to: Invalid username or password";
+    let handshake = "Connection to node 1 failed authentication due to: SSL handshake failed";
+    let down = "Connection to node 1 (a/192.0.2.1:9092) could not be established.";
+    for (setup, exit, text) in [
+        (
+            line("ERROR", "AdminClient clientId=a", refused),
+            3,
+            "this client's login",
+        ),
+        (
+            line("ERROR", "Consumer clientId=a, groupId=b", handshake),
+            3,
+            "this client and a broker",
+        ),
+        (
+            line("WARN", "Producer clientId=a", down),
+            4,
+            "This client cannot connect",
+        ),
+        (
+            line("INFO", "Producer clientId=a", "Cluster ID: b"),
+            4,
+            "Pass the log of the broker",
+        ),
+        (
+            line("ERROR", "RaftManager id=1", refused),
+            3,
+            "The node cannot authenticate",
+        ),
+    ] {
+        let output = run("client-login-a", &setup, "doctor client.log");
+        assert_printed(&output, exit, text, &setup);
+    }
+    // A plugin of a node may have a client.
+    let setup = "sed -i '20a[main] INFO a.B - [Producer clientId=metrics] Starting' server.log;";
+    run("migration-left-on-a", setup, "doctor server.log")
+        .assert_output(3, "waits for a migration");
+}
+
+#[test]
+fn the_summary_names_the_file_with_the_error() {
+    let setup = "rm -r alpha; cd beta; sed -i 's/broker;/broker,/' server.properties
+        sed 's/,controller//; s/,CONTROLLER.*//; s/id=1/id=2/; s/:22100/:22200/' server.properties >z.properties
+        echo num.io.threads=many >>z.properties; cd ..;";
+    run("cluster-misfiled-a", setup, "check .").assert_output(
+        2,
+        "Cluster beta/server.properties: 1 error, in beta/z.properties.",
+    );
+}
+
+#[test]
+fn only_a_file_of_helm_gets_the_advice_to_run_helm() {
+    for (name, content, advice) in [
+        ("values.yaml", "a: 1", "helm template"),
+        ("prod.yaml", "kraft:\n  enabled: true", "helm template"),
+        ("pod.yaml.tpl", "a: {{ .a }}", "helm template"),
+        (
+            "azure-pipelines.yml",
+            "steps:\n- script: kafka-server-start.sh a",
+            "CI pipeline",
+        ),
+        (
+            ".gitlab-ci.yml",
+            "test:\n  script: kafka-server-start.sh a",
+            "CI pipeline",
+        ),
+        ("site.yml", "- hosts: all\n  tasks: []", "playbook"),
+        (
+            "cloud-init.yaml",
+            "runcmd:\n- kafka-server-start.sh a",
+            "that it produces",
+        ),
+        (
+            "server.properties.j2",
+            "node.id={{ id }}",
+            "that it renders.",
+        ),
+    ] {
+        let home = KafkaHome::without_jars();
+        home.write(name, content);
+        let output = home.bash(&format!("krabka-format check {name}"));
+        assert_printed(&output, 4, advice, name);
+        let names_helm = format!("{output:?}").contains("helm");
+        assert_eq!(names_helm, advice == "helm template", "{name}: {output:?}");
+    }
+}
