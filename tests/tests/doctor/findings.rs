@@ -95,7 +95,7 @@ fn doctor_advises_a_format_with_kafka_version(context: &Context) {
     let flags = "-r4.1 -s --controller-listener=h:1 --node-id=1 --log-dir=@/a";
     run_line(context, &format!("{flags} -t {CLUSTER}")).assert_code(0);
     for (flag, expected) in [
-        ("--kafka-version=4.3.1", "add --kafka-version 4.3.1."),
+        ("--kafka-version=4.3.1", "and --kafka-version 4.3.1."),
         (
             "--broker=kafka",
             "(4.1 or later to keep metadata.version 4.1-IV1)",
