@@ -26,20 +26,38 @@ pub(crate) struct ReplicaId {
     pub(crate) broker: i32,
 }
 
+/// One run of a broker.
+#[derive(Debug)]
+struct Registration {
+    epoch: i64,
+    directories: Vec<Uuid>,
+}
+
 /// The directories that one broker has dropped.
 #[derive(Debug, Default)]
 pub(crate) struct DroppedDirectories {
     pub(crate) ids: BTreeSet<Uuid>,
     /// The number of registrations from the latest drop on.
     pub(crate) registrations: u32,
+    /// The last registration before each drop.
+    runs_before_drops: Vec<Registration>,
     /// The replicas that have been leader or in the ISR since the latest drop.
     back_in_service: BTreeSet<ReplicaId>,
 }
 
+impl DroppedDirectories {
+    /// Returns whether a disk that was shut down in this broker epoch is a dropped one, which has
+    /// since received the id of its replacement.
+    pub(crate) fn has_returned(&self, broker_epoch: i64, current_id: Uuid) -> bool {
+        let mut runs = self.runs_before_drops.iter();
+        runs.any(|run| run.epoch == broker_epoch && !run.directories.contains(&current_id))
+    }
+}
+
 #[derive(Debug, Default)]
 pub(crate) struct DirectoryHistory {
-    /// The directories of each broker's latest registration.
-    registered: BTreeMap<i32, Vec<Uuid>>,
+    /// Each broker's latest registration.
+    registered: BTreeMap<i32, Registration>,
     /// The broker of each directory.
     owners: BTreeMap<Uuid, i32>,
     dropped: BTreeMap<i32, DroppedDirectories>,
@@ -93,30 +111,33 @@ impl DirectoryHistory {
         // directory from the image, so the list is saved first.
         if let Some(earlier) = image.and_then(|image| image.metadata.brokers.get(&broker)) {
             let saved = self.registered.entry(broker);
-            saved.or_insert_with(|| earlier.directories.clone());
+            saved.or_insert_with(|| Registration {
+                epoch: earlier.epoch,
+                directories: earlier.directories.clone(),
+            });
         }
         let directories: Vec<Uuid> = fields.each("logDirs", Ok).ok()?;
         // Before metadata.version 3.7-IV2, a registration lists no directories.
         if api_key == key::REGISTER_BROKER && !directories.is_empty() {
-            self.register(broker, &directories);
+            let epoch = fields.int("brokerEpoch").ok()?;
+            self.register(broker, Registration { epoch, directories });
         }
         Some(())
     }
 
-    fn register(&mut self, broker: i32, directories: &[Uuid]) {
-        self.owners
-            .extend(directories.iter().map(|id| (*id, broker)));
-        let current: BTreeSet<&Uuid> = directories.iter().collect();
-        let earlier = self.registered.insert(broker, directories.into());
-        for id in earlier
-            .into_iter()
-            .flatten()
-            .filter(|id| !current.contains(id))
-        {
-            let dropped = self.dropped.entry(broker).or_default();
-            dropped.ids.insert(id);
-            dropped.registrations = 0;
-            dropped.back_in_service.clear();
+    fn register(&mut self, broker: i32, registration: Registration) {
+        let current: BTreeSet<Uuid> = registration.directories.iter().copied().collect();
+        self.owners.extend(current.iter().map(|id| (*id, broker)));
+        if let Some(earlier) = self.registered.insert(broker, registration) {
+            let listed = earlier.directories.iter().copied();
+            let absent: Vec<Uuid> = listed.filter(|id| !current.contains(id)).collect();
+            if !absent.is_empty() {
+                let dropped = self.dropped.entry(broker).or_default();
+                dropped.ids.extend(absent);
+                dropped.registrations = 0;
+                dropped.runs_before_drops.push(earlier);
+                dropped.back_in_service.clear();
+            }
         }
         if let Some(dropped) = self.dropped.get_mut(&broker) {
             dropped.registrations = dropped.registrations.saturating_add(1);

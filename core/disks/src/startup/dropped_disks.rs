@@ -3,36 +3,46 @@
 //! Kafka has then recreated that directory's partitions, empty, and logs no error. All records can
 //! be saved until clients write to these partitions, which reuses the offsets of the old records.
 //!
-//! The metadata shows which replicas were displaced (`node/directory_history.rs`). Their leader
-//! epochs show whether Kafka has recreated them, or an operator has moved them by hand.
+//! The metadata shows which replicas were displaced (`node/directory_history.rs`). One with its
+//! earlier records was moved by hand. One without them has two possible histories: Kafka has
+//! recreated it, or it was empty when it was moved. The second is considered only if some other
+//! replica was moved by hand.
 
+use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note};
 use krabka_format_formatter::diagnostics::{Finding, Remedy, problems};
+use krabka_format_formatter::shown::Shown;
 
 use super::files::LogFolder;
-use super::{CheckScope, PartitionDirectory, Startup};
+use super::{AssignedReplica, CheckScope, PartitionDirectory, Startup};
 use crate::node::ReplicaId;
 use crate::remedy::peers::Peers;
+use crate::wording::first_names;
 
 problems! {
     recreated(directory_ids: &str) => DiskMissing,
         "was recreated empty when the node started without its log directory, which has the \
          directory id {directory_ids}. The node does not serve the records on that disk, and writes \
          reuse their offsets";
+    moved_or_recreated(directory_ids: &str) => DiskMissing,
+        "has no records from before the log directory with directory id {directory_ids} was \
+         removed. Other partitions were moved from there by hand. Either this one was empty when it \
+         was moved, and nothing is lost. Or it was left behind, and its records are on that disk";
 }
 
 /// The recreated partitions often get a leader, and their first writes, only at the second start.
 const STARTS_TO_ELECT: u32 = 2;
 
+/// The most partitions that a remedy names.
+const MAX_NAMED_PARTITIONS: usize = 50;
+
 /// A displaced replica without a trace of its earlier life.
 struct Recreated {
+    name: String,
     path: String,
-    /// True if it has a leader epoch. An empty partition that was moved by hand then looks the
-    /// same, because a new epoch replaces one without records.
-    has_led: bool,
     has_records: bool,
 }
 
@@ -73,8 +83,8 @@ impl DroppedDisks {
         };
         if is_lost {
             self.recreated.push(Recreated {
+                name: directory.name.into(),
                 path: folder.path(),
-                has_led: first_epoch.is_some(),
                 has_records: end > 0,
             });
         }
@@ -84,9 +94,10 @@ impl DroppedDisks {
         let Some(absent) = AbsentDisks::find(startup) else {
             return Vec::new();
         };
-        let lost = self.recreated.iter();
-        let lost = lost.filter(|replica| !(replica.has_led && self.is_any_moved_by_hand));
-        let has_new_records = lost.clone().any(|replica| replica.has_records);
+        if self.is_any_moved_by_hand {
+            return self.possible_losses(&absent);
+        }
+        let has_new_records = self.recreated.iter().any(|replica| replica.has_records);
         // An operator who restarts the node again after clients have written has gone on without the disk.
         let is_past = has_new_records && absent.starts_without > STARTS_TO_ELECT;
         let consequence = if is_past { Note } else { Degraded };
@@ -94,7 +105,32 @@ impl DroppedDisks {
             let finding = consequence.at(&replica.path, recreated(&absent.ids));
             finding.with(remedy(has_new_records))
         };
-        lost.map(finding).collect()
+        self.recreated.iter().map(finding).collect()
+    }
+
+    /// Only the removed disk tells the two histories apart. These are notes, because a complete
+    /// move by hand leaves a healthy node.
+    fn possible_losses(&self, absent: &AbsentDisks) -> Vec<Finding> {
+        let replicas = self.recreated.iter();
+        let mut names: Vec<&str> = replicas.map(|replica| replica.name.as_str()).collect();
+        // Kafka's own topics have many empty partitions, which must not crowd out the others.
+        names.sort_by_key(|name| name.starts_with("__"));
+        let restart = if absent.starts_without < STARTS_TO_ELECT {
+            " The moved partitions may have no leader until the node is restarted."
+        } else {
+            ""
+        };
+        let remedy = Remedy::new(format!(
+            "Before that disk is wiped, look on it for {}. If none of them has a .log file with \
+             content there, nothing is lost. Otherwise, stop the node before clients write to them, \
+             put the directory back in log.dirs, and run doctor again.{restart}",
+            Shown(&first_names(&names, MAX_NAMED_PARTITIONS)),
+        ));
+        let finding = |replica: &Recreated| {
+            let finding = Note.at(&replica.path, moved_or_recreated(&absent.ids));
+            finding.with(remedy.clone())
+        };
+        self.recreated.iter().map(finding).collect()
     }
 }
 
@@ -116,24 +152,35 @@ fn epoch_at_displacement(
     directory: PartitionDirectory<'_>,
     folder: &LogFolder<'_>,
 ) -> Option<i32> {
+    let replica = folder.replica?;
+    let index = directory.parsed.partition;
+    let epochs_since = epochs_since_displacement(startup, replica, index)?;
+    let partition = replica.topic.partitions.get(index)?;
+    Some(partition.leader_epoch.saturating_sub(epochs_since))
+}
+
+/// Returns by how much a partition's leader epoch has risen since its replica was displaced, if it
+/// was.
+pub(super) fn epochs_since_displacement(
+    startup: &Startup<'_>,
+    replica: AssignedReplica<'_>,
+    index: i32,
+) -> Option<i32> {
     let history = &startup.log?.records.directories;
     let broker = startup.node_id?;
     let dropped = &history.dropped_by(broker)?.ids;
-    let replica = folder.replica?;
     let id = ReplicaId {
         topic: replica.topic.id,
-        partition: directory.parsed.partition,
+        partition: index,
         broker,
     };
     // The broker may have stopped before it reported the new place.
     let is_unreported = replica
         .directory
         .is_some_and(|id| dropped.contains(&id) && startup.disk_with_id(id).is_none());
-    let epochs_since = history
+    history
         .epochs_since_displacement(id)
-        .or(is_unreported.then_some(0))?;
-    let partition = replica.topic.partitions.get(id.partition)?;
-    Some(partition.leader_epoch.saturating_sub(epochs_since))
+        .or(is_unreported.then_some(0))
 }
 
 /// The dropped directories that are not back among the node's.
