@@ -166,6 +166,11 @@ pub(crate) fn examine_for_repair(
         return stop_early(question, &finding);
     }
     let mut directories = NodeFacts::observe(&survey, Depth::Copies).directories;
+    // Kafka does not depend on the order of the other log directories, so no tie between two
+    // equal disks may either.
+    if let Some((_metadata, others)) = directories.split_first_mut() {
+        others.sort_by(|left, right| left.path.cmp(&right.path));
+    }
     let node_user = surveyed_node_user(&survey);
     drop(survey);
     let files = NodeFiles {

@@ -72,6 +72,23 @@ pub(crate) fn check_the_ids() -> Remedy {
     )
 }
 
+pub(crate) fn unlist_the_copy(copy: &str, original: &str) -> Remedy {
+    Remedy::new(format!(
+        "Take {copy} out of log.dirs, keep its files, and run doctor again. It has no partition that \
+         {original} lacks, and none that is more recent.",
+        copy = Shown(copy),
+        original = Shown(original),
+    ))
+}
+
+pub(crate) fn find_the_copied_disk() -> Remedy {
+    Remedy::new(
+        "Check the mounts. If one directory is a copy of the other, keep the one that the node has \
+         used last in log.dirs, and take the other one out. Keep the files of both, and run doctor \
+         again.",
+    )
+}
+
 /// For an empty node with the wrong cluster id. A former member must not rejoin empty, because it
 /// could lead and erase the other replicas.
 pub(crate) fn format_with_shared_id(cluster_id: &str) -> Remedy {

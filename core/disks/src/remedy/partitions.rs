@@ -111,6 +111,16 @@ pub(crate) fn put_directory_back() -> Remedy {
     Remedy::new("Before starting the node, restore the directory from another disk or a backup.")
 }
 
+/// Prepends a step to the advice for a missing partition whose `future` log has records.
+pub(crate) fn save_the_future_log(future: &str, next_step: &Remedy) -> Remedy {
+    Remedy::new(format!(
+        "First copy {} to a place outside the log directories. That unfinished copy has the \
+         partition's first records, and the next start erases them. {}",
+        Shown(future),
+        next_step.advice()
+    ))
+}
+
 pub(crate) fn restore_or_move_aside(is_link: bool) -> Remedy {
     let first = if is_link {
         "Mount the disk that the symlink points to."

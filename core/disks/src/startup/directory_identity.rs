@@ -17,6 +17,7 @@ use krabka_format_formatter::ids::{NodeId, Uuid};
 use krabka_format_formatter::log_directories::{EnsembleError, State, Unreadable};
 use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties, MetaPropertiesError};
 
+use super::cloned_disks::ClonedDisk;
 use super::replica_inventory::AssignmentCounts;
 use super::unused::holds_no_data;
 use super::{Startup, directories, newer_format};
@@ -52,8 +53,16 @@ problems! {
 }
 
 /// Checks the identity of all directories.
-pub(super) fn check(startup: &Startup<'_>, assigned: &AssignmentCounts) -> Vec<Finding> {
-    let checker = IdentityChecker { startup, assigned };
+pub(super) fn check(
+    startup: &Startup<'_>,
+    assigned: &AssignmentCounts,
+    clones: &[ClonedDisk],
+) -> Vec<Finding> {
+    let checker = IdentityChecker {
+        startup,
+        assigned,
+        clones,
+    };
     let directories = startup.node.directories.iter().enumerate();
     let mut findings: Vec<Finding> = directories
         .filter_map(|(disk, facts)| checker.check_state(disk, facts))
@@ -77,7 +86,7 @@ pub(super) fn check(startup: &Startup<'_>, assigned: &AssignmentCounts) -> Vec<F
         findings.extend(
             startup
                 .data_dirs()
-                .find_map(|log_dir| checker.check_cloned(log_dir.number)),
+                .filter_map(|log_dir| checker.check_cloned(log_dir.number)),
         );
     }
     findings
@@ -98,6 +107,7 @@ pub(super) fn is_offline(startup: &Startup<'_>, disk: usize) -> bool {
 struct IdentityChecker<'a> {
     startup: &'a Startup<'a>,
     assigned: &'a AssignmentCounts,
+    clones: &'a [ClonedDisk],
 }
 
 impl IdentityChecker<'_> {
@@ -355,9 +365,27 @@ impl IdentityChecker<'_> {
                 && holds_no_data(startup.disks, startup.log)
         });
         let remedy = remedy.or_else(|| shared_id.map(remedy::format_with_shared_id));
+        let remedy = remedy.unwrap_or_else(|| match error {
+            EnsembleError::DuplicateDirectoryId { .. } => self.shared_id_remedy(disk),
+            _ => remedy::check_the_ids(),
+        });
         Fails
             .about(error.path(), identity::id_conflict_problem(error))
-            .with(remedy.unwrap_or_else(remedy::check_the_ids))
+            .with(remedy)
+    }
+
+    /// Returns the remedy for a disk that shares its directory id, if no other id is known for
+    /// either disk.
+    fn shared_id_remedy(&self, disk: usize) -> Remedy {
+        let startup = self.startup;
+        let id = startup.directory_id(disk);
+        let mut redundant = self.clones.iter().filter(|clone| clone.is_redundant);
+        match redundant.find(|clone| startup.directory_id(clone.disk) == id) {
+            Some(clone) => {
+                remedy::unlist_the_copy(startup.path(clone.disk), startup.path(clone.twin))
+            }
+            None => remedy::find_the_copied_disk(),
+        }
     }
 
     /// Returns the disk with this path, or with this `meta.properties`.

@@ -44,6 +44,13 @@ pub(super) struct LogFolder<'a> {
 }
 
 impl<'a> LogFolder<'a> {
+    /// Returns the replica that the directory is named after, if the directory has its topic id.
+    pub(super) fn own_replica(&self) -> Option<AssignedReplica<'a>> {
+        let stored_id = self.files.stored_topic_id();
+        self.replica
+            .filter(|replica| Some(replica.topic.id) == stored_id)
+    }
+
     pub(super) fn new(
         startup: &Startup<'a>,
         directory: PartitionDirectory<'a>,

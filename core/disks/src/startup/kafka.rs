@@ -11,6 +11,7 @@ use krabka_format_formatter::diagnostics::{Finding, placement};
 use krabka_format_formatter::log_directories::State;
 use krabka_format_formatter::partition_name::PartitionState;
 
+use super::cloned_disks::{self, ClonedDisk};
 use super::dropped_disks::DroppedDisks;
 use super::files::{self, LogFolder};
 use super::leader_epochs::LeaderEpochs;
@@ -37,6 +38,7 @@ pub(crate) struct KafkaChecker<'a> {
     /// True if the node may wait for a controller forever. It loads no partition until it has
     /// registered.
     may_never_register: bool,
+    has_unread_partition: bool,
     /// The findings about partitions that exist on several disks. They are held back, because a
     /// remedy may move one of the copies aside.
     deferred: Vec<Finding>,
@@ -72,6 +74,7 @@ impl<'a> KafkaChecker<'a> {
             leader_epochs: LeaderEpochs::default(),
             dropped_disks: DroppedDisks::default(),
             may_never_register,
+            has_unread_partition: false,
             deferred: Vec::new(),
         }
     }
@@ -140,9 +143,16 @@ impl<'a> KafkaChecker<'a> {
         let mut findings = Vec::new();
         let loaded = self.collect_partition_findings(directory, facts, &mut findings);
         let has_partition = |other: &LogDir<'_>| other.disk.listing.has(directory.name);
-        let is_duplicated = self.startup.log_dirs().filter(has_partition).count() > 1;
+        let holders = || self.startup.log_dirs().filter(has_partition);
+        let is_duplicated = holders().count() > 1;
+        let is_offline =
+            |other: &LogDir<'_>| directory_identity::is_offline(self.startup, other.number);
         for finding in findings {
-            let finding = self.adjust_for_log_dir(directory.log_dir, finding);
+            // Kafka sees no duplicate while either copy is offline, whichever was read first.
+            let is_duplicate = finding.code() == Code::DuplicatePartition;
+            let offline_copy = holders().find(is_offline).filter(|_| is_duplicate);
+            let log_dir = offline_copy.unwrap_or(directory.log_dir);
+            let finding = self.adjust_for_log_dir(log_dir, finding);
             if is_duplicated {
                 self.deferred.push(finding);
             } else {
@@ -165,6 +175,7 @@ impl<'a> KafkaChecker<'a> {
         let obstacles = &facts.access_problems;
         findings.extend(directories::check_access(startup, folder.disk, obstacles));
         if obstacles.has_unread_files() {
+            self.has_unread_partition = true;
             self.inventory.add_unread(directory);
             return None;
         }
@@ -188,11 +199,19 @@ impl<'a> KafkaChecker<'a> {
         // Checkpoint entries belong to the live log, not to other directories of the partition.
         let is_live = state == PartitionState::Live && !becomes_stray;
         let checkpointed = self.inventory.checkpointed(startup, directory);
+        let mut evidence = CheckpointedOffsets::default();
+        if is_live {
+            let checkpoints = &self.inventory.checkpoints;
+            let former_end = checkpoints.end_on_former_disk(startup, directory, &folder);
+            // Kafka applies only the entries on the log's own disk, so the other offsets stay.
+            evidence = checkpointed.unwrap_or_default();
+            evidence.high_watermark = evidence.high_watermark.max(former_end);
+        }
         let log = PartitionLog {
             startup,
             folder: &folder,
             segments: &facts.segments,
-            checkpointed: checkpointed.filter(|_| is_live).unwrap_or_default(),
+            checkpointed: evidence,
             is_clean: directory.log_dir.disk.was_shut_down_cleanly,
         };
         if is_needed_stray && state == PartitionState::Live {
@@ -232,8 +251,10 @@ impl<'a> KafkaChecker<'a> {
     /// Runs the checks that need all partitions.
     pub(crate) fn finish(&mut self, emit: EmitFinding<'_>) {
         let startup = self.startup;
-        replica_inventory::without_moved_duplicates(core::mem::take(&mut self.deferred))
-            .for_each(&mut *emit);
+        let mut deferred = core::mem::take(&mut self.deferred);
+        let clones = self.cloned_disks();
+        deferred.retain(|finding| !clones.iter().any(|clone| clone.explains(startup, finding)));
+        replica_inventory::without_moved_duplicates(deferred).for_each(&mut *emit);
         let emit = &mut |finding| emit(self.adjust_for_registration(finding));
         let mut is_all_read = startup
             .log
@@ -270,13 +291,19 @@ impl<'a> KafkaChecker<'a> {
     /// Checks `meta.properties`. Kafka reads these files first, but their remedies need the
     /// partitions.
     pub(crate) fn check_identity(&self) -> Vec<Finding> {
-        let mut findings = directory_identity::check(self.startup, &self.inventory.assigned);
+        let clones = self.cloned_disks();
+        let mut findings =
+            directory_identity::check(self.startup, &self.inventory.assigned, &clones);
         // Recreated partitions may still be assigned to the dropped disk. The advice for a changed
         // id, to start twice or to take that id, would put them into service.
         if !self.dropped_disks.findings(self.startup).is_empty() {
             findings.retain(|finding| finding.code() != Code::DirectoryIdChanged);
         }
         findings
+    }
+
+    fn cloned_disks(&self) -> Vec<ClonedDisk> {
+        cloned_disks::find(self.startup, &self.inventory, !self.has_unread_partition)
     }
 
     /// Adjusts a finding in an offline log directory, which cannot stop the node until the

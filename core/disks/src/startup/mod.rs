@@ -9,7 +9,9 @@
 
 mod assumptions;
 pub(crate) mod bootstrap_agreement;
+mod checkpoints;
 pub(crate) mod cleaner;
+mod cloned_disks;
 pub(crate) mod controller;
 pub(crate) mod directories;
 pub(crate) mod directory_identity;
@@ -294,8 +296,8 @@ impl<'a> Startup<'a> {
     pub(super) fn check_controller(&self) -> Vec<Finding> {
         match self.node.broker {
             Layout::Kafka => {
-                let mut findings =
-                    directory_identity::check(self, &replica_inventory::AssignmentCounts::new());
+                let assigned = replica_inventory::AssignmentCounts::new();
+                let mut findings = directory_identity::check(self, &assigned, &[]);
                 findings.extend(controller::check_files(self));
                 let obstacles = |log_dir: LogDir<'_>| {
                     directories::check_access(self, 0, &log_dir.disk.access_problems)

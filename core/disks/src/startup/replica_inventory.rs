@@ -16,6 +16,7 @@ use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
 use krabka_format_formatter::shown::Shown;
 
+use super::checkpoints::{Checkpoints, TopicPartition};
 use super::files::LogFolder;
 use super::misplaced_records::{compare_recency, has_all_records};
 use super::restored::PendingReplicas;
@@ -48,13 +49,6 @@ problems! {
         "is a hard link to {other}. The two partitions would overwrite each other's new records";
 }
 
-/// Kafka's `TopicPartition`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct TopicPartition<'a> {
-    topic: &'a str,
-    partition: i32,
-}
-
 /// A broker loads at most one live and one future log for each partition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct LogKey<'a> {
@@ -74,11 +68,10 @@ struct LogLocation<'a> {
     is_misnamed: bool,
 }
 
-/// The criteria for which of two duplicate directories to keep, most important first. The greater
-/// value wins.
+/// The quality of a duplicate directory's content, most important first. The greater value wins.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 #[expect(clippy::struct_excessive_bools, reason = "they are sort keys")]
-struct KeepPreference {
+struct ContentRank {
     has_topic_id: bool,
     /// This outranks recency, because a start without the log's disk creates an empty log with a
     /// newer epoch.
@@ -86,6 +79,13 @@ struct KeepPreference {
     is_more_recent: bool,
     has_all_records: bool,
     end: Option<i64>,
+}
+
+/// The criteria for which of two duplicate directories to keep, most important first. The greater
+/// value wins.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct KeepPreference {
+    content: ContentRank,
     is_assigned: bool,
     /// A disk whose id is lost may be the assigned one.
     may_be_assigned: bool,
@@ -112,21 +112,10 @@ pub(super) struct ReplicaInventory<'a> {
     /// The first path seen for each empty active segment that has several hard links.
     hard_links: BTreeMap<Identity, Target>,
     found: BTreeMap<LogKey<'a>, LogLocation<'a>>,
-    /// The partitions with a directory that a broker is deleting.
-    deleted: BTreeSet<TopicPartition<'a>>,
-    /// The partitions with a directory that has the suffix `-stray`.
-    strays: BTreeSet<TopicPartition<'a>>,
+    pub(super) checkpoints: Checkpoints<'a>,
+    /// The logs of which two disks with the same directory id have equally good copies.
+    mirrored: BTreeSet<LogKey<'a>>,
     pub(super) assigned: AssignmentCounts,
-}
-
-impl<'a> From<PartitionName<'a>> for TopicPartition<'a> {
-    fn from(
-        PartitionName {
-            topic, partition, ..
-        }: PartitionName<'a>,
-    ) -> Self {
-        Self { topic, partition }
-    }
 }
 
 impl<'a> From<PartitionName<'a>> for LogKey<'a> {
@@ -140,17 +129,9 @@ impl<'a> From<PartitionName<'a>> for LogKey<'a> {
 
 impl<'a> ReplicaInventory<'a> {
     pub(super) fn new(startup: &Startup<'a>, search: Option<&'a Search<'a>>) -> Self {
-        let partitions_in_state = |state| {
-            let names = startup
-                .log_dirs()
-                .flat_map(|log_dir| log_dir.disk.directories());
-            let names = names.filter_map(|(_, name)| name.filter(|name| name.state == state));
-            names.map(TopicPartition::from).collect()
-        };
         Self {
             search,
-            deleted: partitions_in_state(PartitionState::Deleted),
-            strays: partitions_in_state(PartitionState::Stray),
+            checkpoints: Checkpoints::new(startup),
             ..Self::default()
         }
     }
@@ -160,43 +141,15 @@ impl<'a> ReplicaInventory<'a> {
         startup: &Startup<'_>,
         directory: PartitionDirectory<'a>,
     ) -> Option<CheckpointedOffsets> {
-        self.checkpoint_entry(startup, directory.log_dir, directory.parsed.into())
+        self.checkpoints
+            .entry(startup, directory.log_dir, directory.parsed.into())
     }
 
-    /// Returns a partition's checkpointed offsets on one disk, without those that may be stale.
-    ///
-    /// Checkpoints identify a partition by name only, so after a kill an entry may belong to a
-    /// deleted topic of the same name. A broker rewrites the high watermarks every few seconds, and
-    /// the recovery points once it has renamed the old directory (`LogManager.asyncDelete`).
-    fn checkpoint_entry(
-        &self,
-        startup: &Startup<'_>,
-        log_dir: LogDir<'_>,
-        topic_partition: TopicPartition<'a>,
-    ) -> Option<CheckpointedOffsets> {
-        let mut entry = *log_dir.disk.offsets.get(&partition_key(
-            topic_partition.topic,
-            topic_partition.partition,
-        ))?;
-        if log_dir.disk.was_shut_down_cleanly {
-            return Some(entry);
-        }
-        let known = startup
-            .log
-            .zip(startup.replica(topic_partition.topic, topic_partition.partition));
-        let reuses_deleted_name = known
-            .is_some_and(|(log, replica)| log.records.topics.may_be_recreated(replica.topic.id));
-        let is_deleted = self.deleted.contains(&topic_partition);
-        // A trimmed metadata log does not show every topic deletion.
-        let may_be_recreated =
-            entry.recovery_point.is_none() && startup.log.is_some_and(|log| log.start() > 0);
-        if may_be_recreated || is_deleted || reuses_deleted_name {
-            entry.high_watermark = None;
-        }
-        if reuses_deleted_name && (is_deleted || self.strays.contains(&topic_partition)) {
-            entry.recovery_point = None;
-        }
-        Some(entry)
+    /// Lists the disks on which some log is better than on any copy of that disk, or is unique.
+    pub(super) fn needed_disks(&self) -> BTreeSet<usize> {
+        let found = self.found.iter();
+        let unmatched = found.filter(|(log, _)| !self.mirrored.contains(log));
+        unmatched.map(|(_, location)| location.disk).collect()
     }
 
     /// Records a directory that is reported by another rule, so that its partition does not also
@@ -223,9 +176,7 @@ impl<'a> ReplicaInventory<'a> {
     ) -> Option<Finding> {
         let log = LogKey::from(directory.parsed);
         let id = folder.files.stored_topic_id();
-        let has_expected_id = folder
-            .replica
-            .is_some_and(|replica| Some(replica.topic.id) == id);
+        let has_expected_id = folder.own_replica().is_some();
         let directory_id = folder.replica.and_then(|replica| replica.directory);
         // Kafka looks up a replica by topic id and partition number, not by topic name
         // (`LogManager.isStrayKraftReplica`).
@@ -339,7 +290,7 @@ impl<'a> ReplicaInventory<'a> {
             .disk(found.disk)
             .map(|log_dir| log_dir.disk.listing.len());
         let is_cloned = own_id == startup.directory_id(rival.disk);
-        KeepPreference {
+        let content = ContentRank {
             has_topic_id: !found.is_misnamed,
             has_had_records: found.end > Some(0),
             is_more_recent: listings
@@ -352,6 +303,9 @@ impl<'a> ReplicaInventory<'a> {
                     has_all_records(search, &own, &other) == Ok(true)
                 }),
             end: found.end,
+        };
+        KeepPreference {
+            content,
             is_assigned: own_id == assigned_id,
             may_be_assigned: own_id.is_none(),
             entries_of_clone: core::cmp::Reverse(entries.filter(|_| is_cloned)),
@@ -366,8 +320,15 @@ impl<'a> ReplicaInventory<'a> {
         [other, current]: [LogLocation<'a>; 2],
         directory_id: Option<Uuid>,
     ) -> Option<Finding> {
-        let rank = |found, rival| self.preference(startup, found, rival, directory_id);
-        let (kept, moved) = if rank(other, current) >= rank(current, other) {
+        let other_rank = self.preference(startup, other, current, directory_id);
+        let current_rank = self.preference(startup, current, other, directory_id);
+        let is_cloned = startup.directory_id(other.disk) == startup.directory_id(current.disk);
+        if is_cloned && other.disk != current.disk && other_rank.content == current_rank.content {
+            self.mirrored.insert(log);
+        } else {
+            self.mirrored.remove(&log);
+        }
+        let (kept, moved) = if other_rank >= current_rank {
             (other, current)
         } else {
             (current, other)
@@ -377,7 +338,8 @@ impl<'a> ReplicaInventory<'a> {
         let copy = log_dir.target(moved.name);
         let kept_path = join(startup.path(kept.disk), kept.name);
         let leftover_entry = self
-            .checkpoint_entry(startup, log_dir, log.topic_partition)
+            .checkpoints
+            .entry(startup, log_dir, log.topic_partition)
             .unwrap_or_default();
         let dropped = remedy::DuplicateCopy {
             is_misnamed: moved.is_misnamed,
@@ -436,7 +398,7 @@ impl<'a> ReplicaInventory<'a> {
         // Kafka promotes a future log if the metadata assigns the replica to its disk.
         let is_promoted = |future: &LogLocation<'_>| {
             startup.directory_id(future.disk) == replica.directory
-                || self.deleted.contains(&topic_partition)
+                || self.checkpoints.is_being_deleted(topic_partition)
         };
         match (live, future) {
             (Some(live), Some(future)) if live.disk == future.disk && future.end.is_some() => {
@@ -445,17 +407,20 @@ impl<'a> ReplicaInventory<'a> {
                 Some(finding.with(remedy::drop_future(future)))
             }
             (None, future) if !future.is_some_and(is_promoted) => {
-                self.check_absent(startup, topic_partition, replica)
+                self.check_absent(startup, topic_partition, replica, future)
             }
             _ => None,
         }
     }
 
+    /// Reports a replica without a live log. Kafka truncates its `future` log to match the new,
+    /// empty one.
     fn check_absent(
         &self,
         startup: &Startup<'_>,
         topic_partition: TopicPartition<'a>,
         replica: AssignedReplica<'_>,
+        future: Option<&LogLocation<'_>>,
     ) -> Option<Finding> {
         let name = partition_key(topic_partition.topic, topic_partition.partition);
         let assigned = replica.directory.and_then(|id| startup.disk_with_id(id));
@@ -464,23 +429,33 @@ impl<'a> ReplicaInventory<'a> {
         {
             return Some(finding);
         }
-        let checkpointed = startup.log_dirs().find_map(|log_dir| {
-            Some((
-                log_dir.number,
-                self.checkpoint_entry(startup, log_dir, topic_partition)?,
-            ))
-        });
-        let Some(disk) = checkpointed.map(|(disk, _)| disk).or(assigned) else {
-            let problem = on_another_disk(replica.directory?);
-            return Some(loss_finding(
-                Some(replica),
-                &name,
-                problem,
-                remedy::pass_all_disks(),
-            ));
+        let future_disk = future.map(|future| future.disk);
+        let future_end = future.and_then(|future| future.end);
+        let report = |path: &str, problem, advice| {
+            let advice = match future.filter(|_| future_end > Some(0)) {
+                Some(future) => {
+                    let copy = join(startup.path(future.disk), future.name);
+                    remedy::save_the_future_log(&copy, &advice)
+                }
+                None => advice,
+            };
+            loss_finding(Some(replica), path, problem, advice)
         };
-        let log_dir = startup.disk(disk)?;
-        let problem = match checkpointed.and_then(|(_, entry)| entry.known_end()) {
+        // The entry beside a future log is that log's own, so the live log was on another disk.
+        let sources = startup
+            .log_dirs()
+            .filter(|log_dir| Some(log_dir.number) != future_disk);
+        let highest = self
+            .checkpoints
+            .highest(startup, sources, topic_partition, replica);
+        let former_disk = highest.map(|entry| entry.disk).or(assigned);
+        if former_disk.is_none()
+            && let Some(id) = replica.directory
+        {
+            return Some(report(&name, on_another_disk(id), remedy::pass_all_disks()));
+        }
+        let log_dir = startup.disk(former_disk.or(future_disk)?)?;
+        let problem = match highest.and_then(|entry| entry.known_end).max(future_end) {
             Some(end @ 1..) => missing_after(end),
             // After a kill, the broker may not have created the partition yet. But every start
             // writes checkpoints, so empty ones on a clean or unused disk mean that it is missing.
@@ -491,12 +466,8 @@ impl<'a> ReplicaInventory<'a> {
             }
             _ => return None,
         };
-        Some(loss_finding(
-            Some(replica),
-            &join(log_dir.path, &name),
-            problem,
-            remedy::put_directory_back(),
-        ))
+        let path = join(log_dir.path, &name);
+        Some(report(&path, problem, remedy::put_directory_back()))
     }
 }
 

@@ -15,6 +15,7 @@ use krabka_format_formatter::layout::LOG_START_OFFSETS;
 use krabka_format_formatter::partition_name::PartitionState;
 use krabka_format_formatter::shown::{Shown, counted};
 
+use super::checkpoints::is_former_disk;
 use super::files::LogFolder;
 use super::{LogDir, PartitionDirectory, Startup};
 use crate::node::partition_key;
@@ -74,10 +75,7 @@ impl<'a> StartOffsets<'a> {
         if startup.is_running || log_dir.disk.offsets.contains_key(name) {
             return;
         }
-        let Some(replica) = folder
-            .replica
-            .filter(|replica| Some(replica.topic.id) == folder.files.stored_topic_id())
-        else {
+        let Some(replica) = folder.own_replica() else {
             return;
         };
         // A checkpoint has only names. After a kill, an entry may be that of a deleted topic.
@@ -85,19 +83,12 @@ impl<'a> StartOffsets<'a> {
             || startup
                 .log
                 .is_some_and(|log| log.records.topics.may_be_recreated(replica.topic.id));
-        let is_origin = |other: &LogDir<'_>| match replica.directory {
-            _ if other.disk.listing.has(name) => false,
-            Some(id) => {
-                startup.directory_id(other.number) == Some(id)
-                    && (other.disk.was_shut_down_cleanly || !may_be_outdated)
-            }
-            None => {
-                other.disk.was_shut_down_cleanly
-                    && other.disk.broker_epoch == log_dir.disk.broker_epoch
-            }
+        let is_origin = |other: &LogDir<'_>| {
+            is_former_disk(startup, *other, directory, replica)
+                && (other.disk.was_shut_down_cleanly || !may_be_outdated)
         };
         let first = folder.files.segments.keys().next().copied().unwrap_or(end);
-        let moved = startup.data_dirs().filter(is_origin).find_map(|origin| {
+        let origins = startup.data_dirs().filter(is_origin).filter_map(|origin| {
             let log_start = origin.disk.offsets.get(name)?.log_start?;
             (first < log_start && log_start <= end).then_some(MovedPartition {
                 name,
@@ -105,6 +96,8 @@ impl<'a> StartOffsets<'a> {
                 origin: origin.path,
             })
         });
+        // A log start offset only grows, so the highest one is the latest.
+        let moved = origins.max_by_key(|partition| partition.log_start);
         // If the old disk still has the partition's entries, no log start offset was lost.
         let has_old_entries = startup.data_dirs().filter(is_origin).any(|origin| {
             origin.disk.offsets.contains_key(name) && origin.disk.listing.has(LOG_START_OFFSETS)

@@ -103,12 +103,16 @@ impl<'a> Planner<'a, '_> {
         match self.live_dir {
             Some(live_dir) => self.logs.disk(&live_dir.target),
             None if self.log == METADATA => startup.disk(0),
-            None => startup.data_dirs().find(|log_dir| {
-                log_dir
-                    .disk
-                    .offsets
-                    .contains_key(&self.log.directory_name())
-            }),
+            // After an unfinished move, the disk of the future log has an entry too, but a lower one.
+            None => {
+                let name = self.log.directory_name();
+                let disks = startup.data_dirs();
+                let with_entry = disks.filter(|log_dir| log_dir.disk.offsets.contains_key(&name));
+                with_entry.max_by_key(|log_dir| {
+                    let entry = self.logs.checkpointed(self.log, &log_dir.target(""));
+                    (entry.known_end(), entry.log_start)
+                })
+            }
         }
     }
 
