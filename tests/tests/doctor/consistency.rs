@@ -32,7 +32,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
 }
 
 /// Reads a table of `node-states`, or of `used-disks` if its name begins with `used-`.
-fn read_table(table: &'static str) -> Vec<NodeState> {
+pub(crate) fn read_table(table: &'static str) -> Vec<NodeState> {
     let Some(used_table) = table.strip_prefix("used-") else {
         return NodeState::all(table);
     };

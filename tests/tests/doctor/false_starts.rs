@@ -33,13 +33,13 @@ fn diagnose(context: &Context, archive: &str) -> Value {
     diagnose_after(context, "true")
 }
 
-fn diagnose_after(context: &Context, change: &str) -> Value {
+pub(crate) fn diagnose_after(context: &Context, change: &str) -> Value {
     shell(change, context.dir());
     json(context, &["-c", "server.properties"])
 }
 
 #[track_caller]
-fn assert_finding(finding: &Value, consequence: &str, texts: &[&str]) {
+pub(crate) fn assert_finding(finding: &Value, consequence: &str, texts: &[&str]) {
     assert_eq!(finding["consequence"], consequence, "{finding:#}");
     for text in texts {
         assert!(finding.to_string().contains(text), "{text}: {finding:#}");

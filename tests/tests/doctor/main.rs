@@ -5,12 +5,14 @@
 )]
 
 mod consistency;
+mod directory_order;
 mod false_starts;
 mod findings;
 mod log_evidence;
 mod log_formats;
 mod logs;
 mod misplaced_records;
+mod moved_disks;
 mod next_steps;
 mod offers;
 mod old_records;
@@ -32,6 +34,8 @@ fn main() -> ExitCode {
             misplaced_records::cases,
         )
         .group("false_starts", &Form::THIRD_PARTY, false_starts::cases)
+        .group("moved_disks", &Form::THIRD_PARTY, moved_disks::cases)
+        .group("directory_order", &[], directory_order::cases)
         .group("findings", &Form::THIRD_PARTY, findings::cases)
         .group("log_evidence", &Form::THIRD_PARTY, log_evidence::cases)
         .group("log_formats", &Form::THIRD_PARTY, log_formats::cases)

@@ -6,14 +6,11 @@ use std::thread::sleep;
 
 use krabka_format_kafka_tests::cluster::{Client, until};
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::accidents::{DoctorOutput, Operator};
-use krabka_format_tests::golden;
 use serde_json::{Value, json};
 
-use crate::disk::{Disk, client_port};
-use crate::node_runner::{NodeRunner, SETTLE_TIME};
-use crate::remedy;
+use crate::node_runner::SETTLE_TIME;
 use crate::served_records::consume_partitions;
+use crate::trial::Trial;
 
 const DROPPED: &str = "false-starts/disk-dropped-then-started.tar.gz";
 const HEALTHY: &str = "backups/life.tar.gz";
@@ -31,71 +28,12 @@ const PARTITIONS: [&str; 9] = [
     "users-0",
 ];
 
-struct Trial {
-    runner: NodeRunner,
-    disk: Disk,
-}
-
 impl Trial {
-    fn new(release: Release, archive: &str) -> Self {
-        let trial = Self {
-            runner: NodeRunner::new(release),
-            disk: Disk::empty(),
-        };
-        golden::unpack(archive, trial.disk.path());
-        trial.set("log.retention.ms", "-1");
-        trial
-    }
-
-    fn shell(&self, command: &str) {
-        golden::shell(command, self.disk.path());
-    }
-
-    fn set(&self, key: &str, value: &str) {
-        self.shell(&format!(
-            "sed -i -e '1i {key}={value}' -e '/^{key}=/d' server.properties"
-        ));
-    }
-
-    fn operator(&self) -> Operator {
-        Operator {
-            config: Some("server.properties".into()),
-            ..self.runner.operator(&self.disk)
-        }
-    }
-
-    #[track_caller]
-    fn assert_verdict(&self, verdict: &str) -> DoctorOutput {
-        let diagnosis = self.operator().run_doctor();
-        assert_eq!(diagnosis.verdict(), verdict, "{diagnosis}");
-        diagnosis
-    }
-
-    /// Starts the node, and returns its port for clients.
-    fn start(&mut self) -> u16 {
-        let port = client_port(&self.runner.start(&self.disk)[0]).unwrap();
-        self.runner.assert_ready();
-        sleep(SETTLE_TIME);
-        port
-    }
-
-    fn start_and_stop(&mut self) {
-        self.start();
-        self.runner.host.stop();
-    }
-
     fn put_the_disk_back(&self) {
         assert!(self.assert_verdict("degraded").mentions("back in log.dirs"));
         self.set("log.dirs", "d1,d2");
         let rounds = self.operator().follow_remedies();
         assert!(rounds.failures.is_empty(), "{:?}", rounds.failures);
-    }
-
-    /// Once the empty partitions have led, the returned disk looks like a backup, and needs consent.
-    fn accept_old_records(&self) {
-        let script = "while offer=$(krabka-format doctor -c server.properties |
-            grep -m1 '^ *krabka-format repair --accept-old-records'); do $offer; done";
-        remedy::run(&self.disk, script).unwrap();
     }
 
     /// Requires every acknowledged record, and none that was deleted or aborted.
