@@ -106,7 +106,8 @@ fn check_removable(logs: &LiveLogs<'_>, folder: &Target) -> Finding {
             return Note.at(path, problem).with(remedy::return_to_other_node());
         }
     }
-    if let Some(loss) = Simulation::new(logs).losses(folder, tree).first() {
+    let impact = Simulation::new(logs).impact(folder, tree);
+    if let Some(loss) = impact.losses.first() {
         return Note
             .at(path, problem::aside_with_records(loss))
             .with(remedy::keep_aside());

@@ -16,10 +16,10 @@ use krabka_format_formatter::diagnostics::{Action, Condition, Finding, Remedy, T
 use krabka_format_formatter::layout::LOST_AND_FOUND;
 
 use super::logs::LiveLogs;
-use super::losses::{Simulation, Step};
+use super::losses::{Impact, Simulation, Step};
 use super::nested::other_node;
 use super::old_records;
-use super::remedies::{self as remedy, Doubt, Loss};
+use super::remedies::{self as remedy, Doubt};
 use crate::node::search::{NotRead, Tree};
 
 /// A finding whose remedy satisfies INV-11 and INV-13.
@@ -97,20 +97,22 @@ impl<'a, 'b> Guard<'a, 'b> {
     /// needs consent or has no actions.
     fn check_remedy(&mut self, code: Code, proposed: Remedy) -> Remedy {
         let step = self.simulation.apply(proposed.actions());
-        let losses = self.losses(&proposed, &step);
+        let impact = self.impact(&proposed, &step);
         let doubt = old_records::check(self.logs, proposed.actions()).err();
-        if losses.as_ref().is_ok_and(Vec::is_empty) && doubt.is_none() && !needs_consent(&proposed)
+        if let Ok(impact) = &impact
+            && impact.losses.is_empty()
+            && doubt.is_none()
+            && !needs_consent(&proposed)
         {
-            let relies_on_returns =
-                self.simulation.has_seen_records && self.simulation.has_arrivals();
+            let relies_on_returns = impact.moves_records && self.simulation.has_arrivals();
             return proposed.after_returns(relies_on_returns);
         }
         // No plain repair applies this remedy, so no other remedy may rely on it.
         self.simulation.roll_back(&step);
-        match (losses, doubt) {
+        match (impact, doubt) {
             (Err(refusal), _) => refusal,
-            (Ok(losses), doubt) if !losses.is_empty() => {
-                self.refuse_loss(code, proposed, &step, &losses, doubt)
+            (Ok(impact), doubt) if !impact.losses.is_empty() => {
+                self.refuse_loss(code, proposed, &step, &impact, doubt)
             }
             (Ok(_), Some(doubt)) if moved_sources(&proposed).next().is_some() => {
                 remedy::undecided(&doubt)
@@ -122,12 +124,12 @@ impl<'a, 'b> Guard<'a, 'b> {
         }
     }
 
-    /// Lists the losses of a remedy. The error is the advice for an entry that no flag may move.
-    fn losses(&mut self, proposed: &Remedy, step: &Step) -> Result<Vec<Loss>, Remedy> {
+    /// Returns the impact of a remedy. The error is the advice for an entry that no flag may move.
+    fn impact(&self, proposed: &Remedy, step: &Step) -> Result<Impact, Remedy> {
         for source in moved_sources(proposed) {
             self.require_own(source, &self.logs.tree(source))?;
         }
-        let mut losses = Vec::new();
+        let mut impact = Impact::default();
         for entry in &step.leaving {
             let tree = self.logs.tree(entry);
             self.require_own(entry, &tree)?;
@@ -138,9 +140,9 @@ impl<'a, 'b> Guard<'a, 'b> {
             if !is_link && self.logs.search.is_on_other_mount(entry) {
                 return Err(remedy::hide_mount());
             }
-            losses.extend(self.simulation.losses(entry, tree));
+            impact.merge(self.simulation.impact(entry, tree));
         }
-        Ok(losses)
+        Ok(impact)
     }
 
     /// Refuses an entry that is, contains or lies within another node's log directory.
@@ -174,9 +176,10 @@ impl<'a, 'b> Guard<'a, 'b> {
         code: Code,
         proposed: Remedy,
         step: &Step,
-        losses: &[Loss],
+        impact: &Impact,
         doubt: Option<Doubt>,
     ) -> Remedy {
+        let losses = &impact.losses;
         if proposed.returns_records() || needs_consent(&proposed) {
             return remedy::refused(losses, None);
         }
@@ -202,7 +205,7 @@ impl<'a, 'b> Guard<'a, 'b> {
             Code::DuplicatePartition => losses.iter().all(|loss| loss.is_outdated),
             _ => false,
         };
-        if is_backup && !self.simulation.has_seen_links && !self.has_unread_files {
+        if is_backup && !impact.may_be_linked && !self.has_unread_files {
             return remedy::move_backup_out();
         }
         // Nobody should be asked to accept a loss while records are still to come back.

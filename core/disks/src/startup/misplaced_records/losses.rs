@@ -4,7 +4,9 @@
 //! unreadable entry counts as holding records.
 
 use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::rc::Rc;
 use alloc::vec::Vec;
+use core::iter;
 
 use krabka_format_formatter::diagnostics::{Action, Target};
 use krabka_format_formatter::layout::BOOTSTRAP_CHECKPOINT;
@@ -14,7 +16,8 @@ use super::owner::Owner;
 use super::remedies::Loss;
 use crate::node::names::{find_snapshot_name, is_leftover, parse_offset_name};
 use crate::node::search::{
-    Content, FoundDirectory, NotRead, ReferenceLog, SearchDepth, Segments, Tree, UnreadEntry,
+    Content, Fingerprint, FoundDirectory, NotRead, ReferenceLog, SearchDepth, Segments, Tree,
+    UnreadEntry,
 };
 
 /// The effect of the remedies approved so far on the logs in service.
@@ -26,10 +29,57 @@ pub(super) struct Simulation<'a, 'b> {
     /// Maps the destination of each entry being put back to its source.
     arriving: BTreeMap<Target, Target>,
     sources: BTreeSet<Target>,
-    /// True if the latest remedy moves records.
-    pub(super) has_seen_records: bool,
+}
+
+/// What setting entries aside would do.
+#[derive(Default)]
+pub(super) struct Impact {
+    pub(super) losses: Vec<Loss>,
+    /// True if the entries have records, whether or not those are lost.
+    pub(super) moves_records: bool,
     /// True if a log may reach those records through a symbolic link.
-    pub(super) has_seen_links: bool,
+    pub(super) may_be_linked: bool,
+}
+
+impl Impact {
+    pub(super) fn merge(&mut self, other: Self) {
+        self.losses.extend(other.losses);
+        self.moves_records |= other.moves_records;
+        self.may_be_linked |= other.may_be_linked;
+    }
+}
+
+/// What becomes of the content of one file that is set aside.
+enum Fate {
+    NothingLost,
+    Lost(Loss),
+    Unread(NotRead),
+}
+
+/// One file's part of an [`Impact`].
+struct FileImpact {
+    fate: Fate,
+    moves_records: bool,
+    may_be_linked: bool,
+}
+
+impl FileImpact {
+    const fn of_records(fate: Fate, may_be_linked: bool) -> Self {
+        Self {
+            fate,
+            moves_records: true,
+            may_be_linked,
+        }
+    }
+
+    /// Describes a file that is not known to have records of a log.
+    const fn of_other_file(fate: Fate) -> Self {
+        Self {
+            fate,
+            moves_records: false,
+            may_be_linked: false,
+        }
+    }
 }
 
 /// The changes that one remedy has made to the simulation, so that they can be rolled back.
@@ -46,8 +96,6 @@ impl<'a, 'b> Simulation<'a, 'b> {
             leaving: BTreeSet::new(),
             arriving: BTreeMap::new(),
             sources: BTreeSet::new(),
-            has_seen_records: false,
-            has_seen_links: false,
         }
     }
 
@@ -57,8 +105,6 @@ impl<'a, 'b> Simulation<'a, 'b> {
 
     pub(super) fn apply(&mut self, actions: &[Action]) -> Step {
         let mut step = Step::default();
-        self.has_seen_records = false;
-        self.has_seen_links = false;
         for action in actions {
             match action {
                 Action::MoveAside(entry)
@@ -101,10 +147,9 @@ impl<'a, 'b> Simulation<'a, 'b> {
         }
     }
 
-    /// Lists the records that would go out of service if `entry` were set aside. `tree` is its
-    /// listing.
-    pub(super) fn losses(&mut self, entry: &Target, mut tree: Tree) -> Vec<Loss> {
-        let mut losses = Vec::new();
+    /// Returns what would go out of service if `entry` were set aside. `tree` is its listing.
+    pub(super) fn impact(&self, entry: &Target, mut tree: Tree) -> Impact {
+        let mut impact = Impact::default();
         for directory in core::mem::take(&mut tree.directories) {
             let owner = self
                 .logs
@@ -112,90 +157,160 @@ impl<'a, 'b> Simulation<'a, 'b> {
                 .unwrap_or(Owner::Unknown);
             for name in &directory.files {
                 let file = directory.target.child(name);
-                // A file inside a directory that is being put back is not lost.
-                if file
-                    .ancestors()
-                    .any(|ancestor| self.sources.contains(&ancestor) && ancestor.is_within(entry))
-                {
-                    self.has_seen_records = true;
-                } else if owner != Owner::Deleted && !is_leftover(name) {
-                    match self.loss_of_file(&file, owner) {
-                        Ok(loss) => losses.extend(loss),
-                        Err(reason) => tree.add_unread(file, reason),
-                    }
+                let of_file = self.impact_of_file(entry, &file, owner);
+                impact.moves_records |= of_file.moves_records;
+                impact.may_be_linked |= of_file.may_be_linked;
+                match of_file.fate {
+                    Fate::NothingLost => {}
+                    Fate::Lost(loss) => impact.losses.push(loss),
+                    Fate::Unread(reason) => tree.add_unread(file, reason),
                 }
             }
         }
         let unread = |UnreadEntry { entry, why: reason }| Loss::unread(&entry, &reason);
-        losses.extend(tree.unread.into_iter().map(unread));
-        losses
+        impact.losses.extend(tree.unread.into_iter().map(unread));
+        impact
     }
 
-    fn loss_of_file(&mut self, file: &Target, owner: Owner<'a>) -> Result<Option<Loss>, NotRead> {
+    /// Decides on one file within `entry`.
+    fn impact_of_file(&self, entry: &Target, file: &Target, owner: Owner<'a>) -> FileImpact {
+        let is_put_back = file
+            .ancestors()
+            .any(|ancestor| self.sources.contains(&ancestor) && ancestor.is_within(entry));
+        if is_put_back {
+            return FileImpact::of_records(Fate::NothingLost, false);
+        }
+        let is_discarded_by_kafka = owner == Owner::Deleted || is_leftover(file.name());
+        if is_discarded_by_kafka {
+            return FileImpact::of_other_file(Fate::NothingLost);
+        }
         // A damaged snapshot may lack its header.
         let is_named_snapshot =
             find_snapshot_name(file.name()).is_some() || file.name() == BOOTSTRAP_CHECKPOINT;
-        let first = match self.logs.search.content(file, SearchDepth::Full)? {
-            Content::Empty | Content::Other => return Ok(None),
-            Content::Batches(first) if !is_named_snapshot => first,
-            Content::Snapshot | Content::Batches(_) => return Ok(self.loss_of_snapshot(file)),
-        };
-        self.has_seen_records = true;
-        let mut loss = None;
-        if let Owner::Log(log) = owner
-            && self.is_kept_by(log, file, &mut loss)?
-        {
-            return Ok(None);
-        }
-        // Two partitions can have identical batches, so a segment with a known owner is compared
-        // with that owner only.
-        let is_segment = parse_offset_name(file.name()).is_some() && owner != Owner::Unknown;
-        for log in self
-            .logs
-            .logs_with_first_batch(first)
-            .iter()
-            .filter(|_| !is_segment)
-        {
-            if self.is_kept_by(*log, file, &mut loss)? {
-                return Ok(None);
+        match self.logs.search.content(file, SearchDepth::Full) {
+            Err(reason) => FileImpact::of_other_file(Fate::Unread(reason)),
+            Ok(Content::Empty | Content::Other) => FileImpact::of_other_file(Fate::NothingLost),
+            Ok(Content::Batches(first)) if !is_named_snapshot => {
+                self.impact_of_batches(file, owner, first)
+            }
+            Ok(Content::Snapshot | Content::Batches(_)) => {
+                FileImpact::of_other_file(self.fate_of_snapshot(file))
             }
         }
-        if loss.is_none() {
-            let end = self.logs.extent(file)?.end().unwrap_or(0);
-            let last = end.saturating_sub(1);
-            loss = Some(Loss::records(file, &(first.offset..=last)));
+    }
+
+    /// A file of batches loses nothing if one directory in service will have all its records.
+    /// Otherwise, the loss is what the last compared directory lacks, or the whole file.
+    fn impact_of_batches(&self, file: &Target, owner: Owner<'a>, first: Fingerprint) -> FileImpact {
+        let mut may_be_linked = false;
+        let mut last_loss = None;
+        for log in self.logs_to_compare(file, owner, first) {
+            let live_dirs = match self.directories_after_remedies(log) {
+                Ok(live_dirs) => live_dirs,
+                Err(reason) => return FileImpact::of_records(Fate::Unread(reason), may_be_linked),
+            };
+            for live_dir in live_dirs {
+                may_be_linked |= !live_dir.linked_files.is_empty();
+                match self.fate_beside(file, log, &live_dir) {
+                    Fate::Lost(loss) => last_loss = Some(loss),
+                    fate @ (Fate::NothingLost | Fate::Unread(_)) => {
+                        return FileImpact::of_records(fate, may_be_linked);
+                    }
+                }
+            }
         }
-        Ok(loss)
+        let fate = last_loss.map_or_else(|| self.fate_without_log(file, first), Fate::Lost);
+        FileImpact::of_records(fate, may_be_linked)
     }
 
-    /// A snapshot is redundant if a remaining snapshot, or a log without a gap, reaches its offset.
-    fn loss_of_snapshot(&self, file: &Target) -> Option<Loss> {
-        let startup = self.logs.startup;
-        let offset = find_snapshot_name(file.name()).and_then(parse_offset_name);
-        let offset = offset.map_or(0, |name| name.offset);
-        let is_covered = startup.log.is_some_and(|log| {
-            let mut kept = log.snapshots.iter().rev();
-            let kept = kept.find(|snapshot| {
-                !self
-                    .leaving
-                    .contains(&startup.metadata_file(&snapshot.name))
-            });
-            let from = kept.map_or(0, |snapshot| snapshot.end.offset);
-            from >= offset.max(1) || log.start() <= from && log.records.end >= offset.max(1)
-        });
-        // Bootstrap records are only used on a voter.
-        let is_unused = offset == 0 && startup.is_observer();
-        (!is_covered && !is_unused).then(|| Loss::snapshot(file))
-    }
-
-    /// Returns whether `log` will have every record of `file`. A failed comparison stores the
-    /// missing offsets in `loss`.
-    fn is_kept_by(
-        &mut self,
-        log: LogName<'a>,
+    /// Lists the logs that may have the records of `file`: its owner, and then each log with a
+    /// segment that begins with the same batch.
+    fn logs_to_compare(
+        &self,
         file: &Target,
-        loss: &mut Option<Loss>,
-    ) -> Result<bool, NotRead> {
+        owner: Owner<'a>,
+        first: Fingerprint,
+    ) -> impl Iterator<Item = LogName<'a>> {
+        let own_log = match owner {
+            Owner::Log(log) => Some(log),
+            Owner::Deleted | Owner::OtherNodes | Owner::Unknown => None,
+        };
+        // Two partitions can have identical batches, so a segment with a known owner is compared
+        // with that owner only.
+        let is_owned_segment = parse_offset_name(file.name()).is_some() && owner != Owner::Unknown;
+        // The lookup reads the start of every segment in service, so it waits for the owner's result.
+        let with_same_batch = iter::once_with(move || self.logs.logs_with_first_batch(first));
+        let other_logs = with_same_batch.flatten().filter(move |_| !is_owned_segment);
+        own_log.into_iter().chain(other_logs.copied())
+    }
+
+    /// Compares `file` with the records that one directory of `log` will serve.
+    fn fate_beside(&self, file: &Target, log: LogName<'a>, live_dir: &FoundDirectory) -> Fate {
+        let kept = ReferenceLog {
+            segments: &self.segments_after_remedies(live_dir),
+            start_offset: self.logs.first_needed_offset(log, &live_dir.target),
+            includes_batches_after_damage: false,
+        };
+        let difference = match self.logs.search.compare(file, kept) {
+            Ok(difference) => difference,
+            Err(reason) => return Fate::Unread(reason),
+        };
+        let Some(offsets) = &difference.missing_offsets else {
+            return Fate::NothingLost;
+        };
+        let mut loss = Loss::records(file, offsets);
+        loss.is_outdated = self.logs.has_removed(log, live_dir, kept, &difference);
+        Fate::Lost(loss)
+    }
+
+    /// With no directory in service to compare with, every record of `file` is lost.
+    fn fate_without_log(&self, file: &Target, first: Fingerprint) -> Fate {
+        match self.logs.extent(file) {
+            Ok(extent) => {
+                let last = extent.end().unwrap_or(0).saturating_sub(1);
+                Fate::Lost(Loss::records(file, &(first.offset..=last)))
+            }
+            Err(reason) => Fate::Unread(reason),
+        }
+    }
+
+    fn fate_of_snapshot(&self, file: &Target) -> Fate {
+        let name = find_snapshot_name(file.name()).and_then(parse_offset_name);
+        let offset = name.map_or(0, |name| name.offset);
+        let is_bootstrap = offset == 0;
+        // Bootstrap records are only used on a voter.
+        let is_unused = is_bootstrap && self.logs.startup.is_observer();
+        // Bootstrap records are replaced only by metadata that has at least one record.
+        let needed_end = offset.max(1);
+        if is_unused || self.will_metadata_reach(needed_end) {
+            Fate::NothingLost
+        } else {
+            Fate::Lost(Loss::snapshot(file))
+        }
+    }
+
+    /// Returns whether the latest remaining snapshot reaches `end`, alone or with the segments that
+    /// follow it without a gap.
+    fn will_metadata_reach(&self, end: i64) -> bool {
+        let startup = self.logs.startup;
+        let Some(log) = startup.log else {
+            return false;
+        };
+        let is_staying = |name: &str| !self.leaving.contains(&startup.metadata_file(name));
+        let mut snapshots = log.snapshots.iter();
+        let latest = snapshots.rfind(|snapshot| is_staying(&snapshot.name));
+        let snapshot_end = latest.map_or(0, |snapshot| snapshot.end.offset);
+        let is_reached_by_snapshot = snapshot_end >= end;
+        let has_no_gap = log.start() <= snapshot_end;
+        let is_reached_by_segments = has_no_gap && log.records.end >= end;
+        is_reached_by_snapshot || is_reached_by_segments
+    }
+
+    /// Returns the directories that `log` will have after the approved remedies.
+    fn directories_after_remedies(
+        &self,
+        log: LogName<'a>,
+    ) -> Result<Vec<Rc<FoundDirectory>>, NotRead> {
         let mut live_dirs = self.logs.live_dirs(log)?;
         live_dirs.retain(|live_dir| !self.leaving.contains(&live_dir.target));
         for log_dir in self.logs.startup.log_dirs() {
@@ -203,32 +318,17 @@ impl<'a, 'b> Simulation<'a, 'b> {
                 live_dirs.push(self.logs.directory(source)?);
             }
         }
-        for live_dir in live_dirs {
-            let kept = ReferenceLog {
-                segments: &self.segments_after_remedies(&live_dir),
-                start_offset: self.logs.first_needed_offset(log, &live_dir.target),
-                includes_batches_after_damage: false,
-            };
-            self.has_seen_links |= !live_dir.linked_files.is_empty();
-            let difference = self.logs.search.compare(file, kept)?;
-            let Some(offsets) = &difference.missing_offsets else {
-                return Ok(true);
-            };
-            loss.insert(Loss::records(file, offsets)).is_outdated =
-                self.logs.has_removed(log, &live_dir, kept, &difference);
-        }
-        Ok(false)
+        Ok(live_dirs)
     }
 
     /// Returns the segments that a directory will have after the approved remedies.
     fn segments_after_remedies(&self, live_dir: &FoundDirectory) -> Segments {
         // Symbolic links do not count, because they may point into the entry being moved.
-        let is_gone = |file: &Target| {
-            live_dir.linked_files.contains(file.name())
-                || self.leaving.contains(file)
-                || self.sources.contains(file)
-        };
+        let is_link = |file: &Target| live_dir.linked_files.contains(file.name());
+        let is_moved = |file: &Target| self.leaving.contains(file) || self.sources.contains(file);
+        let is_gone = |file: &Target| is_link(file) || is_moved(file);
         let mut segments = live_dir.segments_without(&is_gone);
+        // The name of a segment begins with a digit.
         let arriving = self.arriving.range(live_dir.target.child("0")..);
         for (to, from) in arriving.take_while(|(to, _)| to.is_within(&live_dir.target)) {
             if let Some(name) = parse_offset_name(to.name()).filter(|name| name.suffix == ".log") {
