@@ -292,7 +292,8 @@ pub(super) const DOCTOR_FINDINGS: Section = Section {
             meaning: "An offset checkpoint, `leader-epoch-checkpoint`, `partition.metadata` or \
                       `quorum-state` is corrupt, missing or incomplete.",
             help: "Run the command that `doctor` prints. For a voter's `quorum-state`, follow \
-                   the printed steps: the file records the node's vote.",
+                   the printed steps: the file records the node's vote. After a restore, `restore \
+                   verify` prints how to delete records again that have come back.",
         },
         ExplainedCodes {
             codes: &[Code::NotAVoter, Code::DirectoryIdChanged],
@@ -348,7 +349,8 @@ pub(super) const DOCTOR_FINDINGS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::PartitionMissing, Code::DiskMissing],
-            meaning: "A replica, or its whole log directory, is missing.",
+            meaning: "A replica, or its whole log directory, is missing. As a note: a partition may \
+                      have been left behind when a disk was drained by hand.",
             help: "Check the mounts and `log.dirs`. If the data is permanently lost, [keep the node \
                    down](../guide/restore.md#a-lost-or-damaged-disk) until other brokers lead its \
                    partitions.",
