@@ -11,7 +11,7 @@ use crate::platform::SimulatedPlatform;
 const FILES: [&str; 2] = ["a/k.yaml", "b/k.yaml"];
 
 /// The files of the searched directory. They get the parts of the input in turn.
-const DIRECTORY_FILES: [&str; 8] = [
+const DIRECTORY_FILES: [&str; 9] = [
     "/r/a/k.yaml",
     "/r/b/k.json",
     "/r/compose.yaml",
@@ -20,6 +20,7 @@ const DIRECTORY_FILES: [&str; 8] = [
     "/r/b/server.properties",
     "/r/a/.gitignore",
     "/r/.git/info/exclude",
+    "/r/a/start.sh",
 ];
 
 /// Checks that no run panics or prints a control character, that each finding is in one of the
