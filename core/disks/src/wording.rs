@@ -13,7 +13,7 @@ pub(crate) fn with_noun(noun: &str, list: &str) -> String {
 /// Joins the first `limit` names, and counts the rest.
 pub(crate) fn first_names(names: &[impl Borrow<str>], limit: usize) -> String {
     match names.split_at_checked(limit) {
-        Some((named, rest @ [_, ..])) => format!("{} and {} more", named.join(", "), rest.len()),
+        Some((first, rest @ [_, ..])) => format!("{} and {} more", first.join(", "), rest.len()),
         _ => names.join(", "),
     }
 }

@@ -399,12 +399,7 @@ impl ContainerSpec {
         };
         let has_roles = file.has(ROLES);
         let mut review = Review::of(file, &surroundings);
-        for finding in &mut review.findings {
-            let is_overridable = keys.overridable.contains(&finding.place().without_key());
-            if is_overridable && !finding.severity().is_note() {
-                *finding = curable_by("a variable that was not read", finding);
-            }
-        }
+        skip_overridable_errors(&mut review, &keys.overridable);
         review
             .partial_config
             .take_if(|_| self.may_override_values());
@@ -783,6 +778,16 @@ impl ContainerSpec {
                 Ok(None)
             }
             result => result,
+        }
+    }
+}
+
+/// Reports the errors in these lines as not checked, because an unread variable may replace them.
+fn skip_overridable_errors(review: &mut Review, overridable: &[Place]) {
+    for finding in &mut review.findings {
+        let is_overridable = overridable.contains(&finding.place().without_key());
+        if is_overridable && !finding.severity().is_note() {
+            *finding = curable_by("a variable that was not read", finding);
         }
     }
 }

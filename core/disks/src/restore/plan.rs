@@ -134,13 +134,19 @@ pub(super) fn run(
     kit.copy(SCRIPT, &mut { program.launcher })?;
     kit.copy(JAR, &mut { program.jar })?;
     kit.copy(FACTS, &mut draft.facts.as_bytes())?;
+    store_probable_starts(&kit, &plan, &offsets_file)?;
+    kit.write(PLAN, &plan)?;
+    add_apply_step(path, &id, &plan, answer);
+    answer.plan_id = Some(id);
+    Ok(())
+}
+
+/// Writes the file for `kafka-delete-records`, if this plan or an earlier one has offsets for it.
+fn store_probable_starts(kit: &Kit, plan: &Plan, offsets_file: &str) -> Result<(), KitError> {
     // The offsets of an earlier plan must not stay in the kit.
     if plan.has_probable_starts || kit.folder.kind(DELETE_RECORDS)?.is_some() {
         kit.copy(DELETE_RECORDS, &mut offsets_file.as_bytes())?;
     }
-    kit.write(PLAN, &plan)?;
-    add_apply_step(path, &id, &plan, answer);
-    answer.plan_id = Some(id);
     Ok(())
 }
 

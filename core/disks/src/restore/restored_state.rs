@@ -17,6 +17,7 @@ use serde::Serialize;
 
 use super::deleted_records::ProbableStart;
 use super::members::Reports;
+use super::schema::ReplicaDetails;
 use crate::cluster::forecast::{MetadataChange, reconcile_image};
 use crate::cluster::inputs::RestoreInputs;
 use crate::cluster::leaders::{Loss, NewLeadership, latest_log_end};
@@ -163,19 +164,9 @@ impl RestoredState {
                 offset,
             });
         }
-        let details = details_of(leader);
-        for (&producer_id, &start_offset) in details
-            .iter()
-            .flat_map(|details| &details.open_transactions)
-        {
-            self.open_transactions.push(OpenTransaction {
-                topic: topic.clone(),
-                partition: index,
-                producer_id,
-                start_offset,
-                last_offset: details
-                    .and_then(|details| details.open_until.get(&producer_id).copied()),
-            });
+        if let Some(details) = details_of(leader) {
+            let open = open_transactions(topic, index, details);
+            self.open_transactions.extend(open);
         }
     }
 
@@ -247,6 +238,21 @@ fn suspended_value(key: &str, current: Option<i64>) -> Option<i64> {
         Some(value @ 0..UNLIMITED) => Some(SUSPENDED.saturating_add(value)),
         Some(_) => None,
     }
+}
+
+fn open_transactions(
+    topic: &str,
+    partition: i32,
+    details: &ReplicaDetails,
+) -> impl Iterator<Item = OpenTransaction> {
+    let starts = details.open_transactions.iter();
+    starts.map(move |(&producer_id, &start_offset)| OpenTransaction {
+        topic: topic.into(),
+        partition,
+        producer_id,
+        start_offset,
+        last_offset: details.open_until.get(&producer_id).copied(),
+    })
 }
 
 #[cfg(test)]

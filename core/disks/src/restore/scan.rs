@@ -25,7 +25,9 @@ use crate::cluster::recovery::PlanRefusal;
 use crate::cluster::restore_safety::UnsafeRestore;
 use crate::doctor::{self, Effect, Entry, Question, walk};
 use crate::node::search::Search;
-use crate::node::{OpenNode, PartitionFacts, ReplayScope, SegmentReader, observe_directory};
+use crate::node::{
+    NodeOnDisk, OpenNode, PartitionFacts, ReplayScope, SegmentReader, observe_directory,
+};
 use crate::quorum::partitions::HoldingsBuilder;
 use crate::repair::Machine;
 use crate::startup::{GivenConfig, LoadedReplica, PartitionDirectory, Startup};
@@ -68,13 +70,7 @@ pub(super) fn scan_replicas(
     let open = OpenNode::open(files, &mut facts);
     let node_facts = NodeFacts::from_directories(facts);
     let node = open.read(node_facts, ReplayScope::All, machine.output);
-    if node.facts.broker == Layout::Krabka {
-        let refusal = UnsafeRestore::Krabka(format!("Node {}", report.node_id));
-        return Err(PlanRefusal::from(refusal).into());
-    }
-    if let Some(finding) = node.other_product() {
-        return Err(KitError::OtherProduct(finding.message()));
-    }
+    require_apache_kafka(&node, report.node_id)?;
     let given = GivenConfig {
         node_id: Some(report.node_id),
         ..GivenConfig::default()
@@ -128,16 +124,32 @@ pub(super) fn scan_replicas(
     }
     report.holdings = holdings.finish();
     report.holdings.log_starts = log_starts;
-    if !report.holdings.is_complete {
-        return Err(KitError::Unfit(
-            "A partition cannot be read, or has only a -future directory".into(),
-        ));
-    }
+    require_all_partitions(report)?;
     report.is_clean = is_clean(start);
     if has_findings || has_foreign_entries {
         check_misplaced_records(paths, report, machine)?;
     }
     Ok(start.log.is_some_and(|log| log.election().is_some()))
+}
+
+fn require_apache_kafka(node: &NodeOnDisk, node_id: i32) -> Result<(), KitError> {
+    if node.facts.broker == Layout::Krabka {
+        let refusal = UnsafeRestore::Krabka(format!("Node {node_id}"));
+        return Err(PlanRefusal::from(refusal).into());
+    }
+    if let Some(finding) = node.other_product() {
+        return Err(KitError::OtherProduct(finding.message()));
+    }
+    Ok(())
+}
+
+fn require_all_partitions(report: &NodeReport) -> Result<(), KitError> {
+    if !report.holdings.is_complete {
+        return Err(KitError::Unfit(
+            "A partition cannot be read, or has only a -future directory".into(),
+        ));
+    }
+    Ok(())
 }
 
 fn formatted_paths(directories: &LogDirectories<'_>) -> Vec<String> {

@@ -199,19 +199,12 @@ impl<'a> KafkaChecker<'a> {
         // Checkpoint entries belong to the live log, not to other directories of the partition.
         let is_live = state == PartitionState::Live && !becomes_stray;
         let checkpointed = self.inventory.checkpointed(startup, directory);
-        let mut evidence = CheckpointedOffsets::default();
-        if is_live {
-            let checkpoints = &self.inventory.checkpoints;
-            let former_end = checkpoints.end_on_former_disk(startup, directory, &folder);
-            // Kafka applies only the entries on the log's own disk, so the other offsets stay.
-            evidence = checkpointed.unwrap_or_default();
-            evidence.high_watermark = evidence.high_watermark.max(former_end);
-        }
+        let evidence = is_live.then(|| self.checkpoints_of_live_log(directory, &folder));
         let log = PartitionLog {
             startup,
             folder: &folder,
             segments: &facts.segments,
-            checkpointed: evidence,
+            checkpointed: evidence.unwrap_or_default(),
             is_clean: directory.log_dir.disk.was_shut_down_cleanly,
         };
         if is_needed_stray && state == PartitionState::Live {
@@ -246,6 +239,23 @@ impl<'a> KafkaChecker<'a> {
             faults,
             checkpointed: log.checkpointed,
         })
+    }
+
+    /// Returns a log's entries on its own disk, with the end that it had reached on a former one.
+    fn checkpoints_of_live_log(
+        &self,
+        directory: PartitionDirectory<'a>,
+        folder: &LogFolder<'_>,
+    ) -> CheckpointedOffsets {
+        let own = self.inventory.checkpointed(self.startup, directory);
+        let own = own.unwrap_or_default();
+        let checkpoints = &self.inventory.checkpoints;
+        let former_end = checkpoints.end_on_former_disk(self.startup, directory, folder);
+        // Kafka applies only the entries on the log's own disk, so the other offsets stay.
+        CheckpointedOffsets {
+            high_watermark: own.high_watermark.max(former_end),
+            ..own
+        }
     }
 
     /// Runs the checks that need all partitions.

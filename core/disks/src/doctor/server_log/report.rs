@@ -178,9 +178,14 @@ impl<'a> ReportBuilder<'a> {
     }
 
     fn node_findings(&self, summary: NodeSummary) -> Vec<RankedEntry> {
-        if let Some(finding) = self.client_finding(&summary) {
-            return Vec::from([finding]);
+        match self.client_finding(&summary) {
+            Some(finding) => Vec::from([finding]),
+            None => self.outcome_findings(summary),
         }
+    }
+
+    /// Describes the outcome of a node's last start.
+    fn outcome_findings(&self, summary: NodeSummary) -> Vec<RankedEntry> {
         let finding = match (summary.last, summary.previous) {
             (
                 Outcome::Degraded {
