@@ -29,6 +29,12 @@ pub(crate) fn without_note_for_root(output: &str) -> String {
         .collect()
 }
 
+/// Returns whether the program reports a panic. Its exit code is then 4, as after an I/O error or
+/// a failure of `check --strict`.
+pub(crate) fn has_panicked(stderr: &str) -> bool {
+    stderr.lines().any(|line| line.starts_with("stopped: "))
+}
+
 /// Checks that root may mount in a private namespace. A container's root usually may not.
 ///
 /// # Errors

@@ -9,7 +9,7 @@ use std::{env, fs};
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::environment::{temporary_directory, without_note_for_root};
+use crate::environment::{has_panicked, temporary_directory, without_note_for_root};
 use crate::forms::binary;
 
 /// Returns the path of the program, which is built beside `krabka-format`.
@@ -109,10 +109,12 @@ impl KafkaHome {
             .stdin(Stdio::null())
             .output()
             .expect("the program starts");
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        assert!(!has_panicked(&stderr), "{command:?}: {stderr}");
         ScriptOutput {
             exit: output.status.code().expect("no signal").into(),
             stdout: String::from_utf8_lossy(&output.stdout).into(),
-            stderr: without_note_for_root(&String::from_utf8_lossy(&output.stderr)),
+            stderr: without_note_for_root(&stderr),
         }
     }
 }

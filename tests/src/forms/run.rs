@@ -9,7 +9,7 @@ use std::process::{Child, Command, ExitStatus};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use crate::environment::without_note_for_root;
+use crate::environment::{has_panicked, without_note_for_root};
 use crate::tree::Tree;
 
 /// A finished run. Its `Display` prints all that is known about the run.
@@ -26,10 +26,11 @@ pub struct Run {
 }
 
 impl Run {
-    /// Asserts the exit code.
+    /// Asserts the exit code, and that no panic has caused it.
     #[track_caller]
     pub fn assert_code(&self, code: i32) -> &Self {
         self.assert(self.code == code, &format!("exit code {code}"))
+            .assert(!has_panicked(&self.stderr), "no panic")
     }
 
     /// Asserts that standard output is exactly these lines.

@@ -73,7 +73,7 @@ fn assert_table(directory: &str) {
         let output = run_in_copy(&format!("{directory}/{case}"), setup, arguments);
         match expected {
             "fault" => assert!(matches!(output.exit, 2 | 3), "{case}: {output:?}"),
-            "not-green" => assert_ne!(output.exit, 0, "{case}: {output:?}"),
+            "not-green" => assert!(matches!(output.exit, 2..=4), "{case}: {output:?}"),
             "green" | "no-fault" => assert_eq!(output.exit, 0, "{case}: {output:?}"),
             _ => {
                 let (_, exit, message) =
@@ -204,7 +204,7 @@ fn compares_the_real_values_of_masked_arguments() {
     );
     let output = home.bash("krabka-format check a.nodes");
     assert!(
-        output.exit != 0 && !format!("{output:?}").contains("PLANTED"),
+        output.exit == 3 && !format!("{output:?}").contains("PLANTED"),
         "{output:?}"
     );
 }

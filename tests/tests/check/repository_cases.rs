@@ -25,7 +25,7 @@ fn assert_expected_output(case: &str) {
         }
         "overlay-port" => {
             let output = check("--strict .");
-            assert_ne!(output.exit, 0, "{output:?}");
+            assert_eq!(output.exit, 3, "{output:?}");
             assert!(output.stderr.contains("compose.debug.yaml:3"), "{output:?}");
         }
         "newer-tag" => {

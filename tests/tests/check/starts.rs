@@ -101,11 +101,11 @@ fn each_refused_sample_is_an_error_or_listed_as_not_checked() {
         let unchecked = NOT_CHECKED.iter().find(|(sample, _)| *sample == name);
         let agrees = match unchecked {
             _ if accepts == "yes" => check.exit == 0 && doctor.exit == 0,
-            None => check.exit != 0 && doctor.exit != 0,
+            None => matches!(check.exit, 2 | 3) && matches!(doctor.exit, 2 | 3),
             Some((_, message)) => {
                 check.exit == 0
                     && check.stdout.contains(message)
-                    && (doctor.exit != 0
+                    && (matches!(doctor.exit, 1..=3)
                         || name.starts_with("class") && doctor.stdout.contains(message))
             }
         };

@@ -16,6 +16,9 @@ const FREE_FORM_MAPS: [&str; 7] = [
     "fieldRef",
 ];
 
+/// The exit code of a check that finds no error, but fails `--strict`.
+const STRICT_FAILED: i64 = 4;
+
 fn variables() -> Value {
     json!({
         "KAFKA_NODE_ID": "1",
@@ -125,7 +128,8 @@ fn an_unknown_field_fails_strict() {
         for pointer in pointers {
             let mut changed = valid.clone();
             changed.pointer_mut(&pointer).unwrap()[random_word(&mut random)] = json!("1");
-            assert_ne!(strict_exit(&home, name, &changed), 0, "{name} {pointer}");
+            let exit = strict_exit(&home, name, &changed);
+            assert_eq!(exit, STRICT_FAILED, "{name} {pointer}");
         }
     }
 }
@@ -158,21 +162,15 @@ fn an_unknown_variable_option_or_command_fails_strict() {
         for (name, value) in variables {
             let mut changed = valid.clone();
             changed["services"]["bus"]["environment"][&name] = json!(value);
-            assert_ne!(
-                strict_exit(&home, "compose.yaml", &changed),
-                0,
-                "{name}={value}"
-            );
+            let exit = strict_exit(&home, "compose.yaml", &changed);
+            assert_eq!(exit, STRICT_FAILED, "{name}={value}");
         }
     }
     for (name, valid) in [("compose.yaml", compose()), ("bus.json", manifest())] {
         let text = valid
             .to_string()
             .replace("true;", &format!("{};", random_word(&mut random)));
-        assert_ne!(
-            strict_exit(&home, name, &serde_json::from_str(&text).unwrap()),
-            0,
-            "{name}"
-        );
+        let exit = strict_exit(&home, name, &serde_json::from_str(&text).unwrap());
+        assert_eq!(exit, STRICT_FAILED, "{name}");
     }
 }

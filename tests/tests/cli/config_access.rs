@@ -170,5 +170,5 @@ fn sandbox_blames_no_node_for_a_withheld_file(context: &Context) {
         "{}",
         output.stdout
     );
-    assert_ne!(output.code, 3, "{}", output.stdout);
+    output.assert_code(0);
 }

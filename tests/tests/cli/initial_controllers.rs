@@ -123,7 +123,7 @@ fn refuses_files_that_disagree(context: &Context) {
     ] {
         write_files(context, lines);
         let run = run_line(context, COMMAND);
-        assert_ne!(run.code, 0, "{run}");
+        run.assert_code(if code == "server-properties" { 2 } else { 3 });
         // Each appended line gets a note if it replaces an earlier one. Only the voters are new.
         let replacing = lines
             .lines()

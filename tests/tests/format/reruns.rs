@@ -44,24 +44,26 @@ fn reruns_do_not_need_the_credentials_file(context: &Context) {
 fn reruns_check_only_the_identity(context: &Context) {
     run_line(context, &format!("{FORMAT} --log-dir @/d")).assert_code(0);
     let before = context.tree();
-    for invalid in [
-        "-S SCRAM-SHA-256=[name=alice,password=ab,cd]",
-        "-S SCRAM-SHA-256=[name=alice,password=example,iterations=1]",
-        "--add-acl principal=User:alice",
-        "-r 9.9",
-        "-r latest",
-        "-f group.version=9",
-        "-f group.version",
-        "-I 1@c1",
-        "-s --controller-listener c1",
-        "-N --found-until yesterday",
-        "--replaced-nodes 1;2",
+    for (invalid, exit) in [
+        ("-S SCRAM-SHA-256=[name=alice,password=ab,cd]", 2),
+        (
+            "-S SCRAM-SHA-256=[name=alice,password=example,iterations=1]",
+            2,
+        ),
+        ("--add-acl principal=User:alice", 2),
+        ("-r 9.9", 5),
+        ("-r latest", 5),
+        ("-f group.version=9", 5),
+        ("-f group.version", 2),
+        ("-I 1@c1", 4),
+        ("-s --controller-listener c1", 2),
+        ("-N --found-until yesterday", 2),
+        ("--replaced-nodes 1;2", 2),
     ] {
         let run = |path| run_line(context, &format!("{FORMAT} {invalid} --log-dir @/{path}"));
         let rerun = run("d");
         assert_eq!(codes(rerun.assert_code(0)), ["refusal-waived"], "{rerun}");
-        let first = run("new");
-        assert_ne!(first.code, 0, "{first}");
+        run("new").assert_code(exit);
         let line = format!("{FORMAT} {invalid} --log-dir @/d -t other");
         run_line(context, &line).assert_code(3);
     }

@@ -35,10 +35,17 @@ fn each_row_has_its_expected_result() {
             panic!("{row}");
         };
         let output = KafkaHome::without_jars().bash(command);
+        let refusal = match name {
+            // The row ends with a `grep` in the file that was not written.
+            "replaced-voter-keeps-old-directory-id" => 2,
+            // Like Kafka's tool, the drop-in exits with 1 on any error.
+            _ if command.contains("kafka-storage format") => 1,
+            _ => 3,
+        };
         match expected {
             "pass" => assert_eq!(output.exit, 0, "{name}: {why}: {output:#?}"),
             "refuse" => assert!(
-                output.exit != 0 && output.stderr.contains("Warning: "),
+                output.exit == refusal && output.stderr.contains("Warning: "),
                 "{name}: {why}: {output:#?}"
             ),
             _ => assert_expected_output(name, &output),
@@ -172,7 +179,7 @@ fn strict_refuses_an_empty_metadata_log_beside_unformatted_partitions() {
         let output = home.bash(&format!("{FORMAT} --strict {flags}"));
         let is_warned = output.stderr.contains("--ignore metadata-log-missing");
         assert_eq!(is_warned, is_refused, "{output:#?}");
-        assert_eq!(output.exit != 0, is_refused, "{output:#?}");
+        assert_eq!(output.exit, i64::from(is_refused), "{output:#?}");
     }
 }
 

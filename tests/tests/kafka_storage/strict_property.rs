@@ -48,6 +48,7 @@ fn draw<T: Copy>(random: &mut Random, from: &[T]) -> T {
 fn simulate_first_run(cluster: &Cluster, member: &Member) -> bool {
     let format = cluster.home.bash(&cluster.format_command(member, false));
     if format.exit != 0 {
+        assert_eq!(format.exit, 1, "{format:#?}");
         return false;
     }
     for name in ["a", "b"].into_iter().filter(|_| member.is_broker) {
@@ -146,6 +147,7 @@ fn a_strict_format_that_writes_has_no_predicted_failure() {
             .is_empty();
         let description = format!("node {} of {case:?} with {setting:?}", member.id);
         if format.exit != 0 {
+            assert_eq!(format.exit, 1, "{description}: {format:#?}");
             assert!(!has_written, "a refusal has written: {description}");
             // The simulated run leaves partitions that no metadata log lists.
             let is_valid = case.mistakes() == 0 && setting.is_empty() && !case.disks.have_history();

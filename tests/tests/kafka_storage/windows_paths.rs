@@ -30,7 +30,7 @@ fn strict_refuses_only_the_paths_that_kafka_misreads() {
         ));
         match warning {
             Some(text) => assert!(
-                output.exit != 0 && output.stderr.contains(text),
+                output.exit == 1 && output.stderr.contains(text),
                 "{line}: {output:#?}"
             ),
             None => assert_eq!(output.exit, 0, "{line}: {output:#?}"),

@@ -316,7 +316,7 @@ fn a_replacement_disk_that_this_user_cannot_write_is_refused() {
     cluster.shell("mkdir -m 555 n1 n8");
     cluster.shell("collect 0; restore collect kit n2 n8; restore plan kit");
     let answer = cluster.restore_json("apply kit --node-id 1 n1");
-    assert_ne!(answer["exitCode"], 0);
+    assert_eq!(answer["exitCode"], 4, "{answer:#}");
     assert_finishes_on_writable_disks(&cluster);
 }
 

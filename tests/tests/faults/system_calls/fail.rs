@@ -196,7 +196,7 @@ fn slow_refuses_a_nested_directory_even_if_a_call_fails(context: &Context) {
                 if !traced.contains("(INJECTED)") {
                     break;
                 }
-                assert_ne!(run.code, 0, "{call} {number}: {errno}\n{run}");
+                assert!(matches!(run.code, 3 | 4), "{call} {number}: {errno}\n{run}");
                 failed += 1;
             }
         }

@@ -131,9 +131,9 @@ fn copies_no_further_file_into_a_directory_that_was_published_meanwhile() {
     }
     let disk = (TWO_DIRECTORIES.build)().without_directory_locks();
     disk.before_next(Operation::Open, publish_at_the_first_copy);
-    assert_ne!(
+    assert_eq!(
         SimulatedPlatform::new(&disk).run(&TWO_DIRECTORIES.arguments()),
-        0
+        4
     );
     assert_eq!(log_of(&disk).len(), 1);
 }

@@ -164,7 +164,13 @@ fn assert_refused(context: &Context, line: &str, code: &str, cause: &str) {
         let report = report(&run);
         assert_eq!(report["error"]["code"], code, "{cause}: {run}");
         assert_eq!(report["changed"], false);
-        assert_ne!(run.code, 0);
+        run.assert_code(
+            if matches!(code, "locked" | "voter-directory-id-mismatch") {
+                4
+            } else {
+                3
+            },
+        );
         run.assert_stderr_contains(cause);
     }
     context.assert_unchanged(&before);
