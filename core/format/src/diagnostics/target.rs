@@ -24,9 +24,6 @@ impl Target {
     /// Returns the child `name` of this entry, which may be a file or a directory.
     #[must_use]
     pub fn child(&self, name: &str) -> Self {
-        if self.entry.is_empty() {
-            return Self::new(&self.directory, name);
-        }
         Self::new(&self.directory, &join(&self.entry, name))
     }
 

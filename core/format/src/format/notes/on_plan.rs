@@ -226,7 +226,7 @@ fn check_directories(
     if request.layout() == Layout::Kafka {
         notes.extend(check_duplicate_paths(survey));
     }
-    notes.extend(check_enclosing_directories(survey, plan));
+    notes.extend(check_enclosing_directories(survey));
     notes.extend(check_unreadable(plan));
     notes.extend(placement::check_symlinks(survey).map(Note::Finding));
     notes.extend(placement::check_kept_content(survey).map(Note::Finding));
@@ -272,10 +272,7 @@ fn planned_log(request: &Request, survey: &Survey, plan: &Plan) -> Option<TopicS
 }
 
 /// Returns a note for each log directory that contains a directory that the run formats.
-fn check_enclosing_directories(survey: &Survey, plan: &Plan) -> Vec<Note> {
-    if plan.directories.is_empty() {
-        return Vec::new();
-    }
+fn check_enclosing_directories(survey: &Survey) -> Vec<Note> {
     let enclosing = survey.enclosing().into_iter();
     enclosing
         .map(|outer| Note::InsideLogDirectory { outer })
