@@ -121,10 +121,12 @@ mod tests {
 
     #[test]
     fn escapes_control_characters() {
-        assert_eq!(
-            Shown("a\nb\u{1b}[2J\u{9b}é日").to_string(),
-            "a\\nb\\u{1b}[2J\\u{9b}é日"
-        );
+        let shown = Shown("a\nb\u{1b}[2J\u{9b}é日");
+        let expected = "a\\nb\\u{1b}[2J\\u{9b}é日";
+        assert_eq!(shown.to_string(), expected);
+        let mut appended = String::new();
+        shown.append_to(&mut appended);
+        assert_eq!(appended, expected);
     }
 
     #[test]

@@ -77,6 +77,9 @@ fn confluent_server_passes_a_rerun_of_the_format(context: &Context) {
             !run.assert_code(0).stderr.contains("metadata.version=0"),
             "{run}"
         );
+        if disk == "new" {
+            run.assert_stderr_contains("[unknown-product]");
+        }
         run_line(context, &format!("{format} --node-id 2")).assert_code(3);
     }
     context.assert_unchanged(&before);

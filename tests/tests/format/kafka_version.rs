@@ -114,11 +114,16 @@ fn kafka_version_says_why_it_refuses(context: &Context) {
         ("3.8.1 -f group.version=1", 5, "Kafka 3.8 (--kafka-version)"),
         ("4.1.1 -r 4.3", 5, "Kafka 4.1 (--kafka-version)"),
         ("4.1.1 -r 4.2-IV1", 5, "--unstable-feature-versions-enable"),
+        ("4.1.1 -f streams.version=1", 5, "is not stable yet"),
+        // No Kafka has this level, so the version is not to blame.
+        ("4.1.1 -f group.version=9", 5, "the refused value is"),
     ] {
         format(context, &format!("--kafka-version {flags}"))
             .assert_code(exit)
             .assert_stderr_contains(message);
     }
+    let unstable = "-f streams.version=1 --unstable-feature-versions-enable --dry-run";
+    format(context, &format!("--kafka-version 4.1.1 {unstable}")).assert_code(0);
     context.assert_unchanged(&before);
 }
 

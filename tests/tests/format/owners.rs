@@ -275,6 +275,12 @@ fn warns_of_a_locked_out_node(context: &Context) {
     let wrong = format!("the new files of {}, but", context.path("d2"));
     run_line(context, &format!("{line} --dry-run")).assert_stderr_contains(&wrong);
     assert_warns(context, &line, "owner-mismatch");
+
+    // If only root can use the formatted disk, the node runs as root.
+    create_volume(context, "of-root", "0:0", "755");
+    assert_no_warning(context, &format!("{KAFKA} --log-dir @/of-root"));
+    create_volume(context, "of-user", "1000:1000", "755");
+    assert_no_warning(context, &format!("{KAFKA} --log-dir @/of-root,@/of-user"));
 }
 
 fn the_library_sets_owners_only_on_request(context: &Context) {

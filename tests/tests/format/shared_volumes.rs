@@ -248,6 +248,7 @@ fn generated_volumes(context: &Context) {
         let mut output = setup.format(context, "--strict --json");
         let is_refused = !output.status.success();
         if is_refused {
+            assert_eq!(output.status.code(), Some(3), "{setup:?}: {output:?}");
             assert!(has_code(&output, "owner-mismatch"), "{setup:?}: {output:?}");
             output = setup.format(context, "--json");
             assert!(output.status.success(), "{setup:?}");
@@ -271,23 +272,41 @@ fn generated_volumes(context: &Context) {
 fn specified_modes(context: &Context) {
     install_program(context.dir());
     let member = USERS[1];
-    for (volume, formatter, umask, mode, group) in [
-        ("-o 1001 -g 1000 -m 755", member, "000", 0o600, 1001),
-        ("-o 0 -g 1000 -m 775", member, "022", 0o640, 1000),
-        ("-o 0 -g 1000 -m 2770", User::ROOT, "022", 0o640, 1000),
-        ("-o 0 -g 1000 -m 2770", member, "077", 0o600, 1000),
-        ("-o 0 -g 0 -m 777", User::ROOT, "022", 0o644, 0),
-        ("-o 0 -g 0 -m 777", User::ROOT, "077", 0o600, 0),
-        ("-o 0 -g 0 -m 755", User::ROOT, "022", 0o600, 0),
-        ("-o 1000 -g 1000 -m 755", User::ROOT, "022", 0o600, 1000),
+    for (volume, directory, formatter, umask, mode, group) in [
+        ("-o 1001 -g 1000 -m 755", "v", member, "000", 0o600, 1001),
+        ("-o 0 -g 1000 -m 775", "v", member, "022", 0o640, 1000),
+        ("-o 0 -g 1000 -m 2770", "v", User::ROOT, "022", 0o640, 1000),
+        ("-o 0 -g 1000 -m 2770", "v", member, "077", 0o600, 1000),
+        ("-o 0 -g 0 -m 777", "v", User::ROOT, "022", 0o644, 0),
+        ("-o 0 -g 0 -m 777", "v", User::ROOT, "077", 0o600, 0),
+        ("-o 0 -g 0 -m 755", "v", User::ROOT, "022", 0o600, 0),
+        (
+            "-o 1000 -g 1000 -m 755",
+            "v",
+            User::ROOT,
+            "022",
+            0o600,
+            1000,
+        ),
+        ("-o 0 -g 0 -m 777", "v/d", User::ROOT, "022", 0o600, 0),
     ] {
         shell(&format!("rm -rf v; install -d {volume} v"), context.dir());
         let command = program(context);
         let script = format!(
-            "umask {umask}; {command} --kafka-version 4.3.1 --node-id 1 --log-dir v {CREDENTIAL}"
+            "umask {umask}; {command} --kafka-version 4.3.1 --node-id 1 {CREDENTIAL} \
+             --log-dir {directory}"
+        );
+        let dry_run = formatter.run(&format!("{script} --dry-run --json"), context.dir());
+        let report: Value = serde_json::from_slice(&dry_run.stdout).unwrap();
+        let predicted = &report["directories"][0]["files"][0]["mode"];
+        assert_eq!(
+            predicted == "0600",
+            mode == 0o600,
+            "{volume} {umask}: {report}"
         );
         let output = formatter.run(&script, context.dir());
-        let file = fs::metadata(context.path("v/bootstrap.checkpoint")).unwrap();
+        let file =
+            fs::metadata(context.path(&format!("{directory}/bootstrap.checkpoint"))).unwrap();
         assert_eq!((file.mode() & 0o777, file.gid()), (mode, group), "{volume}");
         let is_noted = has_code(&output, "credentials-exposed");
         assert_eq!(is_noted, mode == 0o644, "{volume}: {output:?}");

@@ -24,6 +24,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             warnings_never_print_a_password,
             warns_about_a_new_directory_of_a_used_node,
             warns_about_a_path_inside_a_log_directory,
+            warns_about_a_directory_that_is_left_out,
             warnings_name_the_data_one_level_below,
             each_warning_must_be_ignored_by_its_code,
             finishes_an_interrupted_format_without_a_warning,
@@ -168,6 +169,10 @@ fn warns_about_suspicious_arguments(context: &Context) {
             "-I 1@$(POD).kafka:9093:MvDxzVmcRsaTz33bUuRU6A",
             "voter-without-host",
         ),
+        (
+            &format!("{OTHER_VOTER},1@c1:9093:MvDxzVmcRsaTz33bUuRU6A"),
+            "voters-same-directory-id",
+        ),
         (&format!("-t one -N {USER}"), "credentials-ignored"),
         (&format!("-t one -N {acl}User:alice"), "credentials-ignored"),
         (&format!("{OTHER_VOTER} {USER}"), "credentials-ignored"),
@@ -202,6 +207,11 @@ fn does_not_warn_about_correct_arguments(context: &Context) {
             deadline::past()
         ),
         "--replaced-nodes $(REPLACED)",
+        // A valid id that looks like a placeholder, and another spelling of an id.
+        "-t __ABCDEFGHIJKLMNOPQR__",
+        "-t 4L6g3nShT+eMCtK++X86sw==",
+        // Only the formats of the two voters can tell whether their common id does harm.
+        &format!("{OTHER_VOTER},3@c3:9093:MvDxzVmcRsaTz33bUuRU6A"),
     ];
     for (number, flags) in rows.into_iter().enumerate() {
         assert_no_warning(context, &format!("{KAFKA} --log-dir @/{number} {flags}"));
@@ -259,6 +269,16 @@ fn warns_about_a_path_inside_a_log_directory(context: &Context) {
     assert_no_warning(context, &format!("{nested},@/m/b"));
 }
 
+/// A restart writes nothing, so the directory is only a note.
+fn warns_about_a_directory_that_is_left_out(context: &Context) {
+    context.write("unreadable/meta.properties", "");
+    let line = format!("{KAFKA} -t {CLUSTER} --log-dir @/d,@/unreadable --json --strict");
+    let first = run_line(context, &line);
+    assert_eq!(warnings(first.assert_code(3)), ["not-looked-at"]);
+    run_line(context, &format!("{line} --ignore not-looked-at")).assert_code(0);
+    assert_eq!(warnings(run_line(context, &line).assert_code(0)), [""; 0]);
+}
+
 fn warnings_name_the_data_one_level_below(context: &Context) {
     unpack("node-states/base.tar.gz", context.dir());
     // The second name looks like that of a partition.
@@ -301,6 +321,16 @@ fn warnings_are_predicted_by_check(context: &Context) {
         ("--log-dir /d --strict --ignore formatted-for", 0),
         ("--log-dir /d --strict --kafka-version 4.3.1", 0),
         ("--log-dir '/$(DATA)' --strict --kafka-version 4.3.1", 3),
+        (
+            "--log-dir /d --strict --kafka-version 4.3.1 \
+             -I 1@c1:9093:MvDxzVmcRsaTz33bUuRU6A,2@c2:9093:hV1n8sJ2R0eK4pL6tC9zXg",
+            3,
+        ),
+        (
+            "--log-dir /d --strict --kafka-version 4.3.1 \
+             -s --controller-listener c1:9093 --replaced-nodes 1",
+            3,
+        ),
     ] {
         context.write("nodes", format!("--node-id 1 {flags}\n"));
         let run = run_line(context, "check --json @/nodes");

@@ -31,7 +31,7 @@ fn formats_around_foreign_files_and_changes_none() {
             Some(&b""[..])
         );
         let diagnosis = home.bash("kafka-storage doctor -c server.properties");
-        assert_eq!(diagnosis.exit != 0, doctor_exit != 0, "{diagnosis:#?}");
+        assert_eq!(diagnosis.exit, doctor_exit, "{diagnosis:#?}");
     }
 }
 
@@ -116,9 +116,12 @@ fn writes_only_meta_properties_beside_a_used_metadata_log() {
     const LOG: &str = "d1/__cluster_metadata-0";
     let home = node(&[DYNAMIC]);
     home.write(&format!("{LOG}/00000000000000000000.log"), "");
+    home.bash("mkdir d1/orders-0").assert_output(0, "");
     let user = "SCRAM-SHA-256=[name=a,password=b]";
     let output = home.bash(&format!("{FORMAT} -s --json -S '{user}'"));
-    let report = output.assert_output(0, "").json();
+    let report = output.assert_output(0, "credentials-ignored").json();
+    // The log may list the partition.
+    assert!(!output.stdout.contains("new-cluster-beside-partitions"));
     assert_eq!(report["seeded"]["credentials"], serde_json::json!([]));
     assert_eq!(report["directories"][0]["before"], "empty");
     let files = home.bash("find d1 -type f | sort").stdout;

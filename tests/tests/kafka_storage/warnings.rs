@@ -1,6 +1,6 @@
 //! Tests the warnings of `kafka-storage format`, and `--strict`.
 
-use krabka_format_tests::combined_node::{FORMAT, ID, STATIC, node};
+use krabka_format_tests::combined_node::{DYNAMIC, FORMAT, ID, STATIC, node};
 use krabka_format_tests::golden::unpack;
 use krabka_format_tests::storage::KafkaHome;
 use krabka_format_tests::tree::Tree;
@@ -70,7 +70,10 @@ fn warns_about_lost_and_found_only_where_a_broker_loads_partitions() {
         home.write("d1/lost+found/#12", "");
         home
     };
-    assert_warning(&with_lost_and_found(""), "", "foreign-name");
+    let home = with_lost_and_found("");
+    home.bash(&format!("{FORMAT} --dry-run"))
+        .assert_output(0, "set log.dirs to a new subdirectory of d1.");
+    assert_warning(&home, "", "foreign-name");
     for keys in [
         "process.roles=controller\nlisteners=CONTROLLER://:9093",
         "metadata.log.dir=d1\nlog.dirs=d2",
@@ -103,6 +106,25 @@ fn warns_about_credentials_that_no_leader_reads() {
     node(&[STATIC])
         .bash(&format!("{FORMAT} --strict {USER}"))
         .assert_output(0, "Formatting");
+}
+
+/// Scripts pass one list to all nodes, and a broker gets the voters from the leader (INV-16).
+#[test]
+fn does_not_warn_a_broker_about_the_list_of_voters() {
+    let broker = "process.roles=broker\nnode.id=4\nlisteners=PLAINTEXT://:9092";
+    let voters = "1@c1:9093:hV1n8sJ2R0eK4pL6tC9zXg,2@c1:9093:b7Qe2mT4SxW1y8Kc3NfUdw";
+    node(&[DYNAMIC, broker])
+        .bash(&format!("{FORMAT} --strict --codes -I {voters}"))
+        .assert_output(0, "[voters-same-address]");
+}
+
+/// Kafka's tool stores any text, and a node compares cluster ids as text.
+#[test]
+fn keeps_the_spelling_of_a_hyphenated_cluster_id() {
+    let id = "01020304-0506-0708-090a-0b0c0d0e0f10";
+    node(&[STATIC])
+        .bash(&format!("{FORMAT} -t {id} && cat d1/meta.properties"))
+        .assert_output(0, &format!("cluster.id={id}\n"));
 }
 
 #[test]

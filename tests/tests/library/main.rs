@@ -92,6 +92,20 @@ fn stores_a_directory_id_and_changes_no_other_id() {
     assert_eq!(loaded.cluster_id_text(), format!("{cluster}=="));
     assert_eq!(fs::read_dir(temp_dir.path()).unwrap().count(), 1);
 
+    assert_eq!(properties.compare(temp_dir.path()), Ok(Comparison::Same));
+
+    // A format holds this lock while it writes the directory.
+    fs::remove_file(&file).unwrap();
+    let lock = fs::File::open(temp_dir.path()).unwrap();
+    lock.lock().unwrap();
+    assert!(matches!(
+        properties.store(temp_dir.path()),
+        Err(StoreError::File(_))
+    ));
+    lock.unlock().unwrap();
+    properties.store(temp_dir.path()).unwrap();
+    assert_eq!(properties.compare(temp_dir.path()), Ok(Comparison::Same));
+
     let absent = temp_dir.path().join("absent");
     assert_eq!(MetaProperties::load(&absent), Ok(None));
     assert!(matches!(

@@ -5,11 +5,11 @@ use std::convert::Infallible;
 use krabka_format::filesystem::{ErrorKind, Filesystem as _};
 use krabka_format::log_directories::observe;
 use krabka_format::memory::{MemoryFilesystem, MemoryPlatform};
-use krabka_format::records::ScramMechanism;
+use krabka_format::records::{ClientQuota, MetadataRecord, ScramMechanism};
 use krabka_format::{
     Code, NodeId, Platform, RunOptions, RunResult, ScramSpecification, Seed, Settings, boot,
 };
-use krabka_format_formatter::format::{plan, run};
+use krabka_format_formatter::format::{Event, plan, run};
 use krabka_format_tests::random::Random;
 
 use crate::IDS;
@@ -50,6 +50,33 @@ fn only_the_owner_may_read_a_file_with_credentials() {
     ];
     assert_eq!(modes, expected);
     assert!(!format!("{disk:?} {entries:?}").contains("bytes"));
+}
+
+#[test]
+fn a_rerun_derives_no_keys_and_notes_records_that_are_not_stored() {
+    let disk = MemoryFilesystem::new();
+    let format = |seed: Seed| {
+        let alice = ScramSpecification::new(ScramMechanism::Sha256, "alice", "secret").unwrap();
+        let request = kafka_node("/d")
+            .with_ignore_formatted(true)
+            .check()
+            .unwrap();
+        let request = request.with_seed(seed.with_credential(alice)).unwrap();
+        let mut derived = 0;
+        let mut count_keys = |event: Event<'_>| {
+            if let Event::DerivingKeys(count) = event {
+                derived += count;
+            }
+        };
+        let options = RunOptions::default();
+        let report = run(&request, &options, &mut platform(&disk), &mut count_keys).unwrap();
+        let mut codes = report.notes.iter().map(|note| note.code);
+        (derived, codes.any(|code| code == Code::RecordsNotSeeded))
+    };
+    assert_eq!(format(Seed::default()), (1, false));
+    let quota = ClientQuota::new(Vec::new(), "producer_byte_rate", Some(1.0));
+    let seed = Seed::default().with_records([MetadataRecord::ClientQuota(quota)]);
+    assert_eq!(format(seed), (0, true));
 }
 
 #[test]

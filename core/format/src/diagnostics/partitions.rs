@@ -180,3 +180,24 @@ fn undo_new_cluster(metadata: &str) -> Remedy {
 fn migrate() -> Remedy {
     Remedy::new("Formatting migrates nothing: migrate the cluster with Kafka 3.9 first.")
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::ids::Uuid;
+    use crate::records::Topic;
+
+    #[test]
+    fn restored_topics_are_no_empty_cluster() {
+        let topic = MetadataRecord::Topic(Topic {
+            name: "orders".into(),
+            topic_id: Uuid::from_bytes([1; 16]),
+            partitions: 1,
+            replication_factor: 1,
+        });
+        let source =
+            |seed: &[MetadataRecord]| TopicSource::EmptyCluster.given_bootstrap_records(seed);
+        assert!(matches!(source(&[]), TopicSource::EmptyCluster));
+        assert!(matches!(source(&[topic]), TopicSource::Supplied));
+    }
+}

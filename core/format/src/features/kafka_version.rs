@@ -119,4 +119,26 @@ mod tests {
             }
         }
     }
+
+    /// Kafka 4.0 raised `MetadataVersion.MINIMUM_VERSION` to level 7. In 4.1, `LATEST_PRODUCTION`
+    /// is level 27, and `latestTesting` is level 29.
+    #[test]
+    fn knows_the_metadata_versions_of_a_release() {
+        for (name, is_unstable, level, expected) in [
+            ("3.9", None, 6, Support::Supported),
+            ("4.0", None, 6, Support::TooOld),
+            ("4.0", None, 7, Support::Supported),
+            ("4.1", Some(false), 28, Support::Unstable),
+            ("4.1", Some(true), 28, Support::Supported),
+            ("4.1", Some(true), 30, Support::TooNew),
+        ] {
+            let mut kafka = KafkaVersion::new(KafkaRelease::named(name).unwrap(), None);
+            kafka.is_unstable = is_unstable;
+            assert_eq!(
+                kafka.support("metadata.version", level),
+                expected,
+                "{name} {level}"
+            );
+        }
+    }
 }

@@ -101,3 +101,26 @@ impl Access {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// POSIX applies the bits of only the first class that matches: owner, group, others.
+    #[test]
+    fn a_member_of_the_group_gets_the_bits_of_the_group() {
+        let user = NodeUser {
+            owner: Owner::new(1000, 1000),
+            supplementary_group: 2000,
+        };
+        for (group, mode, may_write) in [
+            (1000, 0o770, true),
+            (2000, 0o770, true),
+            (3000, 0o770, false),
+            (2000, 0o707, false),
+        ] {
+            let access = Access::of_root(Owner::new(0, group), mode, true).of(Some(user));
+            assert_eq!(access.may_write, may_write, "{group} {mode:o}");
+        }
+    }
+}

@@ -126,7 +126,7 @@ mod tests {
     use crate::ids::NodeId;
     use crate::records::kafka::{Snapshot, Timestamps, zero_checkpoint};
     use crate::records::krabka::{read_records_file, records_file};
-    use crate::records::{LeaderRecoveryState, Topic};
+    use crate::records::{ClientQuota, LeaderRecoveryState, Topic, TopicConfig};
 
     fn topic(name: &str, id: u8, partitions: i32) -> MetadataRecord {
         MetadataRecord::Topic(Topic {
@@ -223,6 +223,15 @@ mod tests {
                 partition("", 1, 3),
                 "The given records have partition 3 of topic AQEBAQEBAQEBAQEBAQEBAQ, but no earlier \
                  record of this topic.",
+            ),
+            (
+                MetadataRecord::TopicConfig(TopicConfig::new("orders", [("retention.ms", "1")])),
+                "The given records have a configuration of topic orders, but no earlier record of \
+                 this topic. Put the topic first, or omit its configuration.",
+            ),
+            (
+                MetadataRecord::ClientQuota(ClientQuota::new(Vec::new(), "k".repeat(32768), None)),
+                "'key' field is too long to be serialized",
             ),
         ] {
             let error = seeded(vec![record, topic("orders", 1, 4)]).unwrap_err();

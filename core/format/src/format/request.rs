@@ -761,6 +761,7 @@ mod tests {
     use super::*;
 
     use crate::Code;
+    use crate::filesystem::{ErrorKind, Fault, Operation};
     use crate::ids::Uuid;
 
     fn settings(log_directories: &[&str]) -> Settings {
@@ -791,5 +792,59 @@ mod tests {
         assert_eq!(error.code(), Code::Usage);
         let message = "directory id AAAAAAAAAAAAAAAAAAAAAA is reserved: ";
         assert!(error.to_string().starts_with(message), "{error}");
+    }
+
+    #[test]
+    fn refuses_what_the_layout_cannot_store() {
+        let free_form = GivenClusterId::as_typed("my-cluster");
+        let error = settings(&["/d"]).with_cluster_id(free_form).check();
+        assert!(matches!(error, Err(FormatError::InvalidClusterId(_))));
+
+        let mut kafka = settings(&["/d"]).with_release("4.3");
+        kafka.layout = Layout::Kafka;
+        let error = kafka.with_feature(Feature::KrabkaVersion, 1).check();
+        assert_eq!(error.unwrap_err().code(), Code::UnknownFeature);
+    }
+
+    /// The message is that of Kafka 3.9.1, in which `KRaftVersion` depends on 3.9-IV0.
+    #[test]
+    fn only_a_rerun_waives_a_dependency_of_an_older_kafka() {
+        let dynamic = settings(&["/d"])
+            .with_kafka_version("3.9.1".parse().unwrap())
+            .with_release("3.8")
+            .with_quorum(QuorumSettings::NoInitialControllers);
+        assert_eq!(
+            dynamic.clone().check().unwrap_err().to_string(),
+            "kraft.version could not be set to 1 because it depends on metadata.version level 21"
+        );
+        let rerun = dynamic.with_ignore_formatted(true).check().unwrap();
+        assert!(rerun.deferred.first_error().is_some());
+    }
+
+    /// Level 10 is 3.5-IV1, the last one without SCRAM records (KIP-900).
+    #[test]
+    fn takes_the_metadata_version_of_the_seed() {
+        let level = MetadataRecord::FeatureLevel(FeatureLevel {
+            name: "metadata.version".into(),
+            level: 10,
+        });
+        let seed = Seed::default().with_records([level]);
+        let with_seed = |seed| settings(&["/d"]).check().unwrap().with_seed(seed);
+        let request = with_seed(seed.clone()).unwrap();
+        assert_eq!(request.features().metadata_version().name(), "3.5-IV1");
+        let user = ScramSpecification::new(ScramMechanism::Sha256, "alice", "secret").unwrap();
+        let error = with_seed(seed.with_credential(user)).unwrap_err();
+        assert_eq!(error, FormatError::ScramUnsupported);
+    }
+
+    #[test]
+    fn a_failing_disk_under_the_credentials_file_is_no_usage_error() {
+        for (kind, code) in [
+            (ErrorKind::NotFound, Code::ScramFileUnreadable),
+            (ErrorKind::InputOutput, Code::InputOutput),
+        ] {
+            let error = Fault::new(Operation::Read, kind).at("users");
+            assert_eq!(FormatError::ScramFile(error).code(), code);
+        }
     }
 }

@@ -135,7 +135,7 @@ impl KeyRows {
     pub fn find(scope: &str, key: &str) -> Option<Self> {
         let end_of_key = scope.len().saturating_add(key.len()).saturating_add(1);
         let is_row_for_key = |start: &&u16| {
-            // Comparing the key's length first rules out most rows cheaply.
+            // Rules out a longer key that begins with this one.
             if text_from(**start).as_bytes().get(end_of_key) != Some(&b'\t') {
                 return false;
             }
@@ -293,5 +293,11 @@ mod tests {
     #[test]
     fn parses_each_row() {
         assert_eq!(rows().count(), TEXT.lines().count() - 2);
+    }
+
+    #[test]
+    fn finds_no_row_of_a_longer_key() {
+        let rows = KeyRows::find("broker", "log.dir").unwrap();
+        assert!(rows.parsed().all(|row| row.key == "log.dir"));
     }
 }

@@ -336,3 +336,12 @@ fn a_truncated_file_is_refused_or_has_the_same_fields() {
         assert_eq!(accepted, vec![bytes.len() - 1, bytes.len()], "{name}");
     }
 }
+
+/// krabka reads only version 1.
+#[test]
+fn krabka_refuses_a_newer_version_whose_ids_are_known() {
+    let file = b"version=2\nnode.id=1\ncluster.id=AQIDBAUGBwgJCgsMDQ4PEA\n";
+    let newer = MetaProperties::parse_newer(file).unwrap();
+    let unknown = KafkaMetaPropertiesError::UnknownVersion(2);
+    assert_eq!(newer.check_for_krabka(), Err(unknown.into()));
+}

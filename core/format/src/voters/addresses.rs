@@ -84,4 +84,13 @@ mod tests {
             assert!(parse(wrong).is_err(), "{wrong}");
         }
     }
+
+    #[test]
+    fn prints_the_text_that_it_parses() {
+        let text = "1@a:9093,2@b:9094";
+        assert_eq!(
+            alloc::format!("{}", text.parse::<Addresses>().unwrap()),
+            text
+        );
+    }
 }

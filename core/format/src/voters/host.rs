@@ -198,4 +198,10 @@ mod tests {
             assert_eq!(recorded_host(host), recorded, "{host:?}");
         }
     }
+
+    /// Java's `IPAddressUtil.textToNumericFormatV4` refuses a fourth dot.
+    #[test]
+    fn five_numbers_are_no_address() {
+        assert_eq!(recorded_host("1.2.3.4.0"), "1.2.3.4.0");
+    }
 }

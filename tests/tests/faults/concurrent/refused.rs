@@ -180,6 +180,9 @@ fn reports_the_lock_in_a_dry_run(context: &Context) {
             .assert_stdout_contains(&found)
             .assert_stderr_lines(&locked_lines(&d1));
     }
+    context
+        .run(&alone)
+        .assert_stdout_contains("1 log directory to be formatted.");
     drop(lock);
     // A run locks neither a formatted directory nor a foreign one.
     let _lock = lock_directory(&d2);

@@ -1,7 +1,9 @@
 //! File systems that refuse a mode or an ACL, which only the staged entries show (INV-4, INV-16).
 
+use std::fs;
+
 use krabka_format_tests::command_line::{CLUSTER, codes, invocation};
-use krabka_format_tests::forms::{Run, Unavailable, require_root};
+use krabka_format_tests::forms::{Form, Run, Unavailable, require_root};
 use krabka_format_tests::golden::shell;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::tree::Tree;
@@ -29,6 +31,13 @@ pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
             a_refused_run_leaves_an_unfinished_node_unfinished,
             a_refused_restore_takes_back_its_log
         ]
+    );
+    let suite = suite.case_requiring(
+        traced,
+        &[Form::Native],
+        "the sandbox also makes the calls of its host",
+        "a_refused_run_takes_back_only_its_own_entries_one_by_one",
+        a_refused_run_takes_back_only_its_own_entries_one_by_one,
     );
     cases_requiring!(
         suite,
@@ -72,6 +81,45 @@ fn a_refused_run_takes_back_what_it_has_created(context: &Context) {
             assert_eq!(directory["after"], directory["before"], "{run}");
         }
     }
+}
+
+fn a_refused_run_takes_back_only_its_own_entries_one_by_one(context: &Context) {
+    let line = format!("--kafka-version 4.3.1 {VOTER} --strict --log-dir @/a/data");
+    let log = context.path("trace");
+    let run_with = |expression: &str| {
+        shell("rm -rf a", context.dir());
+        let strace = ["strace", "-o", &log, "-e", FIXED_MODES, "-e", expression];
+        invocation(context, &line).under(strace).run()
+    };
+    run_with("trace=fchmod,statx,unlinkat,fsync").assert_code(3);
+    let trace = fs::read_to_string(&log).unwrap();
+    let calls = trace
+        .lines()
+        .filter_map(|line| Some(line.split_once('(')?.0));
+    let calls: Vec<&str> = calls.collect();
+
+    // Each removal is durable before the next one, so a power cut leaves no new kind of state.
+    let removals: Vec<&[&str]> = calls.split(|call| *call == "unlinkat").skip(1).collect();
+    assert!(removals.len() > 1, "{trace}");
+    assert!(
+        removals.iter().all(|after| after.contains(&"fsync")),
+        "{trace}"
+    );
+
+    // The last entry is the ancestor, below which another node may be formatted meanwhile.
+    let last = removals.len();
+    run_with(&format!("inject=unlinkat:error=ENOTEMPTY:when={last}")).assert_code(3);
+
+    // Without locks, another run may have published the directory. If the run cannot tell before
+    // its second removal, the files stay.
+    let until_second = calls.split_inclusive(|call| *call == "unlinkat").take(2);
+    let lookup = until_second
+        .flatten()
+        .filter(|call| **call == "statx")
+        .count();
+    run_with(&format!("inject=statx:error=EIO:when={lookup}")).assert_code(4);
+    assert!(context.dir().join("a/data/bootstrap.checkpoint").exists());
+    assert!(!context.dir().join("a/data/meta.properties.tmp").exists());
 }
 
 /// Without a staged file, the next run would take the formatted directory for a formatted node.

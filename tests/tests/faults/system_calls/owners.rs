@@ -119,7 +119,8 @@ fn disturb_each_call(context: &Context, format: &Invocation) {
                 let disturbed = strace::inject(format, call, fault, number);
                 // The first two are trials, one for each log directory, whose error ends no run.
                 let is_trial = call == "fchown" && number <= 2;
-                assert!(disturbed.code != 0 || is_trial, "{label}\n{disturbed}");
+                let code = if fault == "signal=KILL" { 128 + 9 } else { 4 };
+                assert!(disturbed.code == code || is_trial, "{label}\n{disturbed}");
                 let rerun = format.run();
                 assert_eq!(rerun.code, 0, "{label}\n{rerun}");
                 assert_eq!(list_volume(context), complete, "{label}");
@@ -147,11 +148,12 @@ fn a_chown_that_fails_after_its_trial_is_a_warning(context: &Context) {
         for (flags, exit) in [("", 0), ("--strict", 3)] {
             create_volume_of_user(context);
             let empty = list_volume(context);
-            let line = format!("{voter} --log-dir @/{directory} {flags}");
+            let line = format!("{voter} --json --log-dir @/{directory} {flags}");
             let run = under_strace(invocation(context, &line), &[SQUASH_ROOT]).run();
             run.assert_code(exit);
             assert_eq!(run.stderr.matches("[owner-mismatch]").count(), 1, "{run}");
             assert!(!run.stderr.contains("[new-owner]"), "{run}");
+            assert!(!run.stdout.contains(r#""user":1000"#), "{run}");
             assert_eq!(list_volume(context) == empty, exit != 0, "{run}");
         }
     }

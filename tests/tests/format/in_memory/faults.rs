@@ -1,9 +1,10 @@
 //! Injects each I/O error at each step, and tests that a rerun finishes the format.
 
-use krabka_format_core::filesystem::ErrorKind;
+use krabka_format_core::filesystem::{ErrorKind, Operation};
 use krabka_format_tests::interruptions::{Baseline, check_each_fault};
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::SimulatedPlatform;
+use serde_json::Value;
 
 use crate::runs::{self, marker};
 
@@ -105,4 +106,24 @@ fn prints_one_note_if_directories_cannot_be_synced() {
             "sync_file /d1/meta.properties",
         ]
     );
+}
+
+/// The report must not repeat the state from before the run.
+#[test]
+fn reports_no_state_of_a_changed_directory_that_cannot_be_read_again() {
+    let disk = SimulatedFilesystem::new().file("/d1/meta.properties", marker(1));
+    disk.before_next(Operation::Create, |disk| {
+        drop(
+            disk.clone()
+                .inaccessible("/d1", ErrorKind::TooManyOpenFiles),
+        );
+    });
+    // The first two steps sync /d1, and the next one creates /d2.
+    disk.fail_at(4, ErrorKind::InputOutput);
+    let mut platform = SimulatedPlatform::new(&disk);
+    let code = platform.run(&["--node-id=1", "--log-dir=/d1,/d2", "-g", "--json"]);
+    assert_eq!(code, 4, "{:?}", platform.stderr);
+    let report: Value = serde_json::from_str(&platform.stdout.concat()).unwrap();
+    assert_eq!(report["directories"][0]["after"], "formatted");
+    assert_eq!(report["directories"][1]["after"], "unreadable");
 }

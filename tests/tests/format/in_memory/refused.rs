@@ -214,6 +214,8 @@ fn changes_nothing_over_formatted_directories_and_exits_0() {
 fn does_not_even_sync_in_a_dry_run() {
     for build in [disk, formatted_disk] {
         let disk = build();
+        // A lock would make a real run at the same time fail.
+        disk.before_next(Operation::Lock, |_| panic!("a dry run takes a lock"));
         let before = disk.snapshot();
         SimulatedPlatform::new(&disk).run(&["--node-id=1", "--log-dir=/d1,/d2,/new", "--dry-run"]);
         assert_eq!(disk.snapshot(), before);
@@ -398,5 +400,38 @@ fn fails_if_a_directory_becomes_unreadable_before_it_is_locked() {
         assert_eq!(platform.stdout, [""; 0]);
         assert_eq!(disk.contents(), before);
         assert_eq!(disk.operations(), [""; 0]);
+    }
+}
+
+/// The survey has read the directory, but the second read under the lock fails.
+#[test]
+fn fails_if_a_directory_cannot_be_inspected_under_its_lock() {
+    let exhaust = |disk: &SimulatedFilesystem| {
+        let marker = "/d2/meta.properties";
+        drop(
+            disk.clone()
+                .file(marker, "")
+                .inaccessible(marker, ErrorKind::TooManyOpenFiles),
+        );
+    };
+    let disk = disk().directory("/d2");
+    disk.before_next(Operation::Lock, exhaust);
+    let mut platform = SimulatedPlatform::new(&disk);
+    let code = platform.run(&["--node-id=1", "--log-dir=/d1,/d2"]);
+    assert_eq!(code, 4, "{:?}", platform.stderr);
+    assert_eq!(disk.operations(), [""; 0]);
+}
+
+/// The leftover does no harm, so the rerun after a crash finishes although it cannot remove it.
+#[test]
+fn keeps_a_leftover_that_cannot_be_removed() {
+    for kind in [ErrorKind::PermissionDenied, ErrorKind::ReadOnly] {
+        let disk = formatted_disk()
+            .file("/d1/meta.properties.tmp", marker(1))
+            .file("/d2/meta.properties.tmp", marker(2))
+            .unchangeable("/d2", kind);
+        let mut platform = SimulatedPlatform::new(&disk);
+        let code = platform.run(&["--node-id=1", "--log-dir=/d1,/d2"]);
+        assert_eq!(code, 0, "{:?}", platform.stderr);
     }
 }

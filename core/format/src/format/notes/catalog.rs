@@ -75,3 +75,15 @@ impl Code {
         false
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    #[expect(deprecated, reason = "the function is released")]
+    fn a_code_knows_whether_it_has_a_warning() {
+        assert!(Code::UnexpandedVariable.is_warning());
+        assert!(!Code::RefusedValue.is_warning());
+    }
+}

@@ -432,3 +432,11 @@ fn the_debug_form_shows_the_mechanism_and_the_iterations() {
         );
     }
 }
+
+#[test]
+fn a_password_matches_only_the_credential_of_its_user() {
+    let of = |user: &str| format!("SCRAM-SHA-256=[name={user},password=secret,salt=c2FsdA==]");
+    let alice = ScramSpecification::parse(&of("alice")).unwrap();
+    assert!(alice.matches_credential(&credential(&of("alice"))));
+    assert!(!alice.matches_credential(&credential(&of("bob"))));
+}

@@ -3,6 +3,7 @@
 use std::fs;
 
 use krabka_format_tests::cases;
+use krabka_format_tests::command_line::{codes, run_line};
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 
@@ -28,6 +29,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             compares_only_requested_values,
             names_the_voter_that_differs_in_a_long_list,
             levels_and_voters_of_a_running_node_are_not_compared,
+            compares_the_voters_of_a_node_without_records,
+            notes_partitions_without_a_metadata_log,
             compares_a_directory_that_kafka_formatted,
             notes_a_damaged_file_instead_of_comparing_it,
         ]
@@ -225,6 +228,46 @@ fn levels_and_voters_of_a_running_node_are_not_compared(context: &Context) {
     assert_differences(context, "d", &flags, &[]);
     let bob = "-SSCRAM-SHA-256=[name=bob,password=p]";
     assert_differences(context, "d", &[bob], &[&["bob", "kafka-configs"]]);
+    // Hashing the passwords would slow every start, so only a dry run compares them.
+    let other = "-SSCRAM-SHA-256=[name=alice,password=other]";
+    assert_notes(run(context, &["d"], &[other, "-g"]).assert_code(0), &[]);
+    let dry_run = run(context, &["d"], &[other, "-g", "--dry-run"]);
+    assert_notes(&dry_run, &[&["other passwords"]]);
+}
+
+fn compares_the_voters_of_a_node_without_records(context: &Context) {
+    run(context, &["failed"], &["-s", LISTENER]).assert_code(0);
+    let segment = "__cluster_metadata-0/00000000000000000000.log";
+    write_file(context, "failed", segment, "");
+    let moved = ["-s", "--controller-listener=h2:9093"];
+    assert_differences(context, "failed", &moved, &[&["has no record yet"]]);
+
+    // A node that has joined a quorum can never start standalone.
+    run(context, &["joined"], &["-t", CLUSTER, "-N"]).assert_code(0);
+    write_file(context, "joined", "__cluster_metadata-0/quorum-state", "{}");
+    assert_differences(context, "joined", &["-s", LISTENER], &[&["no voters"]]);
+}
+
+fn notes_partitions_without_a_metadata_log(context: &Context) {
+    let restart = |name: &str, flags: &str| {
+        let line = format!("--node-id 1 -t {CLUSTER} -g --log-dir @/{name} {flags}");
+        run_line(context, &line).assert_code(0).clone()
+    };
+    let kafka = "--kafka-version 4.3.1";
+    let standalone = &format!("{kafka} -s {LISTENER}");
+    for (name, flags) in [("krabka", ""), ("kafka", kafka), ("emptied", standalone)] {
+        restart(name, flags);
+        context.create(&format!("{name}/orders-0"));
+    }
+    // A krabka node that is only a broker needs no metadata log.
+    restart("krabka", "").assert_stderr("");
+    // The node may be a broker that fetches the log, so this is no warning.
+    let restarted = restart("kafka", kafka);
+    assert_eq!(codes(&restarted), ["metadata-log-missing"]);
+    assert!(restarted.stderr.starts_with("Note: "), "{restarted}");
+    // New bootstrap files would start an empty cluster beside the partitions.
+    fs::remove_file(context.path(&format!("emptied/{CHECKPOINT}"))).unwrap();
+    restart("emptied", standalone).assert_stderr_contains("although a node has used the directory");
 }
 
 /// Checks a node that Kafka formatted. Kafka 4.4 writes the bootstrap records into the zero

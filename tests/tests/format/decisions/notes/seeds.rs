@@ -31,6 +31,10 @@ fn entries_without_effect_are_noted(context: &Context) {
         ),
         (acl_flag("", "*", "Topic:t"), &["''", "TYPE:NAME"]),
         (
+            acl_flag("User:cn=orders", "*", "Topic:t"),
+            &["'User:cn=orders'", "RFC 2253"],
+        ),
+        (
             acl_flag("User:a", "", "Topic:t"),
             &["'' of --add-acl number 2"],
         ),
@@ -71,6 +75,10 @@ fn entries_without_effect_are_noted(context: &Context) {
             &["matches every resource of the type"],
         ),
         (
+            acl_flag("User:a", "*", "Topic:a*"),
+            &["'a*'", "matches no topic"],
+        ),
+        (
             acl_flag("User:a", "*", "Cluster:mine"),
             &["'Cluster:mine'", "Cluster:kafka-cluster"],
         ),
@@ -100,6 +108,8 @@ fn entries_with_an_effect_are_not_noted(context: &Context) {
         acl_flag("User:a", "0:0:0:0:0:0:0:1", "Cluster:kafka:Prefixed"),
         acl_flag("User:a", "fe80:0:0:0:0:0:0:1%eth0", "Topic:t"),
         acl_flag("Group:a:b", "*", "Topic:*"),
+        // X.500 has no attribute `team`, so this is a plain name.
+        acl_flag("User:team=a", "*", "Topic:t"),
     ];
     let flags: Vec<&str> = flags.iter().map(String::as_str).collect();
     let output = run(context, &["d"], &[&["-t", CLUSTER][..], &flags].concat());

@@ -11,6 +11,7 @@ fn decompressed(codec: Compression, bytes: &[u8]) -> Result<Vec<u8>, DecompressE
     let mut out = b"before".to_vec();
     let mut decompressor = Decompressor::new(codec, bytes)?;
     while decompressor.next_part(&mut out)? {}
+    assert_eq!(decompressor.next_part(&mut out), Ok(false));
     Ok(out.split_off(6))
 }
 
@@ -94,6 +95,37 @@ fn refuses_an_lz4_block_that_exceeds_the_limit_of_its_frame() {
     }
 }
 
+#[test]
+fn refuses_an_uncompressed_lz4_block_that_exceeds_the_limit_of_its_frame() {
+    let mut frame = unhex("04224d1860408201000180");
+    frame.extend(alloc::vec![0; 65_537 + 4]);
+    let too_long = DecompressError::Lz4LongBlock {
+        size: 65_537,
+        max: 65_536,
+    };
+    assert_eq!(decompressed(Compression::Lz4, &frame), Err(too_long));
+}
+
+/// The fields are those of RFC 1952. Python's `zlib` computed the checksums and the data.
+#[test]
+fn reads_the_optional_fields_of_a_gzip_header() {
+    for (header, expected) in [
+        // Extra fields of four bytes.
+        ("1f8b08 04 0000000000ff 0400 41700000", Ok("ab")),
+        // The right checksum of the header, and a wrong one.
+        ("1f8b08 02 0000000000ff 90c9", Ok("ab")),
+        (
+            "1f8b08 02 0000000000ff 0000",
+            Err(DecompressError::GzipHeader),
+        ),
+    ] {
+        let member = header.replace(' ', "") + "4b4c02006d48839e02000000";
+        let found = decompressed(Compression::Gzip, &unhex(&member));
+        let expected = expected.map(|text| text.as_bytes().to_vec());
+        assert_eq!(found, expected, "{header}");
+    }
+}
+
 /// 3 bytes of Snappy decompress to at most 64 bytes, whatever length a block states.
 #[test]
 fn refuses_a_false_snappy_length() {
@@ -119,6 +151,11 @@ fn steps_over_skippable_zstd_frames() {
         (format!("{frame}{skippable}{frame}"), Ok("abab")),
         (format!("{frame}{skippable}"), Ok("ab")),
         (format!("{frame}{cut}"), Err(DecompressError::ZstdTruncated)),
+        // The header of a frame, without a block.
+        (
+            format!("{skippable}28b52ffd2002"),
+            Err(DecompressError::ZstdTruncated),
+        ),
     ] {
         let found = decompressed(Compression::Zstd, &unhex(&bytes));
         let expected = expected.map(|text| text.as_bytes().to_vec());

@@ -250,6 +250,11 @@ fn refuses_unrepresentable_records() {
         field: "mechanism",
         code: 11,
     };
+    // Kafka's `ConfigResource.Type.BROKER`.
+    let of_broker = FieldError::UnknownCode {
+        field: "resourceType",
+        code: 4,
+    };
     let negative = FieldError::Negative {
         field: "iterations",
         value: i32::MIN,
@@ -258,6 +263,7 @@ fn refuses_unrepresentable_records() {
         ("011c00026100", Ok(None)),
         ("010b0002610b0101010000100000", Err(unknown)),
         ("010b000261010101018000000000", Err(negative)),
+        ("0104000402310261026200", Err(of_broker)),
     ] {
         let message = decode_metadata(Some(&unhex(hex))).unwrap();
         assert_eq!(from_message(message), expected, "{hex}");

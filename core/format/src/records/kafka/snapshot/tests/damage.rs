@@ -212,24 +212,40 @@ fn refuses_a_compressed_batch_without_decompressing_it() {
         let expected = Err(SnapshotError::UnusualBatch(83));
         assert_eq!(Snapshot::decode(&file), expected, "{codec}");
         assert_eq!(Snapshot::decode_bootstrap(&file), expected, "{codec}");
+        assert_eq!(Snapshot::decode_control(&file), expected, "{codec}");
     }
 }
 
-/// `krabka-restore` writes more records into the zero checkpoint than a formatter does.
+/// `krabka-restore` writes more records into the zero checkpoint than a formatter does, and a later
+/// Kafka may write newer ones.
 #[test]
 fn skips_records_that_are_not_bootstrap_records() {
-    let file = smallest_file();
-    let mut batch = data_batch();
-    let no_op = vec![1, 20, 0, 0];
-    batch.records[0].value = Some(no_op);
-    let batch = batch.encode().unwrap();
-    let file = [&file[BATCHES[0].clone()], &batch, &file[BATCHES[2].clone()]].concat();
-    assert_eq!(Snapshot::decode(&file), Err(SnapshotError::OtherRecord(1)));
-    let bootstrap = Snapshot::decode_bootstrap(&file).unwrap();
-    assert_eq!(bootstrap.batches.len(), 3);
-    assert_eq!(bootstrap.into_metadata_records().count(), 0);
-    let cut = &file[..file.len() - 1];
-    assert!(Snapshot::decode_bootstrap(cut).is_err());
+    let no_op = [1, 20, 0, 0];
+    let newer_type = [1, 100, 0, 0];
+    let newer_version = [1, 20, 1, 0];
+    for value in [no_op, newer_type, newer_version] {
+        let file = smallest_file();
+        let mut batch = data_batch();
+        batch.records[0].value = Some(value.into());
+        let batch = batch.encode().unwrap();
+        let file = [&file[BATCHES[0].clone()], &batch, &file[BATCHES[2].clone()]].concat();
+        assert_eq!(Snapshot::decode(&file), Err(SnapshotError::OtherRecord(1)));
+        let bootstrap = Snapshot::decode_bootstrap(&file).unwrap();
+        assert_eq!(bootstrap.batches.len(), 3);
+        assert_eq!(bootstrap.into_metadata_records().count(), 0);
+        let cut = &file[..file.len() - 1];
+        assert!(Snapshot::decode_bootstrap(cut).is_err());
+    }
+}
+
+/// The leader epoch is in bytes 12 to 15 of a batch, which the checksum does not cover.
+#[test]
+fn a_snapshot_has_the_epoch_of_its_batches() {
+    let mut file = smallest_file();
+    for batch in BATCHES {
+        file[batch.start + 15] = 5;
+    }
+    assert_eq!(Snapshot::decode(&file).unwrap().epoch, 5);
 }
 
 /// krabka writes all metadata records of a snapshot into one batch, whatever its length is.
