@@ -38,12 +38,14 @@ pub(crate) fn add(mut suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
         ("kafka_storage", &[Form::Native], kafka_storage),
     ];
     for (name, forms, format) in formats {
+        // Like Kafka's tool, the drop-in exits with 1 on any error.
+        let error_code = if name == "kafka_storage" { 1 } else { 4 };
         suite = suite.case_requiring(
             &needed,
             forms,
             "WASI has no owners, and kafka-storage no sandbox",
             &format!("slow_root_leaves_no_entry_of_its_own_with_{name}"),
-            move |context| disturb_each_call(context, &format(context)),
+            move |context| disturb_each_call(context, &format(context), error_code),
         );
     }
     suite
@@ -97,7 +99,7 @@ fn list_volume(context: &Context) -> Vec<String> {
     lines
 }
 
-fn disturb_each_call(context: &Context, format: &Invocation) {
+fn disturb_each_call(context: &Context, format: &Invocation, error_code: i32) {
     // With the ACL, the credentials get permissions of their own.
     let acl = AclEntry::WritingUser(3000).command("volume");
     let create = format!("install -d -o 1000 -g 2000 -m 1770 volume; {acl}; cp -a volume empty");
@@ -119,7 +121,11 @@ fn disturb_each_call(context: &Context, format: &Invocation) {
                 let disturbed = strace::inject(format, call, fault, number);
                 // The first two are trials, one for each log directory, whose error ends no run.
                 let is_trial = call == "fchown" && number <= 2;
-                let code = if fault == "signal=KILL" { 128 + 9 } else { 4 };
+                let code = if fault == "signal=KILL" {
+                    128 + 9
+                } else {
+                    error_code
+                };
                 assert!(disturbed.code == code || is_trial, "{label}\n{disturbed}");
                 let rerun = format.run();
                 assert_eq!(rerun.code, 0, "{label}\n{rerun}");
