@@ -202,6 +202,43 @@ fn groups_properties_files_into_clusters() {
 }
 
 #[test]
+fn files_belong_together_if_they_refer_to_the_same_controller() {
+    let node = |role: &str, id: u32, listener: &str, quorum: &str| {
+        format!(
+            "process.roles={role}\nnode.id={id}\nlisteners={listener}\n\
+             controller.listener.names=CONTROLLER\ncontroller.quorum.{quorum}\n"
+        )
+    };
+    let controller = |quorum| node("controller", 1, "CONTROLLER://:9093", quorum);
+    let broker = |quorum| node("broker", 2, "PLAINTEXT://:9092", quorum);
+    let local = "voters=1@localhost:9093";
+    let dynamic = "bootstrap.servers=localhost:9093";
+    for (first, second, paths, clusters) in [
+        // A mistyped port still refers to the voter, and so does another name of this machine.
+        (
+            controller("voters=1@c:9093"),
+            broker("voters=1@c:9094"),
+            ".",
+            1,
+        ),
+        (controller(local), broker("voters=1@127.0.0.1:9093"), ".", 1),
+        // Each of these files is a whole cluster.
+        (controller(dynamic), controller(dynamic), ".", 2),
+        (
+            controller(local),
+            controller("voters=1@c:9093"),
+            "*.properties",
+            2,
+        ),
+    ] {
+        let home = KafkaHome::without_jars();
+        home.write("a.properties", first);
+        home.write("b.properties", &second);
+        assert_eq!(verdicts(&home, paths).len(), clusters, "{second}");
+    }
+}
+
+#[test]
 fn finds_a_node_at_any_place_in_a_long_file() {
     let home = KafkaHome::without_jars();
     // The file is searched in blocks, and this key is its only sign of Kafka.

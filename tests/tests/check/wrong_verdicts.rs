@@ -80,6 +80,17 @@ fn a_seed_is_lost_if_the_running_kafka_does_not_read_its_file() {
     }
 }
 
+/// Every Kafka version reads `bootstrap.checkpoint`.
+#[test]
+fn a_seed_in_the_older_file_is_not_lost() {
+    recorded()
+        .bash(
+            "cp kraft/data/bootstrap.checkpoint static-on-4.3-new/data
+             krabka-format doctor --kafka-version 4.3.1 static-on-4.3-new/data",
+        )
+        .assert_output(0, "starts");
+}
+
 /// A controller with a new disk has a later seed than its cluster.
 #[test]
 fn a_later_format_of_a_controller_is_no_lost_seed() {
@@ -154,6 +165,7 @@ fn only_a_combined_node_of_kafka_3_cannot_begin_a_migration() {
         ("", "3.9.1", 2, "refuses this node's own broker"),
         ("", "3.6.2", 2, "refuses this node's own broker"),
         ("", "4.1.1", 0, "has no effect"),
+        ("/^zookeeper.connect/d", "3.9.1", 2, "must also be set"),
         ("s/enable=true/enable=false/", "3.9.1", 0, "no errors found"),
         (CONTROLLER, "3.9.1", 0, "no errors found"),
         (BROKER, "3.9.1", 0, "no errors found"),
@@ -167,10 +179,13 @@ fn only_a_combined_node_of_kafka_3_cannot_begin_a_migration() {
             edit,
         );
     }
-    let format =
-        "krabka-format -t q7RbTzKxQ1e8mWc2VdYh5A --kafka-version 3.9.1 -c server.properties;";
+    let format = "krabka-format kafka-storage format -t q7RbTzKxQ1e8mWc2VdYh5A \
+                  --kafka-version 3.9.1 -c server.properties >format.out 2>&1 &&";
     let doctor = "doctor --kafka-version 3.9.1 -c server.properties";
     run("migration-left-on-a", format, doctor).assert_output(3, "Remove the key");
+    // Only the leader's setting counts, and another voter may win the election.
+    let setup = format!("sed -i '/voters/s/$/,2@b:22111,3@c:22111/' server.properties; {format}");
+    run("migration-left-on-a", &setup, doctor).assert_output(4, "Remove the key");
 }
 
 #[test]
@@ -199,6 +214,7 @@ fn a_script_withholds_only_the_errors_that_its_edits_can_cure() {
             NOTE,
         ),
         ("cat extra | tee -a server.properties", 0, NOTE),
+        ("F=server.properties\ncat extra >>\"$F\"", 0, NOTE),
         (
             "sed -i -e s/node.id=1/node.id=2/ -e s/9092/$P/ server.properties",
             0,

@@ -22,7 +22,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             a_standalone_voter_without_its_checkpoint_fails,
             doctor_advises_a_format_with_kafka_version,
             doctor_reads_quorum_state_as_krabka_does,
-            retention_interrupted_by_a_kill_is_not_a_loss
+            retention_interrupted_by_a_kill_is_not_a_loss,
+            a_checkpoint_of_a_deleted_topic_is_no_evidence
         ]
     )
 }
@@ -140,4 +141,29 @@ fn retention_interrupted_by_a_kill_is_not_a_loss(context: &Context) {
     doctor(context, &["d1", "d2"]).assert_code(0);
     shell("rm d1/ret-0/*.deleted", context.dir());
     assert_eq!(codes(&json(context, &["d1", "d2"]))[0], "records-missing");
+}
+
+/// The topic `re` was deleted and created again. The node was killed while the high watermark of
+/// `re-0` was still that of the deleted topic, 36, and then started without a loss.
+fn a_checkpoint_of_a_deleted_topic_is_no_evidence(context: &Context) {
+    UsedDiskCase::named("healthy-recreated-topic-killed").unpack(context.dir());
+    for (change, is_short) in [
+        ("true", false),
+        // A clean shutdown writes current checkpoints.
+        ("touch d1/.kafka_cleanshutdown", true),
+        // Kafka writes the recovery points as soon as it has renamed the old directory.
+        (
+            "rm d1/.kafka_clean*; sed -i 's/^re 0 2/re 0 36/' d1/recovery*",
+            true,
+        ),
+        (
+            "mkdir d1/re-0.15c50902c5f64dfb95716f11673359ab-delete",
+            false,
+        ),
+    ] {
+        shell(change, context.dir());
+        let answer = json(context, &["d1", "d2"]);
+        let is_reported = answer.to_string().contains("d1/re-0 ends at offset");
+        assert_eq!(is_reported, is_short, "{change}: {answer:#}");
+    }
 }

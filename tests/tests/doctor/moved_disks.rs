@@ -30,6 +30,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             an_older_copy_of_a_remounted_disk_is_still_outdated,
             a_drain_by_hand_names_both_histories,
             the_worse_of_two_cloned_disks_leaves_log_dirs,
+            a_disk_with_partitions_of_its_own_is_no_clone,
         ]
     )
 }
@@ -101,7 +102,7 @@ fn a_remounted_disk_may_lack_the_writes_to_its_replacement(context: &Context) {
 fn an_older_copy_of_a_remounted_disk_is_still_outdated(context: &Context) {
     let earlier_run = "sed -i s/149/7/ d2/.kafka_cleanshutdown";
     let answer = diagnose_after_new_id(context, REMOUNTED, earlier_run);
-    assert_finding(&findings(&answer)[0], "degraded", &["an earlier run"]);
+    assert_finding(&findings(&answer)[0], "degraded", &["d1 has 217. Any"]);
 }
 
 fn a_drain_by_hand_names_both_histories(context: &Context) {
@@ -146,4 +147,13 @@ fn the_worse_of_two_cloned_disks_leaves_log_dirs(context: &Context) {
         assert_eq!(diagnose(context, CLONED, "true")["verdict"], "fails");
         assert_eq!(json(context, &["d1", rest])["verdict"], "starts");
     }
+}
+
+fn a_disk_with_partitions_of_its_own_is_no_clone(context: &Context) {
+    let copied = "sed -i s/,d3// server.properties; cp -a d2/pay-1 d2/meta.properties d1";
+    let answer = diagnose(context, CLONED, copied);
+    let expected = ["duplicate-directory-id", "duplicate-partition"];
+    assert_eq!(codes(&answer), expected);
+    apply_remedies(context, &answer);
+    assert_eq!(diagnose_after(context, "true")["verdict"], "starts");
 }
