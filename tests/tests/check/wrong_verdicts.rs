@@ -91,6 +91,41 @@ fn a_seed_in_the_older_file_is_not_lost() {
         .assert_output(0, "starts");
 }
 
+/// No Kafka version reads `bootstrap.records.bin`, so a snapshot hides no removal of its users.
+#[test]
+fn a_static_quorum_has_lost_the_seed_of_krabka_whatever_its_snapshots_hide() {
+    let home = KafkaHome::without_jars();
+    golden::unpack("used-disks/up39.tar.gz", home.path());
+    home.bash(
+        "krabka-format --log-dir new --node-id 1 -r 3.9 -S 'SCRAM-SHA-512=[name=zoe,password=z]'
+         rm m/bootstrap.checkpoint; cp new/bootstrap.* m
+         krabka-format doctor --kafka-version 3.9.1 m d1 d2",
+    )
+    .assert_output(3, "was bootstrapped without the user zoe");
+}
+
+/// Once the cluster has run, only the users in its metadata log can log in.
+#[test]
+fn a_controller_cannot_log_in_as_a_user_of_a_lost_seed() {
+    const LOGIN: &str = r#"
+listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT
+sasl.mechanism.controller.protocol=SCRAM-SHA-256
+listener.name.controller.sasl.enabled.mechanisms=SCRAM-SHA-256
+listener.name.controller.scram-sha-256.sasl.jaas.config=\
+  org.apache.kafka.common.security.scram.ScramLoginModule required username="alice" password="a";
+"#;
+    let home = recorded();
+    home.write("login.properties", LOGIN);
+    for (disk, is_refused) in [("static-on-4.3", true), ("static-on-4.4", false)] {
+        let output = home.bash(&format!(
+            "cd {disk}; cat ../login.properties >>server.properties
+             krabka-format doctor --kafka-version 4.4.0 -c server.properties"
+        ));
+        let verdict = if is_refused { "fails" } else { "starts" };
+        assert!(output.stdout.starts_with(verdict), "{disk}: {output:?}");
+    }
+}
+
 /// A controller with a new disk has a later seed than its cluster.
 #[test]
 fn a_later_format_of_a_controller_is_no_lost_seed() {
