@@ -57,8 +57,8 @@ pub(super) fn runner(form: Form, options: &[OsString]) -> Command {
             command
         }
         Form::Wasmtime => {
-            let mut command = Command::new(wasmtime());
-            command.args(["run", "--allow-precompiled", "--argv0"]);
+            let mut command = wasmtime_command("run");
+            command.args(["--allow-precompiled", "--argv0"]);
             command.arg(guest().file_name().expect("the guest is a file"));
             command.args(options).arg(precompiled_guest());
             command
@@ -83,7 +83,7 @@ pub fn wasi_conformance(form: Form, scratch: &str) -> Command {
             node.arg(runners_directory().join("node_run.mjs"));
             node
         }
-        Form::Wasmtime => Command::new(wasmtime()),
+        Form::Wasmtime => wasmtime_command("run"),
         Form::Native | Form::Sandboxed => panic!("the {form} form has no runner"),
     };
     command.arg("--dir").arg(format!("{scratch}::/scratch"));
@@ -100,13 +100,20 @@ fn precompiled_guest() -> &'static Path {
         let path = wasmtime().with_file_name(format!("guest-{checksum:08x}.cwasm"));
         if !path.exists() {
             let partial = path.with_extension(process::id().to_string());
-            let mut compile = Command::new(wasmtime());
-            compile.arg("compile").arg(guest()).arg("-o").arg(&partial);
+            let mut compile = wasmtime_command("compile");
+            compile.arg(guest()).arg("-o").arg(&partial);
             assert!(compile.status().expect("wasmtime starts").success());
             fs::rename(partial, &path).expect("target can be written to");
         }
         path
     })
+}
+
+/// Returns a command of wasmtime without its cache, since the user may be unable to write its home.
+fn wasmtime_command(subcommand: &str) -> Command {
+    let mut command = Command::new(wasmtime());
+    command.args([subcommand, "-C", "cache=n"]);
+    command
 }
 
 /// Checks that `form` can run here.
