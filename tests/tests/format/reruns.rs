@@ -56,6 +56,7 @@ fn reruns_check_only_the_identity(context: &Context) {
         ("-f group.version=9", 5),
         ("-f group.version", 2),
         ("-I 1@c1", 4),
+        ("-I 1@c1 --controller-listener-name X", 4),
         ("-s --controller-listener c1", 2),
         ("-N --found-until yesterday", 2),
         ("--replaced-nodes 1;2", 2),

@@ -151,6 +151,14 @@ impl QuorumSettings {
             | Self::Voters(_) => QuorumKind::Dynamic,
         }
     }
+
+    /// Returns whether a first format records a voter set.
+    const fn has_voters(&self) -> bool {
+        match self {
+            Self::Static | Self::NoInitialControllers => false,
+            Self::Standalone(_) | Self::InitialControllers(_) | Self::Voters(_) => true,
+        }
+    }
 }
 
 impl Settings {
@@ -319,10 +327,8 @@ impl Settings {
         let unrecorded_endpoint = self
             .unrecorded_controller_listener
             .map(|listener| listener.endpoint(&listener_name));
-        let has_voters = matches!(
-            quorum,
-            Quorum::Standalone(_) | Quorum::InitialControllers(_)
-        );
+        // The settings decide, since `quorum` lacks the voters of an invalid list on a rerun.
+        let has_voters = self.quorum.has_voters();
         let given_address = unrecorded_endpoint
             .as_ref()
             .map(|own| Destination::new(&own.host, own.port));
