@@ -46,7 +46,7 @@ declare_notes! {
     fn principal_spelling(principal: Refused<'_>, number: usize) =
         "the principal '{principal}' of --add-acl number {number} matches no certificate, unless \
          ssl.principal.mapping.rules produces that spelling. Kafka spells a subject as in RFC 2253, \
-         such as CN=orders,O=Example.";
+         such as CN=orders.";
 }
 
 /// Warns about each credential with which no client can log in.
