@@ -385,6 +385,9 @@ fn explain_prints_the_row_of_each_code(context: &Context) {
             cells.len() == 3 && !run.assert_code(0).stdout.contains("]("),
             "{run:?}"
         );
+        let (_, section) = run.stdout.rsplit_once("\nSee \"").unwrap();
+        let section = section.strip_suffix("\" in docs/reference/codes.md.\n");
+        assert!(page.contains(&format!("\n## {}\n", section.unwrap())));
     }
     context
         .run(&["explain", "cluster/too-few-brokers"])

@@ -15,7 +15,7 @@ use super::wrap::wrap_escaped;
 /// The page that lists all codes. The links in explanations are relative to it.
 const CATALOGUE: &str = "docs/reference/codes.md";
 
-/// Returns a code's meaning and advice, and the introduction of its section in the catalogue.
+/// Returns a code's meaning and advice, and the name of its section in the catalogue.
 pub(crate) fn code_explanation(
     code: Code,
     explanation: &Explanation,
@@ -30,8 +30,7 @@ pub(crate) fn code_explanation(
     if !others.is_empty() {
         paragraphs.push(format!("This also applies to {}.", others.join(", ")));
     }
-    let section = format!("See \"{}\" in {CATALOGUE}.", explanation.title);
-    paragraphs.push([&section, explanation.introduction].join(" "));
+    paragraphs.push(format!("See \"{}\" in {CATALOGUE}.", explanation.title));
     page(&paragraphs, screen)
 }
 
