@@ -9,6 +9,7 @@ mod config_access;
 mod examples;
 mod features;
 mod guides;
+mod help;
 mod init_advice;
 mod initial_controllers;
 mod json_results;
@@ -42,6 +43,7 @@ fn main() -> ExitCode {
         .group("scripts", &Form::THIRD_PARTY, scripts::cases)
         .group("smoke", &[], smoke::cases)
         .group("guides", &Form::THIRD_PARTY, guides::cases)
+        .group("help", &Form::THIRD_PARTY, help::cases)
         .group("init_advice", &[], init_advice::cases)
         .group("readme", &Form::THIRD_PARTY, readme::cases)
         .group("terminal", &Form::THIRD_PARTY, terminal::cases)

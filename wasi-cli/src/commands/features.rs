@@ -28,8 +28,7 @@ use crate::render;
     disable_version_flag = true
 )]
 pub(crate) struct VersionMappingArguments {
-    /// The metadata.version, such as 4.1 or 4.1-IV1 [default: the latest stable one]
-    #[arg(short = 'r', long, value_name = "RELEASE", allow_hyphen_values = true)]
+    #[arg(short = 'r', long, value_name = "RELEASE", allow_hyphen_values = true, help = release_help())]
     pub(crate) release_version: Option<String>,
 
     /// The Kafka version, such as 4.3.1. Sets the default metadata.version, and omits features that
@@ -40,6 +39,13 @@ pub(crate) struct VersionMappingArguments {
     /// Print one JSON object
     #[arg(long)]
     pub(crate) json: bool,
+}
+
+fn release_help() -> String {
+    format!(
+        "The metadata.version, such as 4.1 or 4.1-IV1 [default: that of --kafka-version, or else {}]",
+        MetadataVersion::LATEST_PRODUCTION.name()
+    )
 }
 
 /// The arguments of `feature-dependencies`.

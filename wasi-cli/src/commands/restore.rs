@@ -43,7 +43,8 @@ pub(crate) struct RestoreArguments {
 }
 
 const AFTER_HELP: &str = "\
-Stop all nodes first. KIT is a private directory that you copy between the
+Stop all nodes first, and take a snapshot of their disks: restore is less
+proven than the formatter. KIT is a private directory that you copy between the
 machines. Each command prints the next step.
 
 Examples:
@@ -51,6 +52,12 @@ Examples:
   krabka-format restore plan kit
   krabka-format restore apply kit --node-id 1 /var/lib/kafka
   krabka-format restore verify kit
+
+Then start the nodes as verify says, and run the last step until it succeeds.
+That step needs Java and Kafka's jars: put kafka-run-class.sh in PATH, or set
+KAFKA_HOME.
+
+  sh kit/finish.sh --bootstrap-server HOST:PORT
 
 Exit codes:
   0  the step is done, now or by an earlier run
@@ -76,6 +83,7 @@ enum StepArguments {
     /// On any machine: report what would be lost, and store the plan in the kit
     Plan(PlanArguments),
     /// On every node: apply the plan, and record a receipt in the kit
+    #[command(after_help = "Stop the node, and take a snapshot of its disks first.")]
     Apply {
         #[command(flatten)]
         node: NodeArguments,

@@ -173,6 +173,10 @@ impl Parser<'_> {
                 "{}: needs {environment}",
                 Flag::Image.error_label()
             )),
+            // The other commands keep the wording of Kafka's tool.
+            Some(flag) if self.command == Some(Command::Properties) => {
+                Err(format!("{environment} or {}", flag.required_message()))
+            }
             Some(flag) => Err(flag.required_message()),
             None => Ok(()),
         }

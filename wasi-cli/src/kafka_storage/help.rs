@@ -15,6 +15,31 @@ pub(super) const VERSION: &str = concat!(
     ", a drop-in replacement for Kafka's tool"
 );
 
+/// The examples fit 60 columns, since a terminal would break a longer line without a backslash.
+const FORMAT_EXAMPLE: &str = "\
+Example, for the only controller of a new cluster:
+  krabka-format kafka-storage format -t \"$CLUSTER_ID\" \\
+    -c server.properties --standalone \\
+    --kafka-version 4.3.1 --strict";
+
+const PROPERTIES_EXAMPLE: &str = "\
+Example:
+  krabka-format kafka-storage properties \\
+    --from-environment --output server.properties";
+
+const fn example(command: Command) -> Option<&'static str> {
+    match command {
+        Command::Format => Some(FORMAT_EXAMPLE),
+        Command::Properties => Some(PROPERTIES_EXAMPLE),
+        Command::Info
+        | Command::VersionMapping
+        | Command::FeatureDependencies
+        | Command::RandomUuid
+        | Command::Doctor
+        | Command::Check => None,
+    }
+}
+
 const fn command_help(command: Command) -> &'static str {
     match command {
         Command::Info => "Show whether the log directories are formatted",
@@ -44,7 +69,7 @@ const fn flag_help(command: Option<Command>, flag: Flag) -> &'static str {
         Flag::Release => "The metadata.version; by default that of the Kafka version",
         Flag::Feature => "A feature level, as NAME=LEVEL; repeatable",
         Flag::Standalone => "This controller is the only voter of a dynamic quorum",
-        Flag::NoInitialControllers => "This controller joins a dynamic quorum later",
+        Flag::NoInitialControllers => "This broker or controller joins a dynamic quorum later",
         Flag::InitialControllers => "The initial controllers: ID@HOST:PORT:DIRECTORY_ID,…",
         Flag::AddScramFile => "A file of credentials, one per line; - for standard input",
         Flag::FoundUntil => {
@@ -121,7 +146,13 @@ fn usage(command: Option<Command>) -> String {
         command.map_or("COMMAND", Command::name)
     );
     for flag in Command::flags(command).required {
-        line.extend([" ", &flag_syntax(*flag)]);
+        let syntax = flag_syntax(*flag);
+        if command == Some(Command::Properties) {
+            let environment = flag_syntax(Flag::FromEnvironment);
+            line.extend([" (", &environment, " | ", &syntax, ")"]);
+        } else {
+            line.extend([" ", &syntax]);
+        }
     }
     line + if command == Some(Command::Check) {
         " [OPTIONS] [FILE]..."
@@ -159,6 +190,9 @@ pub(super) fn help(command: Option<Command>) -> String {
             flag_help(command, *flag)
         )
         .ok();
+    }
+    if let Some(example) = command.and_then(example) {
+        text.extend(["\n\n", example]);
     }
     text
 }

@@ -19,8 +19,8 @@ use crate::kafka_arguments::{Arguments, Command, Flag};
 use crate::render;
 
 /// Prints the help or the version, and returns the exit code.
-fn print_help(text: String, console: &mut dyn Console) -> u8 {
-    console.print(&render::prose(text));
+fn print_help(text: &str, console: &mut dyn Console) -> u8 {
+    console.print(&render::help_text(text, console.screen()));
     finish(ExitCode::Success, console).number().min(1)
 }
 
@@ -101,8 +101,8 @@ pub(super) fn run_with(
     }
     let arguments = match parser::parse(&inputs.arguments, context.form) {
         Parsed::Command(arguments) => arguments,
-        Parsed::Help(command) => return print_help(help::help(command), context.console),
-        Parsed::Version => return print_help(help::VERSION.into(), context.console),
+        Parsed::Help(command) => return print_help(&help::help(command), context.console),
+        Parsed::Version => return print_help(help::VERSION, context.console),
         Parsed::Incomplete(arguments, text) => {
             context.node = options::node(&arguments);
             format::print_missing_flags(&arguments, &mut context);

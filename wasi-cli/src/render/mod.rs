@@ -67,6 +67,15 @@ pub(crate) fn prose(text: impl Into<String>) -> Line {
     Line::stdout(text)
 }
 
+/// Returns a help text. A terminal wraps the text to its own width. In a pipe, the text gets the
+/// width of the other help texts.
+pub(crate) fn help_text(text: &str, screen: Option<Screen>) -> Line {
+    match screen {
+        Some(_) => Line::stdout(text),
+        None => Line::stdout(wrap::wrap_long_lines(text, narrow_help::WRITTEN_WIDTH)),
+    }
+}
+
 /// Returns the line for a diagnosis of a dump.
 pub fn diagnosis(diagnosis: &Diagnosis) -> Line {
     Line::note_or_error(diagnosis.code, &diagnosis.text)

@@ -41,11 +41,12 @@ fn examples(text: &str) -> Vec<String> {
 
 fn all_examples() -> Vec<String> {
     let context = Context::new(Form::Native);
-    let help = |flag| context.run(&[flag]).stdout;
+    let help = |arguments: &[&str]| context.run(arguments).stdout;
     // The later sections of the README show mistakes.
     let (readme, _) = README.split_once("## In CI").unwrap();
-    let found = [readme, &help("--help"), &help("-h")].map(examples);
-    assert_eq!(found.each_ref().map(Vec::len), [3, 3, 1], "{found:?}");
+    let drop_in_help = help(&["kafka-storage", "format", "--help"]);
+    let found = [readme, &help(&["--help"]), &help(&["-h"]), &drop_in_help].map(examples);
+    assert_eq!(found.each_ref().map(Vec::len), [3, 3, 1, 1], "{found:?}");
     found.concat()
 }
 
