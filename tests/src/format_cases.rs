@@ -287,14 +287,20 @@ impl Cluster {
         lines.join("\n") + "\n"
     }
 
+    /// Returns the arguments of a node's format that Kafka's own tool takes too, quoted for bash.
+    pub fn kafka_arguments(&self, member: &Member) -> String {
+        let mut words = vec![format!("format -g -t {ID} -c {}", member.file())];
+        words.extend(self.quorum_flag(member));
+        words.extend(self.credential().filter(|_| self.is_first_voter(member)));
+        words.join(" ")
+    }
+
     /// Returns the format command of a node, for bash and for a `.nodes` file.
     pub fn format_command(&self, member: &Member, is_strict: bool) -> String {
         let mut words = vec![
-            format!("kafka-storage format -g -t {ID} -c {}", member.file()),
+            format!("kafka-storage {}", self.kafka_arguments(member)),
             format!("--kafka-version {}", self.case.kafka),
         ];
-        words.extend(self.quorum_flag(member));
-        words.extend(self.credential().filter(|_| self.is_first_voter(member)));
         if is_strict {
             words.push("--strict".into());
             // The manual's way to say that a new disk is intended.

@@ -2,12 +2,13 @@
 //!
 //! The cases cover all pairs of roles, quorum flags, voters, SASL settings, disk states and Kafka
 //! versions. A cluster works if it has one leader, accepts the login, and has kept its records.
+//! For the README's comparison, the test also counts the formats that Kafka's own tool refuses.
 
 use std::collections::BTreeMap;
 use std::env;
 use std::time::{Duration, Instant};
 
-use krabka_format_kafka_tests::cluster::{Client, Host, Phase, ports, until};
+use krabka_format_kafka_tests::cluster::{Client, Host, Phase, ports, tool, until};
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::format_cases::{Case, Cluster, HOST, LOGIN, Member, Quorum, Roles, Sasl};
 use serde_json::{Value, json};
@@ -24,6 +25,7 @@ type Failure = String;
 
 /// The JVMs of one release.
 struct Runner {
+    release: Release,
     host: Host,
     client: Client,
     _directory: TempDir,
@@ -33,6 +35,7 @@ impl Runner {
     fn new(release: Release) -> Self {
         let directory = tempfile::tempdir().unwrap();
         Self {
+            release,
             host: Host::new(release, &directory.path().join("host.log")),
             client: Client::start(release, directory.path()),
             _directory: directory,
@@ -125,23 +128,46 @@ impl Runner {
         Ok(())
     }
 
-    /// Returns `None` if Kafka's tool refuses the format too, so that there is nothing to start.
-    fn run_case(&mut self, case: Case) -> Option<Row> {
+    /// Runs Kafka's tool for each node on a copy of the disks, and returns whether all runs succeed.
+    fn passes_kafkas_tool(&self, cluster: &Cluster) -> bool {
+        let copy_disks = "shopt -s nullglob; mkdir originals; \
+                          for d in [1-3][abc]; do mv $d originals; cp -a originals/$d .; done";
+        cluster.home.bash(copy_disks).assert_output(0, "");
+        let passes = cluster.members.iter().all(|member| {
+            let line = cluster.kafka_arguments(member).replace('\'', "");
+            let arguments: Vec<&str> = line.split(' ').collect();
+            let output = tool::run(self.release, cluster.home.path(), tool::STORAGE, &arguments);
+            output.code == Some(0)
+        });
+        let restore_disks = "shopt -s nullglob; rm -rf [1-3][abc]; \
+                             for d in originals/*; do mv $d .; done; rmdir originals";
+        cluster.home.bash(restore_disks).assert_output(0, "");
+        passes
+    }
+
+    fn run_case(&mut self, case: Case) -> Result<Row, NothingToStart> {
         let mut cluster = Cluster::new(case, ports::free);
         let mut earlier_failure = None;
         let mut passes_strict = true;
+        let mut passes_kafkas_tool = true;
         if case.disks.have_history() {
             // A restart is never refused, so a mistake of the first format counts there.
+            passes_kafkas_tool = self.passes_kafkas_tool(&cluster);
             passes_strict = format_all(&cluster, true);
-            format_all(&cluster, false).then_some(())?;
+            if !format_all(&cluster, false) {
+                return Err(NothingToStart { passes_kafkas_tool });
+            }
             earlier_failure = self.first_run(&cluster).err();
             self.stop(earlier_failure.is_none());
         }
         cluster.change_disks();
         cluster.write_flag_file();
         let passes_check = cluster.home.bash("krabka-format check cluster.nodes").exit == 0;
+        passes_kafkas_tool &= self.passes_kafkas_tool(&cluster);
         passes_strict &= format_all(&cluster, true);
-        format_all(&cluster, false).then_some(())?;
+        if !format_all(&cluster, false) {
+            return Err(NothingToStart { passes_kafkas_tool });
+        }
         let failure = earlier_failure.or_else(|| self.verify(&cluster).err());
         let log = self.host.log();
         let exception = log.lines().find(|line| line.contains("Exception: "));
@@ -149,9 +175,10 @@ impl Runner {
             println!("  {}", line.chars().take(200).collect::<String>());
         }
         self.host.kill();
-        Some(Row {
+        Ok(Row {
             case,
             passes_strict,
+            passes_kafkas_tool,
             passes_check,
             failure,
         })
@@ -186,10 +213,16 @@ fn format_all(cluster: &Cluster, is_strict: bool) -> bool {
         == 0
 }
 
+/// A case whose format is refused even without `--strict`.
+struct NothingToStart {
+    passes_kafkas_tool: bool,
+}
+
 #[derive(Debug)]
 struct Row {
     case: Case,
     passes_strict: bool,
+    passes_kafkas_tool: bool,
     /// Whether `check` accepts the commands of all nodes together.
     passes_check: bool,
     failure: Option<Failure>,
@@ -227,6 +260,19 @@ impl Row {
     }
 }
 
+fn print_kafkas_refusals(rows: &[Row], not_started: &[NothingToStart]) {
+    let refused = || rows.iter().filter(|row| !row.passes_kafkas_tool);
+    let failing = refused().filter(|row| row.failure.is_some()).count();
+    let working = refused().count() - failing;
+    let others = not_started.iter().filter(|case| !case.passes_kafkas_tool);
+    println!(
+        "Kafka's tool refuses {failing} of the clusters that fail, {working} of those that work, \
+         and {} of the {} that are refused without --strict",
+        others.count(),
+        not_started.len()
+    );
+}
+
 #[test]
 #[ignore = "starts about fifty clusters: make test-nodes SUITE=starts"]
 fn strict_refuses_the_formats_whose_cluster_fails_and_no_others() {
@@ -238,13 +284,19 @@ fn strict_refuses_the_formats_whose_cluster_fails_and_no_others() {
             .any(|word| case.labels().join(" ").contains(word))
     });
     let mut rows = Vec::new();
+    let mut not_started = Vec::new();
     for release in Release::FETCHED {
         let mut runner = Runner::new(release);
         for case in cases.iter().filter(|case| case.kafka == release.version()) {
             let name = case.labels().join(" ");
-            let Some(row) = runner.run_case(*case) else {
-                println!("{name}: refused without --strict too");
-                continue;
+            let row = match runner.run_case(*case) {
+                Ok(row) => row,
+                Err(refused) => {
+                    let passes = refused.passes_kafkas_tool;
+                    println!("{name}: refused without --strict too, Kafka's tool passes {passes}");
+                    not_started.push(refused);
+                    continue;
+                }
             };
             let result = row.failure.as_deref().unwrap_or("works");
             println!(
@@ -263,6 +315,7 @@ fn strict_refuses_the_formats_whose_cluster_fails_and_no_others() {
         refused.len(),
         rows.len() - failing
     );
+    print_kafkas_refusals(&rows, &not_started);
     let mut wrong = refused;
     wrong.extend(missed.into_iter().filter(|row| !row.needs_other_nodes()));
     assert!(wrong.is_empty(), "{wrong:#?}");
