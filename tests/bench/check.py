@@ -1,12 +1,13 @@
 """`check` on clusters of 100 and 1,000 nodes, against one run of Kafka's tool on one node and against
-the latest release. Also among unrelated files, against `grep`, and on a hostile script."""
+the latest release. Also among unrelated files, against `grep`, as a pre-commit hook, and on a hostile
+script."""
 
 import re
 from pathlib import Path
 from statistics import mean, median
 
-from inputs import KAFKAS_RERUN, kafkas_format
-from timing import Bound, Refused, count_instructions, in_turn, ratio
+from inputs import KAFKAS_RERUN, ROOT, kafkas_format
+from timing import Bound, Refused, call, count_instructions, in_turn, ratio
 
 
 def keys(node: int) -> dict[str, str]:
@@ -139,6 +140,18 @@ def among_unrelated_files(binary: str, folder: Path) -> list[Bound]:
     ]
 
 
+def as_pre_commit_hook(binary: str, folder: Path) -> list[Bound]:
+    """Times the command of the first hook in .pre-commit-hooks.yaml, without pre-commit itself."""
+    hooks = (ROOT / ".pre-commit-hooks.yaml").read_text()
+    (arguments,) = re.findall(r"entry: krabka-format (.*)", hooks)
+    root = repository(folder, 15_000, 30)
+    call(["git", "-C", root, "init"])
+    call(["git", "-C", root, "add", "."])
+    hook = ["env", "-C", root, binary, *arguments.split()]
+    in_turn({"the hook's command, 15,000 tracked files": hook}, 7, median)
+    return []
+
+
 def unclosed_substitutions(binary: str, folder: Path) -> list[Bound]:
     """Kubernetes reads `$(` in an argument as a variable, and then the shell as a command.
 
@@ -161,6 +174,7 @@ def run(binary: str, folder: Path) -> list[Bound]:
     parts = [
         clusters,
         among_unrelated_files,
+        as_pre_commit_hook,
         unclosed_substitutions,
     ]
     return [bound for part in parts for bound in part(binary, folder)]

@@ -14,6 +14,7 @@ CLUSTER_ID = "4L6g3nShT-eMCtK--X86sw"
 ZERO = f"{0:020}"
 BROKERS = 30
 KAFKAS_RERUN = "Kafka's rerun"
+KAFKAS_STORAGE_TOOL = ["java", "-cp", JARS, "kafka.tools.StorageTool"]
 KAFKAS_DUMP = ["java", "-cp", JARS, "org.apache.kafka.tools.DumpLogSegments"]
 KAFKAS_DUMP += ["--cluster-metadata-decoder", "--files"]
 PROPERTIES = """process.roles=controller
@@ -29,8 +30,7 @@ def kafkas_format(node: Path) -> list[str]:
     """Returns the command with which Kafka's tool formats this directory as node 1."""
     config = node.with_suffix(".config")
     config.write_text(PROPERTIES.format(node=node))
-    tool = ["java", "-cp", JARS, "kafka.tools.StorageTool"]
-    return [*tool, "format", "-t", CLUSTER_ID, "-c", str(config)]
+    return [*KAFKAS_STORAGE_TOOL, "format", "-t", CLUSTER_ID, "-c", str(config)]
 
 
 class BigLog:
