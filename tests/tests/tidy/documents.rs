@@ -94,12 +94,14 @@ pub(crate) fn the_index_has_every_page() {
     assert_eq!(linked, pages);
 }
 
-/// Checks the one sentence of the manual that names the known Kafka versions.
+/// Checks the sentences of the manual and the README that name the known Kafka versions.
 pub(crate) fn the_manual_names_the_known_kafka_versions() {
     let oldest = KafkaRelease::OLDEST.name();
     let newest = KafkaRelease::LATEST.name();
     let page = text(Path::new("docs/reference/kafka-compatibility.md"));
     assert!(page.contains(&format!("krabka-format knows Kafka {oldest} to {newest}.")));
+    let readme = text(Path::new("README.md"));
+    assert!(readme.contains(&format!("[Apache Kafka {oldest} to {newest}]")));
 }
 
 /// Returns whether a document has a heading with this anchor on GitHub.
