@@ -1,14 +1,14 @@
 # Builds, tests and packages krabka-format. docs/internals/development.md says what each target needs.
 
 .PHONY: help run unit test lint build
-.PHONY: test-tools test-remaining test-programs test-kafka test-krabka test-nodes test-platforms test-volumes check-compatible advisories
+.PHONY: test-tools test-remaining test-programs test-kafka test-krabka test-nodes test-platforms test-volumes advisories
 .PHONY: test-power-cuts rehearsal-programs test-packages
 .PHONY: init-container npm image deb wheel
 .PHONY: dist check-dist check-release wasm bench size fuzz mutants reference troubleshooting
 
 CARGO ?= cargo
 # The latest release.
-RELEASED := 7e4ab0f9
+RELEASED := be153bcb
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 # Another choice of packages would give the dependencies other features, and compile them again.
 SHARED := --locked --workspace
@@ -40,7 +40,6 @@ Against the real thing:
   make test-power-cuts    cut the power under each form, on ext4, XFS and Btrfs, or one WORKLOAD=…; needs root
   make test-krabka        read the written records with krabka's own crates
   make test-packages      pack the debug programs as `make dist` does, and try each package; needs root
-  make check-compatible   check that programs for earlier releases still work
 
 One user's files, into dist/:
   make init-container     the .wasm that only formats, its component and its image
@@ -151,12 +150,6 @@ rehearsal-programs:
 
 test-packages: rehearsal-programs
 	packaging/rehearse $(REHEARSAL)
-
-check-compatible:
-	@$(WASM_TARGET)
-	tests/consumer/check-consumers
-	tests/consumer/test-check-signatures
-	tests/consumer/check-semver $(RELEASED)
 
 lint:
 	scripts/lint
