@@ -6,10 +6,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{Rule, Severity};
+use krabka_format_disks::config_finding::{Refuses, Rule, Severity};
 use krabka_format_disks::definitions::typos::is_within_edit_distance;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::format::{DeclaredWarning, declared_warnings};
+use krabka_format_formatter::format::{self, declared_warnings};
 
 use crate::discovery::selector::Selector;
 use crate::properties::Refusal;
@@ -291,24 +291,27 @@ const WARNINGS_PAGE_HEADER: &str = "\
 <!-- Generated from the declarations of the notes and rules by `make reference`. -->
 # Format warnings
 
-With [`--strict`](format.md#warnings-and---strict), each of these warnings refuses a format that would write.
-`--ignore CODE` accepts it. `krabka-format explain CODE` says what to do.
+A warning that is marked *unsafe* [refuses a format](format.md#warnings-and---strict) that would write. With `--strict`, every
+warning does. `--ignore CODE` accepts it, and `krabka-format explain CODE` says what to do.
 
 ## Every format
 
-| Code | Cause |
-|---|---|
+| Code | Unsafe | Cause |
+|---|---|---|
 ";
 
 const CONFIG_WARNINGS_HEADER: &str = "
-A [finding about the disks](codes.md) is a warning too if the node fails or loses data, such as
-`new-cluster-beside-partitions`. So are the losses that `--restore-from` reports.
+Any other [finding about the disks](codes.md) is a warning too if the node fails or loses data. So are the losses that
+`--restore-from` reports.
 
 ## kafka-storage format
 
 `kafka-storage format` has the node's configuration, and examines the planned result as `doctor -c` would. Each
-finding that is `degraded` or worse is a warning, including each error of the [rules](rules.md) about one node. So
-are the notes of these rules:
+finding that is `degraded` or worse is a warning, including each error of the [rules](rules.md) about one node. Two findings
+are unsafe: `disk-missing` and `partition-missing`, if no other replica is in sync. `--replaced-nodes` accepts both.
+
+These rules are also warnings, or are unsafe. *Unsafe in a path* applies only to the keys of the log directories, and not to
+a path on which the node has run.
 
 | Code | Rules |
 |---|---|
@@ -320,12 +323,22 @@ pub fn warning_list() -> String {
     let mut page = String::from(WARNINGS_PAGE_HEADER);
     let mut warnings = declared_warnings();
     warnings.sort_by_key(|warning| warning.code.name());
-    for DeclaredWarning { code, meaning } in warnings {
-        page.extend(["| `", code.name(), "` | ", meaning, " |\n"]);
+    for warning in warnings {
+        let is_unsafe = warning.severity == format::Severity::Refusal;
+        let mark = if is_unsafe { "Yes" } else { "No" };
+        let code = warning.code.name();
+        page.extend(["| `", code, "` | ", mark, " | ", warning.meaning, " |\n"]);
     }
     page.push_str(CONFIG_WARNINGS_HEADER);
-    let is_warning =
-        |rule: &&Rule| matches!(rule.severity, Severity::Warning | Severity::FormatWarning);
-    page.push_str(&rows_by_code(all_rules().filter(is_warning), |_| ""));
+    let is_listed = |rule: &&Rule| {
+        let is_warning = matches!(rule.severity, Severity::Warning | Severity::FormatWarning);
+        is_warning || rule.refuses != Refuses::NoFormat
+    };
+    let mark = |rule: &Rule| match rule.refuses {
+        Refuses::NoFormat => "",
+        Refuses::AnyFormat => " (unsafe)",
+        Refuses::NewPath => " (unsafe in a path)",
+    };
+    page.push_str(&rows_by_code(all_rules().filter(is_listed), mark));
     page
 }

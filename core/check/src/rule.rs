@@ -17,9 +17,10 @@ use krabka_format_formatter::shown::Shown;
 ///
 /// | field | meaning |
 /// |---|---|
-/// | `name` | what users write after `--ignore`. A released name never changes |
+/// | `name` | what users write after `--ignore` |
 /// | `code` | the [`Code`](krabka_format_formatter::Code) of the rule's group |
 /// | `severity` | a [`Severity`](krabka_format_disks::config_finding::Severity) |
+/// | `refuses` | optional: the [formats](krabka_format_disks::config_finding::Refuses) that it refuses without `--strict` |
 /// | `message` | what is wrong. If Kafka refuses the same input, begin with Kafka's message |
 /// | `help` | optional: what to do. It is printed after the message and a space |
 /// | `meaning` | optional: replaces a `message` that is unclear without values in `explain` |
@@ -34,6 +35,7 @@ macro_rules! declare_rules {
             name: $name:literal,
             code: $code:ident,
             severity: $severity:ident,
+            $(refuses: $refuses:ident,)?
             message: $message:literal,
             $(help: $help:literal,)?
             $(meaning: $meaning:literal,)?
@@ -44,7 +46,7 @@ macro_rules! declare_rules {
             $(#[$attribute])*
             $visibility fn $function($($parameter: $kind),*) -> krabka_format_disks::config_finding::ConfigProblem {
                 const RULE: krabka_format_disks::config_finding::Rule =
-                    $crate::rule::declare_rules!(@rule $name, $code, $severity);
+                    $crate::rule::declare_rules!(@rule $name, $code, $severity $(, $refuses)?);
                 krabka_format_disks::config_finding::ConfigProblem::from_rule(&RULE, format_args!(
                     concat!($message $(, " ", $help)?),
                     $($parameter = $crate::rule::MessageArgument::render($parameter),)*
@@ -53,10 +55,10 @@ macro_rules! declare_rules {
         )+
 
         pub(crate) const DECLARED_RULES: &[krabka_format_disks::config_finding::Rule] =
-            &[$($crate::rule::declare_rules!(@rule $name, $code, $severity)),+];
+            &[$($crate::rule::declare_rules!(@rule $name, $code, $severity $(, $refuses)?)),+];
 
         pub(crate) const DECLARED_TEXTS: &[$crate::rule::RuleTexts] = &[$($crate::rule::RuleTexts {
-            rule: $crate::rule::declare_rules!(@rule $name, $code, $severity),
+            rule: $crate::rule::declare_rules!(@rule $name, $code, $severity $(, $refuses)?),
             help: concat!($($help)?),
             meaning: $crate::rule::declare_rules!(@first $($meaning)? $message),
             advice: $crate::rule::declare_rules!(@first $($advice)? $($help)?),
@@ -65,10 +67,14 @@ macro_rules! declare_rules {
     (@first $first:literal $($fallback:literal)?) => { $first };
     (@first) => { compile_error!("a rule needs `help` or `advice`") };
     (@rule $name:literal, $code:ident, $severity:ident) => {
+        $crate::rule::declare_rules!(@rule $name, $code, $severity, NoFormat)
+    };
+    (@rule $name:literal, $code:ident, $severity:ident, $refuses:ident) => {
         krabka_format_disks::config_finding::Rule::new(
             $name,
             krabka_format_formatter::Code::$code,
             krabka_format_disks::config_finding::Severity::$severity,
+            krabka_format_disks::config_finding::Refuses::$refuses,
         )
     };
 }

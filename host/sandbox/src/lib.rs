@@ -29,6 +29,7 @@ use std::sync::Arc;
 
 use krabka_format_cli::{ConfiguredDirectories, DumpInvocation, Inputs, Prepared, SandboxInputs};
 use krabka_format_disks::restore::legacy::Restore;
+use krabka_format_formatter::format::IGNORE_VARIABLE;
 use krabka_format_formatter::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
 use rustix::io::Errno;
@@ -377,9 +378,10 @@ fn services(
     for (name, value) in [
         ("SOURCE_DATE_EPOCH", &inputs.source_date_epoch),
         ("KRABKA_FORMAT_FAIL_AFTER", &inputs.fail_after),
+        (IGNORE_VARIABLE, &inputs.ignore),
     ] {
         if let Some(value) = value {
-            // A valid value is a number or one of our file names, so it is always UTF-8.
+            // A valid value is a number, a code or one of our file names, so it is always UTF-8.
             wasi.push_env(name, &value.to_string_lossy())?;
         }
     }

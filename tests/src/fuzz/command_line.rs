@@ -26,6 +26,7 @@ pub(super) fn check(bytes: &[u8]) {
         arguments,
         source_date_epoch,
         fail_after,
+        ..Inputs::default()
     };
     let disk = SimulatedFilesystem::new();
     let before = disk.snapshot();

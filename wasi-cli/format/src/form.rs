@@ -5,7 +5,7 @@
 
 use std::ffi::OsString;
 
-use krabka_format_formatter::format::Platform;
+use krabka_format_formatter::format::{IGNORE_VARIABLE, Platform};
 use krabka_format_os::InputFiles;
 use zeroize::Zeroize as _;
 
@@ -23,6 +23,8 @@ pub struct Inputs {
     /// `KRABKA_FORMAT_FAIL_AFTER` of the environment, if it is set. A test uses it to make
     /// a run fail after writing the file of this name.
     pub fail_after: Option<OsString>,
+    /// `KRABKA_FORMAT_IGNORE` of the environment, if it is set. It adds to `--ignore` of a format.
+    pub ignore: Option<OsString>,
 }
 
 /// The platform of a run: its file system, clock and entropy, and the files that the command line
@@ -32,13 +34,13 @@ pub trait Form: Platform + InputFiles {}
 impl<T: Platform + InputFiles> Form for T {}
 
 impl Inputs {
-    /// Reads the arguments of this process, and the environment variables `SOURCE_DATE_EPOCH` and
-    /// `KRABKA_FORMAT_FAIL_AFTER`.
+    /// Reads the arguments of this process, and the environment variables that have a field here.
     pub fn of_this_process() -> Self {
         Self {
             arguments: std::env::args_os().collect(),
             source_date_epoch: std::env::var_os("SOURCE_DATE_EPOCH"),
             fail_after: std::env::var_os("KRABKA_FORMAT_FAIL_AFTER"),
+            ignore: std::env::var_os(IGNORE_VARIABLE),
         }
     }
 
@@ -77,6 +79,7 @@ impl Inputs {
             arguments: self.arguments.iter().take(1).cloned().collect(),
             source_date_epoch: self.source_date_epoch.clone(),
             fail_after: self.fail_after.clone(),
+            ignore: self.ignore.clone(),
         }
     }
 

@@ -8,7 +8,7 @@ use krabka_format_command::form::Form;
 use krabka_format_command::names;
 use krabka_format_command::usage::Usage;
 use krabka_format_disks::doctor::{self, Examination, Question, examine};
-use krabka_format_formatter::format::{Plan, Remark};
+use krabka_format_formatter::format::Note;
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::{Code, ExitCode};
 
@@ -238,15 +238,16 @@ pub fn examine_node(
     )
 }
 
-/// Returns what `doctor` predicts for the result of a plan, except for the `reported` warnings.
-pub(crate) fn warnings_before_format(
+/// Revises the notes on a plan with what `doctor` predicts for its result.
+pub(crate) fn review_format(
     question: &Question,
-    plan: &Plan,
-    reported: doctor::Reported<'_>,
+    format: doctor::PlannedFormat<'_>,
+    notes: Vec<Note>,
     form: &dyn Form,
     console: &mut dyn Console,
-) -> Vec<Remark> {
+) -> Vec<Note> {
     let open = |path: &str| form.open_input_file(path);
     let progress = &mut Printer::new(form, console);
-    doctor::warnings_before_format(question, plan, reported, form.filesystem(), &open, progress)
+    let filesystem = form.filesystem();
+    doctor::review_format(question, format, notes, filesystem, &open, progress)
 }

@@ -55,11 +55,6 @@ pub(crate) fn without_bootstrap(
     arguments: &Arguments,
     inputs: &Inputs,
 ) -> Result<ParsedFormat, Refusal> {
-    let has_guard = arguments.has(Flag::FoundUntil) || arguments.has(Flag::Strict);
-    if arguments.has(Flag::ReplacedNodes) && !has_guard {
-        let text = "argument --replaced-nodes: it needs --found-until or --strict";
-        return Err(refusal(Usage::bare(text)));
-    }
     let mut invocation = ParsedFormat::from_settings(settings, inputs).map_err(refusal)?;
     invocation.options.dry_run = arguments.has(Flag::DryRun);
     invocation.options.strict = arguments.has(Flag::Strict);
@@ -103,9 +98,10 @@ fn set_ignored(arguments: &Arguments, options: &mut RunOptions) -> Result<(), Us
     let parse = |name: &str| {
         Code::from_name(name).ok_or("it must be the code of a warning, which --codes shows")
     };
-    options.ignored = arguments
+    let codes = arguments
         .ignored(parse)
         .map_err(|refused| Usage::bare(arguments.hide_secrets(&refused.text)))?;
+    options.ignored.extend(codes);
     Ok(())
 }
 

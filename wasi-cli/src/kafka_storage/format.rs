@@ -4,11 +4,11 @@
 //! examines the planned result, and each failure that it predicts becomes a warning (INV-14).
 
 use krabka_format_check::properties::{
-    Dialect, FormatCommand, Kafka, NodeConfig, ParsedConfig, Refusal, Review, Surroundings,
+    Dialect, FormatCommand, Kafka, NodeConfig, ParsedConfig, Refusal, Review, Storage, Surroundings,
 };
 use krabka_format_command::format::{Prepared, finish_success, has_meta_properties, hint, prepare};
 use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_disks::doctor::Reported;
+use krabka_format_disks::doctor::PlannedFormat;
 use krabka_format_formatter::format::{
     Event, FormatError, Note, Plan, Remark, Report, Run, note_on_product, note_on_refusal,
 };
@@ -80,7 +80,7 @@ pub(super) fn run(
     let config_notes: Vec<_> = configuration
         .findings
         .iter()
-        .map(ConfigFinding::remark)
+        .map(|finding| finding.format_remark(configuration.has_new_paths))
         .collect();
     let mut validated = validated.map_err(|error| {
         let notes = config_notes.iter().map(render::remark);
@@ -150,6 +150,8 @@ struct Configuration {
     review: Option<Review>,
     /// The notes and warnings that every run prints.
     findings: Vec<ConfigFinding>,
+    /// True if the node is new, or gets a directory whose path includes a comment.
+    has_new_paths: bool,
 }
 
 impl Configuration {
@@ -158,19 +160,19 @@ impl Configuration {
         let parsed = ParsedConfig::of(&loaded.file);
         let mut findings = loaded.findings();
         findings.extend_from_slice(&parsed.value_notes);
+        let paths = parsed.storage.iter().flat_map(Storage::directories);
+        let (formatted, new): (Vec<_>, Vec<_>) =
+            paths.partition(|path| has_meta_properties(path, context.form));
+        let has_new_paths = formatted.is_empty() || new.iter().any(|path| path.contains('#'));
         // The review opens key stores and JAAS files, which a restart must not depend on.
-        let may_write = parsed.storage.as_ref().is_some_and(|storage| {
-            let paths = storage.directories();
-            !paths
-                .into_iter()
-                .all(|path| has_meta_properties(path, context.form))
-        });
+        let may_write = !new.is_empty();
         let review = (may_write && parsed.config.is_ok())
             .then(|| Review::of(loaded.file, &format_surroundings(context)));
         Ok(Self {
             parsed,
             review,
             findings,
+            has_new_paths,
         })
     }
 }
@@ -287,26 +289,21 @@ fn format(
     if !plan.directories.is_empty()
         && let (Ok(config), Some(review)) = (configuration.parsed.config, configuration.review)
     {
-        let earlier = prepared.options.notes.iter().chain(&notes);
-        let remarks: Vec<Remark> = earlier.map(Note::remark).collect();
-        let reported = Reported {
-            remarks: &remarks,
+        let planned = PlannedFormat {
+            plan: &plan,
+            input_notes: &prepared.options.notes,
             config_findings: &configuration.findings,
+            has_new_paths: configuration.has_new_paths,
         };
         let mut question = config.question_with(review);
         config.name_kafka(kafka, &mut question);
-        let mut warnings = Vec::from_iter(check_installed_jars(&config, &plan, prepared, context));
-        warnings.extend(doctor::warnings_before_format(
-            &question,
-            &plan,
-            reported,
-            context.form,
-            context.console,
-        ));
+        notes.extend(check_installed_jars(&config, &plan, prepared, context).map(Note::Other));
+        let form = &*context.form;
+        notes = doctor::review_format(&question, planned, notes, form, context.console);
         if plan.formats_metadata() {
-            warnings.extend(config.notes_on_first_format(&prepared.request, &plan));
+            let remarks = config.notes_on_first_format(&prepared.request, &plan);
+            notes.extend(remarks.into_iter().map(Note::Other));
         }
-        notes.extend(warnings.into_iter().map(Note::Other));
         notes.extend(note_on_installed_product(context));
     }
     run.review(&plan, notes, context.form)?;

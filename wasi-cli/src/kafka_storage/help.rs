@@ -56,8 +56,10 @@ const fn command_help(command: Command) -> &'static str {
 const fn flag_help(command: Option<Command>, flag: Flag) -> &'static str {
     let is_format = matches!(command, Some(Command::Format));
     match flag {
-        Flag::Strict if is_format => "Treat warnings as errors, before anything is written",
-        Flag::Ignore if is_format => "Let --strict accept the warning with this code; repeatable",
+        Flag::Strict if is_format => "Refuse every warning, not only the unsafe ones",
+        Flag::Ignore if is_format => {
+            "Format despite this warning; repeatable. Adds to KRABKA_FORMAT_IGNORE"
+        }
         Flag::ClusterId if is_format => {
             "The cluster id, used exactly as typed. With --kafka-version, a sole voter needs none"
         }
@@ -77,7 +79,7 @@ const fn flag_help(command: Option<Command>, flag: Flag) -> &'static str {
                              empty disk joins the existing quorum"
         }
         Flag::ReplacedNodes => {
-            "The nodes that may get a new disk under --strict, or after --found-until"
+            "The nodes that may replace a lost disk, or get any disk after --found-until"
         }
         Flag::FromEnvironment => {
             "Read the configuration and the cluster id from environment variables"

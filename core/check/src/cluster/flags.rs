@@ -12,8 +12,8 @@ use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::features::Feature;
 use krabka_format_formatter::format::{
-    KafkaSupport, Note, Quorum, Request, RunOptions, note_on_sample_id, notes_on_first_format,
-    notes_on_request,
+    KafkaSupport, Note, Quorum, Request, RunOptions, how_to_accept, note_on_sample_id,
+    notes_on_first_format, notes_on_request,
 };
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::log_directories::refuse_nested_paths;
@@ -75,17 +75,21 @@ impl CheckedNode {
         Finding::new(self.line, code, message)
     }
 
-    /// Returns an error if the command has `--strict`, and a first format would fail on this note.
-    fn strict_refusal(&self, note: &Note) -> Option<Finding> {
+    /// Returns an error if a first format would be refused for this note.
+    fn refusal(&self, note: &Note) -> Option<Finding> {
         let code = note.code();
-        let is_refused = note.is_warning() && self.options.as_ref()?.refuses_warning(code);
-        is_refused.then(|| {
-            let message = format!(
-                "the format command uses --strict, and fails on the warning {code}: \
-                         {note}"
-            );
-            self.finding(Code::StrictRefusal, message)
-        })
+        let options = self.options.as_ref()?;
+        if !options.refuses(code, note.severity()) {
+            return None;
+        }
+        let (refusal, cause) = if options.strict {
+            (Code::StrictRefusal, "uses --strict, and fails on")
+        } else {
+            (Code::UnsafeFormat, "is refused, because of")
+        };
+        let consent = how_to_accept(&[code], self.request.node_id());
+        let message = format!("the format command {cause} the warning {code}: {note}{consent}");
+        Some(self.finding(refusal, message))
     }
 
     /// Moves a finding about the configuration to the line of the command.
@@ -160,12 +164,12 @@ impl Checked {
             let options = node.options.iter();
             let argument_notes = options.flat_map(|options| options.argument_notes.clone());
             for note in argument_notes.chain(notes_on_request(&node.request)) {
-                let refusal = node.strict_refusal(&note);
+                let refusal = node.refusal(&note);
                 findings.push(refusal.unwrap_or_else(|| note_to_finding(node.line, note)));
             }
             if let Some(options) = &node.options {
                 let warnings = notes_on_first_format(&node.request, options, node.has_scram_file);
-                findings.extend(warnings.iter().filter_map(|note| node.strict_refusal(note)));
+                findings.extend(warnings.iter().filter_map(|note| node.refusal(note)));
             }
         }
         // One note is enough, since all nodes need the same cluster id.

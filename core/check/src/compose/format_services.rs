@@ -89,6 +89,7 @@ fn read_process(
         place: command.place,
         mounts,
         user: format::effective_uid(&security, image_uid),
+        ignored: None,
     })
 }
 
@@ -105,10 +106,11 @@ fn report(findings: Vec<ConfigFinding>, service: &Service, deployment: &mut Depl
 fn read_format(
     service: &Service,
     formatter: Option<&dyn FormatParser>,
-    files: &FileCache<'_>,
+    files: &mut FileCache<'_>,
     findings: &mut Vec<ConfigFinding>,
 ) -> Result<Option<FormatContainer>, ConfigFinding> {
-    let process = read_process(service, Some(FORMATTER_UID), files, findings)?;
+    let mut process = read_process(service, Some(FORMATTER_UID), files, findings)?;
+    process.ignored = format::ignored_codes(&Environment::readable_variables(service, files));
     let at_service = |problem| ConfigFinding::new(&service.place, problem);
     let image = formatter_image(service, files);
     if image != Some(FormatterImage::Native) {
@@ -133,7 +135,7 @@ impl<'a> FormatServices<'a> {
     pub(super) fn read(
         services: &[&'a Service],
         formatter: Option<&dyn FormatParser>,
-        files: &FileCache<'_>,
+        files: &mut FileCache<'_>,
         deployment: &mut Deployment,
     ) -> Self {
         let mut formats = Self::default();

@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place, PlannedBootstrap};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::features::ZeroCheckpointRecords;
-use krabka_format_formatter::format::{Quorum, Request};
+use krabka_format_formatter::format::{IGNORE_VARIABLE, Quorum, Request, parse_ignore_variable};
 use krabka_format_formatter::ids::GivenClusterId;
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::voters::Endpoint;
@@ -24,7 +24,7 @@ use super::storage_commands::founding_unguarded;
 use crate::cluster::flags::CheckedNode;
 use crate::container::mounts::Mounts;
 use crate::container::runtime::{Security, User};
-use crate::container::text::PartialText;
+use crate::container::text::{PartialText, Variables};
 use crate::images::Variable;
 use crate::properties::address::Address;
 use crate::properties::dialect::Dialect;
@@ -324,6 +324,13 @@ pub(crate) struct ContainerProcess {
     pub(crate) place: Place,
     pub(crate) mounts: Mounts,
     pub(crate) user: Option<u32>,
+    /// The value of `KRABKA_FORMAT_IGNORE`.
+    pub(crate) ignored: Option<PartialText>,
+}
+
+/// Returns the value of `KRABKA_FORMAT_IGNORE`, if it is set.
+pub(crate) fn ignored_codes(variables: &Variables) -> Option<PartialText> {
+    Some(variables.get(IGNORE_VARIABLE)?.value.clone())
 }
 
 /// Returns the user id that a container runs as, if it is known.
@@ -403,6 +410,17 @@ impl FormatContainer {
         let parsed = parsed.ok_or_else(other_command)?;
         let mut node = parsed.map_err(|error| as_finding(&error, place))?;
         node.name = Some(Arc::clone(name));
+        if let (Some(list), Some(options)) = (&process.ignored, &mut node.options) {
+            let unknown =
+                || format_needs(&list.missing_variable(IGNORE_VARIABLE).unwrap_or_default());
+            let list = list
+                .known()
+                .ok_or_else(|| ConfigFinding::new(place, unknown()))?;
+            let codes = parse_ignore_variable(list).map_err(|error| {
+                ConfigFinding::new(place, ConfigProblem::from_error(Code::Usage, &error))
+            })?;
+            options.ignored.extend(codes);
+        }
         // These rules run on the node's own configuration instead, where its container is known.
         node.config_findings.clear();
         Ok(Some(Self {
@@ -546,14 +564,10 @@ impl FormatContainer {
         }
         let joins = *request.quorum() == Quorum::NoInitialControllers;
         let command = &self.process.place;
-        // Only the drop-in `kafka-storage format` applies `--strict` to the configuration.
+        // Only the drop-in `kafka-storage format` reads the configuration.
         let options = self.node.options.clone().filter(|_| self.is_drop_in);
-        node.review.check_container_format(
-            &self.bootstrap(),
-            joins,
-            &options.unwrap_or_default(),
-            command,
-        );
+        node.review
+            .check_container_format(&self.bootstrap(), joins, options.as_ref(), command);
         node.generates_cluster_id = false;
         node.review
             .not_checked

@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place, PlannedBootstrap};
 use krabka_format_disks::definitions::typos::is_within_edit_distance;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::format::RunOptions;
+use krabka_format_formatter::format::{RunOptions, Severity, parse_ignore_variable};
 use krabka_format_formatter::seed::ScramSpecification;
 use zeroize::Zeroizing;
 
@@ -152,8 +152,8 @@ pub(super) struct FormatCall {
     lacks_found_until: bool,
     /// The values of `--add-scram`.
     scram: Vec<PartialText>,
-    /// `--strict` and `--ignore`.
-    options: RunOptions,
+    /// `--strict` and `--ignore`, if the tool is known to be `krabka-format`.
+    options: Option<RunOptions>,
 }
 
 /// The combined effect of the `kafka-storage` calls in a command.
@@ -289,7 +289,7 @@ impl StorageCommands {
                             is_node_config
                         }) =>
                 {
-                    let format = FormatCall::parse(&mut flags, &call.place, reads_variables);
+                    let format = FormatCall::parse(&mut flags, call, reads_variables);
                     commands.format = Some(format.map_err(not_checked)?);
                     mismatch_note =
                         reads_variables.then(|| not_checked("different settings from the node"));
@@ -328,7 +328,7 @@ impl StorageCommands {
             has_access_control_entries: false,
         };
         let joins = matches!(format.quorum, Some(VotersFlag::NoInitialControllers));
-        review.check_container_format(&bootstrap, joins, &format.options, &format.place);
+        review.check_container_format(&bootstrap, joins, format.options.as_ref(), &format.place);
     }
 
     /// Compares the command with the node. `place` is the line of the command.
@@ -358,7 +358,9 @@ impl StorageCommands {
             let file = format.credentials.as_ref();
             problems.extend(file.and_then(|path| credentials::check(path, mounts)));
             let has_credentials = file.is_some() || !format.scram.is_empty();
-            let refuses_credentials = format.options.refuses_warning(Code::CredentialsIgnored);
+            let refuses_credentials = (format.options.as_ref()).is_some_and(|options| {
+                options.refuses(Code::CredentialsIgnored, Severity::Warning)
+            });
             if has_credentials && refuses_credentials && !config.roles.is_controller {
                 problems.push(credentials_on_broker());
             }
@@ -395,14 +397,33 @@ impl StorageCommands {
     }
 }
 
+/// Consumes `--strict` and `--ignore`. The error is the description for a "not checked" note.
+fn take_options(
+    flags: &mut RemainingFlags,
+    variables: &Variables,
+) -> Result<RunOptions, &'static str> {
+    let mut options = RunOptions::default().with_strict(flags.take_switch(&["--strict"]));
+    let from_flags = core::iter::from_fn(|| flags.take_value(&["--ignore"]));
+    for list in from_flags.chain(super::format::ignored_codes(variables)) {
+        let codes = list
+            .known()
+            .and_then(|list| parse_ignore_variable(list).ok());
+        options
+            .ignored
+            .extend(codes.ok_or("an --ignore value that is not a warning code")?);
+    }
+    Ok(options)
+}
+
 impl FormatCall {
     /// Consumes the flags of a format. The error is the description for a "not checked" note.
     fn parse(
         flags: &mut RemainingFlags,
-        place: &Place,
+        call: &Invocation,
         reads_variables: bool,
     ) -> Result<Self, &'static str> {
         const UNKNOWN_ID: &str = "a cluster id that these files do not define";
+        let place = &call.place;
         let ignores_formatted = flags.take_switch(&["--ignore-formatted", "-g"]);
         let given_id = flags.take_value(&["--cluster-id", "-t"]);
         let generates_cluster_id = given_id.as_ref().is_some_and(PartialText::is_random);
@@ -436,7 +457,7 @@ impl FormatCall {
         // Only `krabka-format` has these flags. `--from-environment` shows that it is the tool.
         let mut credentials = None;
         let mut lacks_found_until = false;
-        let mut options = RunOptions::default();
+        let mut options = None;
         if reads_variables {
             credentials = flags.take_value(&["--add-scram-file"]);
             let sets_voters = matches!(
@@ -445,15 +466,7 @@ impl FormatCall {
             );
             lacks_found_until = flags.take_value(&["--found-until"]).is_none() && sets_voters;
             flags.take_value(&["--replaced-nodes"]);
-            options.strict = flags.take_switch(&["--strict"]);
-            while let Some(list) = flags.take_value(&["--ignore"]) {
-                for name in list.known().unwrap_or_default().split(',') {
-                    let code = Code::from_name(name);
-                    options
-                        .ignored
-                        .push(code.ok_or("an --ignore value that is not a warning code")?);
-                }
-            }
+            options = Some(take_options(flags, &call.variables)?);
         }
         Ok(Self {
             place: place.clone(),

@@ -90,6 +90,7 @@ pub(super) fn read_process(
         place: container.command_place.clone(),
         mounts: container.mounts.clone(),
         user: format::effective_uid(&security, image_uid),
+        ignored: format::ignored_codes(&container.environment.variables),
     }
 }
 

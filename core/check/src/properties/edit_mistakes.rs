@@ -34,6 +34,7 @@ declare_rules! {
         name: "reading/conflict-markers",
         code: ConflictMarkers,
         severity: Warning,
+        refuses: AnyFormat,
         message: "the file has merge conflict markers, and Kafka reads the lines of both sides.",
         help: "Resolve the conflict.",
     }

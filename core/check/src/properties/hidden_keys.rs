@@ -9,6 +9,7 @@ use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::pasted;
 
 use super::entry::Entry;
+use super::keys;
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -16,6 +17,7 @@ declare_rules! {
         name: "reading/hidden-key",
         code: ValueAsTyped,
         severity: Warning,
+        refuses: NewPath,
         message: "Kafka does not see {key}, since its name includes {character}.",
         help: "Remove that character.",
     }
@@ -47,10 +49,8 @@ pub(super) fn check_invisible_characters(entry: &Entry) -> Option<ConfigFinding>
     // key.
     let is_kafka_key = Key::find(Scope::Broker, name).is_some();
     let key = if is_kafka_key { name } else { "this key" };
-    Some(ConfigFinding::new(
-        &entry.place,
-        hidden_key(key, &character),
-    ))
+    let finding = ConfigFinding::new(&entry.place, hidden_key(key, &character));
+    Some(finding.changing_path(keys::names_directory(name)))
 }
 
 /// Reports UTF-16 text that was appended to an ASCII file. The node starts, but without those keys.

@@ -40,3 +40,8 @@ pub(crate) fn consequence_of_change(key: &str) -> Option<&'static str> {
         _ => None,
     }
 }
+
+/// Returns whether the value of this key is the path of one or more log directories.
+pub(crate) fn names_directory(key: &str) -> bool {
+    [LOG_DIRS, LOG_DIR, METADATA_LOG_DIR].contains(&key)
+}

@@ -155,6 +155,8 @@ impl NodeConfig {
         }
         if !self.roles.is_controller {
             settings.role = ConfiguredRole::Broker;
+        } else if self.quorum.voters.keys().eq([&self.node_id.get()]) {
+            settings.role = ConfiguredRole::SoleStaticVoter;
         } else if self.quorum.is_static() {
             settings.role = ConfiguredRole::StaticVoter;
         }

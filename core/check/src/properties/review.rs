@@ -29,6 +29,14 @@ declare_rules! {
         message: "the format command uses --strict, and fails on the warning {code}.",
         help: "Fix the note with that code, or add --ignore {code} to the format command.",
     }
+
+    fn unsafe_format(code: StaticText) {
+        name: "formatter/unsafe-format",
+        code: UnsafeFormat,
+        severity: Error,
+        message: "the format command is refused, because of the warning {code}.",
+        help: "Fix the note with that code, or add --ignore {code} to the format command.",
+    }
 }
 
 const VOTER_PORT_RULE: &str = "formatter/voter-port-differs";
@@ -148,11 +156,12 @@ impl Review {
     }
 
     /// Like [`Self::judge_format`], for a `kafka-storage format` that runs in a container.
+    /// `options` is `None` for Kafka's own tool.
     pub(crate) fn check_container_format(
         &mut self,
         bootstrap: &PlannedBootstrap,
         joins: bool,
-        options: &RunOptions,
+        options: Option<&RunOptions>,
         command: &Place,
     ) {
         self.judge_format(bootstrap, joins, command);
@@ -163,25 +172,35 @@ impl Review {
                 .rule()
                 .is_some_and(|rule| rule.name == VOTER_PORT_RULE)
         };
-        self.findings
-            .retain(|finding| !is_about_port(finding) || options.refuses_warning(finding.code()));
-        self.add_strict_refusals(options, command);
+        self.findings.retain(|finding| {
+            !is_about_port(finding) || options.is_some_and(|options| refuses(options, finding))
+        });
+        if let Some(options) = options {
+            self.add_format_refusals(options, command);
+        }
     }
 
-    /// Adds an error for each note on which this `kafka-storage format --strict` fails.
-    pub fn add_strict_refusals(&mut self, options: &RunOptions, command: &Place) {
-        let is_refused = |finding: &&ConfigFinding| {
-            finding.severity().is_note()
-                && finding.is_format_warning()
-                && options.refuses_warning(finding.code())
-        };
+    /// Adds an error for each note on which this `kafka-storage format` fails.
+    pub fn add_format_refusals(&mut self, options: &RunOptions, command: &Place) {
+        let is_refused =
+            |finding: &&ConfigFinding| finding.severity().is_note() && refuses(options, finding);
         let refused = self.findings.iter().filter(is_refused);
         let codes: BTreeSet<Code> = refused.map(ConfigFinding::code).collect();
+        let rule = if options.strict {
+            strict_refusal
+        } else {
+            unsafe_format
+        };
         for code in codes {
-            let problem = strict_refusal(StaticText(code.name()));
+            let problem = rule(StaticText(code.name()));
             self.findings.push(ConfigFinding::new(command, problem));
         }
     }
+}
+
+/// Returns whether a finding refuses the first format of a node.
+fn refuses(options: &RunOptions, finding: &ConfigFinding) -> bool {
+    options.refuses(finding.code(), finding.format_severity(true))
 }
 
 /// Applies the rules about listeners, directories and the quorum that do not stop a format.

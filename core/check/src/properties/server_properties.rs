@@ -19,6 +19,7 @@ use zeroize::Zeroizing;
 
 use super::dialect::Dialect;
 use super::entry::Entry;
+use super::keys;
 use super::providers::{Provider, Sources};
 use super::redaction::Redaction;
 use super::{edit_mistakes, hidden_keys};
@@ -114,6 +115,7 @@ declare_rules! {
         name: "reading/quotation-marks",
         code: ValueAsTyped,
         severity: FormatWarning,
+        refuses: NewPath,
         message: "{key} has quotation marks, which Kafka reads as part of the value.",
         advice: "Remove the quotation marks.",
     }
@@ -122,6 +124,7 @@ declare_rules! {
         name: "reading/trailing-comment",
         code: ValueAsTyped,
         severity: FormatWarning,
+        refuses: NewPath,
         message: "{key} has a trailing comment, which Kafka reads as part of the value.",
         advice: "Move the comment to its own line.",
     }
@@ -130,6 +133,7 @@ declare_rules! {
         name: "reading/windows-path",
         code: ValueAsTyped,
         severity: FormatWarning,
+        refuses: NewPath,
         message: "{key} has a Windows path, from which Kafka drops each \\.",
         help: "Write / or \\\\.",
     }
@@ -467,6 +471,7 @@ impl<'a> ServerProperties<'a> {
 
     fn note(&self, key: &str, problem: fn(&str) -> ConfigProblem) {
         let note = self.finding(key, problem(key));
+        let note = note.changing_path(keys::names_directory(key));
         let mut notes = self.notes.borrow_mut();
         if !notes.contains(&note) {
             notes.push(note);

@@ -7,11 +7,11 @@ use core::fmt::Display;
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Consequence;
-use krabka_format_formatter::format::Remark;
+use krabka_format_formatter::format::{self, Remark};
 
 use super::place::Place;
 use super::problem::ConfigProblem;
-use super::rule::{Rule, Severity};
+use super::rule::{Refuses, Rule, Severity};
 use crate::mask::MarkedMessage;
 
 /// An error or a note about a configuration. Its problem and its consequence cannot be changed.
@@ -30,6 +30,8 @@ struct Inner {
     is_rejected_by_kafka: bool,
     /// True for the note that a file defines no node, so that no node is left unchecked.
     is_about_nodeless_file: bool,
+    /// True if the mistake changes the path of a log directory.
+    changes_path: bool,
 }
 
 impl ConfigFinding {
@@ -67,6 +69,7 @@ impl ConfigFinding {
             other: None,
             is_rejected_by_kafka: true,
             is_about_nodeless_file: false,
+            changes_path: false,
         }))
     }
 
@@ -103,14 +106,38 @@ impl ConfigFinding {
         }
     }
 
-    /// Returns the finding as a note or a warning of a format.
-    pub fn remark(&self) -> Remark {
-        let remark = Remark::new(self.code(), format!("{}: {}", self.place(), self.text()));
-        if self.is_format_warning() {
-            remark.into_warning()
-        } else {
-            remark
+    /// Returns the severity in a format. `has_new_paths` is false if the node has run on the paths that
+    /// the configuration's mistakes have changed.
+    pub fn format_severity(&self, has_new_paths: bool) -> format::Severity {
+        let rule = self.original_problem().rule();
+        let is_warning = self.is_format_warning();
+        match rule.map_or(Refuses::NoFormat, |rule| rule.refuses) {
+            // A restatement as a note means that the finding depends on something unknown.
+            Refuses::AnyFormat if is_warning => format::Severity::Refusal,
+            Refuses::NewPath if self.0.changes_path && has_new_paths => format::Severity::Refusal,
+            Refuses::NoFormat | Refuses::AnyFormat | Refuses::NewPath if is_warning => {
+                format::Severity::Warning
+            }
+            Refuses::NoFormat | Refuses::AnyFormat | Refuses::NewPath => format::Severity::Note,
         }
+    }
+
+    /// Returns the finding as a note or a warning of a command that formats nothing.
+    pub fn remark(&self) -> Remark {
+        self.format_remark(false)
+    }
+
+    /// Returns the finding as a note of a format, with its [severity](Self::format_severity).
+    pub fn format_remark(&self, has_new_paths: bool) -> Remark {
+        let remark = Remark::new(self.code(), format!("{}: {}", self.place(), self.text()));
+        remark.with_severity(self.format_severity(has_new_paths))
+    }
+
+    /// Sets whether the mistake changes the path of a log directory.
+    #[must_use]
+    pub fn changing_path(mut self, changes_path: bool) -> Self {
+        self.0.changes_path = changes_path;
+        self
     }
 
     /// Marks the input as one that Kafka's tool may accept, although this program rejects it.

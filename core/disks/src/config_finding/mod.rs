@@ -14,5 +14,5 @@ pub use finding::ConfigFinding;
 pub use history::{ClusterFacts, PlannedBootstrap};
 pub use place::{FileLine, Place};
 pub use problem::ConfigProblem;
-pub use rule::{Rule, Severity};
+pub use rule::{Refuses, Rule, Severity};
 pub use suspicion::{EnabledMigration, ScramLogin, Suspicion};

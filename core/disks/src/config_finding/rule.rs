@@ -34,6 +34,17 @@ impl Severity {
     }
 }
 
+/// The runs of `kafka-storage format` that a rule's finding refuses without `--strict` (INV-17).
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Refuses {
+    NoFormat,
+    /// Any run that writes.
+    AnyFormat,
+    /// A run that creates a log directory at a path which the finding has changed. A node that has
+    /// run must keep its paths.
+    NewPath,
+}
+
 /// A declared rule, without its texts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Rule {
@@ -41,6 +52,7 @@ pub struct Rule {
     pub name: &'static str,
     pub code: Code,
     pub severity: Severity,
+    pub refuses: Refuses,
 }
 
 impl Rule {
@@ -49,7 +61,7 @@ impl Rule {
     /// # Panics
     /// If the code and the severity disagree on whether this is a note. The exit code and consumers
     /// of the JSON rely on the code. Rules are constants, so the panic fails the build.
-    pub const fn new(name: &'static str, code: Code, severity: Severity) -> Self {
+    pub const fn new(name: &'static str, code: Code, severity: Severity, refuses: Refuses) -> Self {
         assert!(
             severity.is_note() == code.is_note(),
             "a note needs the code of a note, and an error the code of an error"
@@ -58,6 +70,7 @@ impl Rule {
             name,
             code,
             severity,
+            refuses,
         }
     }
 }

@@ -5,50 +5,62 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::Filesystem;
-use krabka_format_formatter::format::{Plan, Remark};
+use krabka_format_formatter::format::{Note, Plan, Remark, Severity};
 
 use super::examination::{Effect, Entry};
 use super::preview::Preview;
-use super::{OpenLinked, Question, examine};
-use crate::config_finding::{ConfigFinding, Severity};
+use super::{OpenLinked, Question, examine_for_repair, new_disks};
+use crate::config_finding::{self, ConfigFinding};
 use crate::metadata_log::Output;
 
-/// What a format has reported before `doctor` runs.
+/// The plan of a format, and what the format has reported about its input.
 #[doc(hidden)]
 #[derive(Debug, Clone, Copy)]
-pub struct Reported<'a> {
-    pub remarks: &'a [Remark],
+pub struct PlannedFormat<'a> {
+    pub plan: &'a Plan,
+    pub input_notes: &'a [Note],
     pub config_findings: &'a [ConfigFinding],
+    /// See [`ConfigFinding::format_severity`].
+    pub has_new_paths: bool,
 }
 
-/// Examines the node as `plan` would leave it.
+/// Examines the node as the plan would leave it, and revises the `notes` on that plan.
 ///
-/// Returns a warning for each prediction that the node fails or loses data, except for those
-/// already in `reported`.
+/// Adds a warning for each new prediction that the node fails or loses data.
 #[doc(hidden)]
-pub fn warnings_before_format(
+pub fn review_format(
     question: &Question,
-    plan: &Plan,
-    reported: Reported<'_>,
+    format: PlannedFormat<'_>,
+    mut notes: Vec<Note>,
     filesystem: &dyn Filesystem,
     open_linked: OpenLinked<'_>,
     output: &mut dyn Output,
-) -> Vec<Remark> {
-    let Some(preview) = Preview::new(plan, filesystem) else {
+) -> Vec<Note> {
+    let Some(preview) = Preview::new(format.plan, filesystem) else {
         let text = "doctor cannot preview this format. Run kafka-storage doctor afterwards.";
-        return Vec::from([Remark::new(Code::NotChecked, text.into()).into_warning()]);
+        let remark = Remark::new(Code::NotChecked, text.into());
+        notes.push(Note::Other(remark.into_warning()));
+        return notes;
     };
-    let examination = examine(question, &preview, open_linked, output);
-    let entries = examination.findings.iter();
-    entries
-        .filter_map(|entry| warning(entry, reported))
+    let result = examine_for_repair(question, &preview, open_linked, output);
+    let findings = &result.examination.findings;
+    let warnings: Vec<Remark> = findings
+        .iter()
+        .filter_map(|entry| warning(entry, format, &notes))
+        .collect();
+    let revised = notes.into_iter().filter_map(|note| match note.code() {
+        Code::NewDirectory => result.replicas.revise(note, findings),
+        _ => Some(note),
+    });
+    revised
+        .chain(warnings.into_iter().map(Note::Other))
         .collect()
 }
 
-fn warning(entry: &Entry, reported: Reported<'_>) -> Option<Remark> {
+fn warning(entry: &Entry, format: PlannedFormat<'_>, on_plan: &[Note]) -> Option<Remark> {
     if let Some(finding) = &entry.config_finding {
         // Many configuration rules share a code, so the whole problems are compared.
-        let is_new = !reported.config_findings.iter().any(|earlier| {
+        let is_new = !format.config_findings.iter().any(|earlier| {
             earlier.is_format_warning() && earlier.original_problem() == finding.original_problem()
         });
         // Only the node's environment, which the format cannot see, decides whether these work.
@@ -57,14 +69,14 @@ fn warning(entry: &Entry, reported: Reported<'_>) -> Option<Remark> {
             Code::LoginNotSeen | Code::ListenerUnusable | Code::StoreNotSeen
         );
         // More brokers may follow. Until then, consumer groups do not work.
-        let lacks_brokers =
-            finding.code() == Code::TooFewBrokers && finding.severity() == Severity::StrictNote;
-        let is_reported = finding.is_format_warning() || may_fail || lacks_brokers;
-        return (is_new && is_reported).then(|| finding.remark());
+        let lacks_brokers = finding.code() == Code::TooFewBrokers
+            && finding.severity() == config_finding::Severity::StrictNote;
+        let remark = finding.format_remark(format.has_new_paths);
+        return (is_new && (remark.warning || may_fail || lacks_brokers)).then_some(remark);
     }
     let is_prediction = !matches!(entry.consequence, Effect::Note | Effect::Unknown);
-    let mut warnings = reported.remarks.iter().filter(|remark| remark.warning);
-    if !is_prediction || warnings.any(|remark| remark.code == entry.code) {
+    let mut notes = format.input_notes.iter().chain(on_plan);
+    if !is_prediction || notes.any(|note| note.is_warning() && note.code() == entry.code) {
         return None;
     }
     // A command would refer to files that do not exist yet.
@@ -75,8 +87,14 @@ fn warning(entry: &Entry, reported: Reported<'_>) -> Option<Remark> {
     ];
     let has_command = commands.into_iter().any(Option::is_some);
     let remedy = entry.remedy.as_deref().filter(|_| !has_command);
-    let advice = remedy.unwrap_or("Run kafka-storage doctor for the fix.");
-    let mut warning = entry.remark(advice).into_warning();
+    let mut warning = if new_disks::loses_records(entry) {
+        let advice = "Mount the disk that has these records. Otherwise, the node erases them from the \
+                      other replicas too.";
+        entry.remark(advice).with_severity(Severity::Refusal)
+    } else {
+        let advice = remedy.unwrap_or("Run kafka-storage doctor for the fix.");
+        entry.remark(advice).into_warning()
+    };
     warning
         .message
         .insert_str(0, "after this format, doctor would report: ");

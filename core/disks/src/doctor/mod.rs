@@ -11,6 +11,7 @@ mod collect;
 mod configuration;
 mod examination;
 mod group;
+mod new_disks;
 mod preview;
 mod repair_flags;
 mod repairs;
@@ -42,12 +43,13 @@ use crate::remedy::Offers;
 use crate::startup::misplaced_records::Guarded;
 use crate::startup::{GivenConfig, Startup};
 use collect::Collector;
+use new_disks::ReplicaEvidence;
 use repair_flags::RepairFlags;
 use repairs::StoppedNode;
 
 pub use crate::node::{OpenLinked, node_user};
 #[doc(hidden)]
-pub use before_format::{Reported, warnings_before_format};
+pub use before_format::{PlannedFormat, review_format};
 #[doc(hidden)]
 pub use configuration::Configuration;
 pub use examination::{Assumed, Effect, Entry, Examination, Source, SourceLine, Verdict};
@@ -147,6 +149,7 @@ pub fn examine(
 pub(crate) struct ExaminationWithRepairs {
     examination: Examination,
     pub(crate) offers: Offers,
+    replicas: ReplicaEvidence,
 }
 
 /// Like [`examine`], but also returns the repairs.
@@ -223,6 +226,7 @@ pub(crate) fn examine_for_repair(
     ExaminationWithRepairs {
         examination: collector.finish(&question.ignored, Some(assumed), not_read),
         offers: repairs::offers(start, offered.unwrap_or_default()),
+        replicas: ReplicaEvidence::of(start),
     }
 }
 
@@ -265,6 +269,7 @@ fn stop_early(question: &Question, finding: &Finding) -> ExaminationWithRepairs 
     ExaminationWithRepairs {
         examination: collector.finish(&question.ignored, None, not_read),
         offers: Offers::default(),
+        replicas: ReplicaEvidence::Unread,
     }
 }
 

@@ -6,8 +6,15 @@ use super::{ExplainedCodes, Section};
 
 pub(super) const WARNINGS: Section = Section {
     title: "Formatting warnings",
-    introduction: "`--strict` fails on these and [other warnings](warnings.md).",
+    introduction: "[Format warnings](warnings.md) lists all warnings, and which of them refuse a format.",
     rows: &[
+        ExplainedCodes {
+            codes: &[Code::UnsafeFormat],
+            meaning: "A format would lose records, grant other access than was typed, or store a \
+                      value that is plainly not the intended one. It writes nothing.",
+            help: "Fix each warning. To accept one, pass `--ignore CODE`, or set \
+                   `KRABKA_FORMAT_IGNORE=CODE`. For a new or lost disk, pass `--replaced-nodes`.",
+        },
         ExplainedCodes {
             codes: &[Code::StrictRefusal],
             meaning: "A format with `--strict` has warnings. It writes nothing.",
@@ -16,7 +23,7 @@ pub(super) const WARNINGS: Section = Section {
         ExplainedCodes {
             codes: &[Code::FormattedFor],
             meaning: "The command specifies neither Kafka nor krabka, so it writes krabka's \
-                      files. Apache Kafka may ignore the users, ACLs and feature levels in them.",
+                      files. Apache Kafka may not start on them, or start with other feature levels.",
             help: "Add `--kafka-version` or `--krabka-version`. For Kafka, format new directories \
                    before the node starts.",
         },
@@ -50,15 +57,15 @@ pub(super) const WARNINGS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::ReplacedVoter],
-            meaning: "A node in `--replaced-nodes` is formatted as an initial controller, so it \
+            meaning: "A node that has lost its metadata log is formatted as an initial controller, so it \
                       votes with an empty log.",
             help: "Format it with `--no-initial-controllers`, or with a `--found-until` in the past.",
         },
         ExplainedCodes {
             codes: &[Code::ReplacedNodesUnguarded],
             meaning: "A note: without `--found-until`, `--replaced-nodes` cannot tell a node that \
-                      has lost all its disks from a new one.",
-            help: "Add `--found-until`, or keep such a node from starting by other means.",
+                      has lost all its disks from a new one. A node in that list is not guarded at all.",
+            help: "Add `--found-until`. Remove a node from the list once it is in sync.",
         },
         ExplainedCodes {
             codes: &[Code::NewDirectory],

@@ -266,14 +266,7 @@ impl<'a> KafkaChecker<'a> {
         deferred.retain(|finding| !clones.iter().any(|clone| clone.explains(startup, finding)));
         replica_inventory::without_moved_duplicates(deferred).for_each(&mut *emit);
         let emit = &mut |finding| emit(self.adjust_for_registration(finding));
-        let mut is_all_read = startup
-            .log
-            .is_some_and(|log| !log.access_problems.has_unread_files());
-        for log_dir in startup
-            .log_dirs()
-            .filter(|log_dir| log_dir.number == 0 || startup.is_data_dir(log_dir.number))
-        {
-            is_all_read &= !log_dir.disk.access_problems.has_unread_files();
+        for log_dir in startup.loaded_log_dirs() {
             let obstacles =
                 directories::check_access(startup, log_dir.number, &log_dir.disk.access_problems);
             obstacles
@@ -281,10 +274,7 @@ impl<'a> KafkaChecker<'a> {
                 .chain(directories::check_free_space(startup, log_dir))
                 .for_each(&mut *emit);
         }
-        let mut all = startup.disks.iter().zip(&startup.node.directories);
-        is_all_read &=
-            all.all(|(disk, facts)| disk.is_some() || matches!(facts.state, State::Absent));
-        if is_all_read && startup.is_broker && !startup.is_running {
+        if startup.can_find_missing_replicas() {
             self.inventory.check_missing(startup, emit);
         }
         cleaner::check(startup)

@@ -13,6 +13,7 @@ use krabka_format_formatter::diagnostics::Consequence::{Degraded, Fails, Note};
 use krabka_format_formatter::diagnostics::{Finding, Target, problems};
 use krabka_format_formatter::filesystem::{EntryKind, Identity, join};
 use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::log_directories::State;
 use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
 use krabka_format_formatter::shown::Shown;
 
@@ -468,6 +469,29 @@ impl<'a> ReplicaInventory<'a> {
         };
         let path = join(log_dir.path, &name);
         Some(report(&path, problem, remedy::put_directory_back()))
+    }
+}
+
+impl<'a> Startup<'a> {
+    /// Lists the directories that the node loads: the metadata log directory, and the data directories.
+    pub(super) fn loaded_log_dirs(&self) -> impl Iterator<Item = LogDir<'a>> {
+        self.log_dirs()
+            .filter(|log_dir| log_dir.number == 0 || self.is_data_dir(log_dir.number))
+    }
+
+    /// Returns whether a replica that was not found is really missing: the node is a stopped broker,
+    /// and its metadata log and all its directories were read.
+    pub(crate) fn can_find_missing_replicas(&self) -> bool {
+        let is_log_read = self
+            .log
+            .is_some_and(|log| !log.access_problems.has_unread_files());
+        let is_listed = |log_dir: LogDir<'_>| !log_dir.disk.access_problems.has_unread_files();
+        let mut all = self.disks.iter().zip(&self.node.directories);
+        self.is_broker
+            && !self.is_running
+            && is_log_read
+            && self.loaded_log_dirs().all(is_listed)
+            && all.all(|(disk, facts)| disk.is_some() || matches!(facts.state, State::Absent))
     }
 }
 

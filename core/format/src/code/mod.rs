@@ -78,8 +78,6 @@ macro_rules! codes {
     };
 }
 
-// Callers may cast a code to its number, so new codes go to the end. One subject can therefore have
-// several groups.
 codes! {
     // Notes
     ClusterIdRespelled "cluster-id-respelled" Note;
@@ -488,6 +486,7 @@ codes! {
     OwnerMismatch "owner-mismatch" Note;
     CredentialsIgnored "credentials-ignored" Note;
     StrictRefusal "strict-refusal" Directory;
+    UnsafeFormat "unsafe-format" Directory;
     // Files and records of a newer Kafka
     NewerFormat "newer-format" Note;
     // The warning of `--restore-from`

@@ -113,6 +113,12 @@ impl NodeFacts {
         self.directories.iter().all(|directory| directory.is_unused)
     }
 
+    /// Returns whether any directory holds a partition.
+    pub(crate) fn has_partitions(&self) -> bool {
+        let mut data = self.directories.iter().flat_map(|it| &it.broker_data);
+        data.any(|data| data.partitions > 0)
+    }
+
     /// Returns whether the node has started, but has neither a metadata record nor a partition.
     pub(crate) fn has_started_without_data(&self) -> bool {
         let metadata = self.directories.first();

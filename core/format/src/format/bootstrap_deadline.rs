@@ -12,6 +12,15 @@ use super::platform::Platform;
 use super::request::{Quorum, Request};
 use crate::log_directories::{Survey, SurveyedDirectory};
 
+impl RunOptions {
+    /// Returns whether `--found-until` has passed, so that the cluster exists.
+    #[doc(hidden)]
+    pub fn is_past_deadline(&self, platform: &dyn Platform) -> bool {
+        self.found_until_ms
+            .is_some_and(|until_ms| platform.now_ms() > until_ms)
+    }
+}
+
 impl Request {
     /// Returns the request to use instead of this one, if it has initial voters and the deadline
     /// has passed.
@@ -23,8 +32,7 @@ impl Request {
         options: &RunOptions,
         platform: &dyn Platform,
     ) -> Option<Self> {
-        let until_ms = options.found_until_ms?;
-        (self.has_initial_voters() && platform.now_ms() > until_ms).then(|| Self {
+        (self.has_initial_voters() && options.is_past_deadline(platform)).then(|| Self {
             quorum: Quorum::NoInitialControllers,
             directory_id: None,
             unrecorded_endpoint: None,
@@ -55,9 +63,8 @@ impl Request {
         let metadata = survey.directories.first();
         let may_bootstrap =
             self.has_initial_voters() && metadata.is_some_and(SurveyedDirectory::is_new);
-        let replaced = options.replaced_nodes.as_ref();
-        let may_be_refused = replaced.is_some_and(|nodes| !nodes.contains(&self.node_id))
-            && directories.any(SurveyedDirectory::is_new);
+        let may_be_refused =
+            !options.is_replaced(self.node_id) && directories.any(SurveyedDirectory::is_new);
         let is_undecided = !platform.is_clock_set() && platform.now_ms() <= until_ms;
         if is_undecided && (may_bootstrap || may_be_refused) {
             return Err(FormatError::ClockNotSet);
@@ -65,8 +72,7 @@ impl Request {
         Ok(())
     }
 
-    /// Refuses to format a directory after the deadline, if `--replaced-nodes` is given and lacks
-    /// this node.
+    /// Refuses to format a directory after the deadline, unless `--replaced-nodes` lists this node.
     ///
     /// If all nodes were down, the controller still has the empty node in the ISR. The node may
     /// then become a leader, and the other replicas truncate their logs to match it.
@@ -76,17 +82,12 @@ impl Request {
         options: &RunOptions,
         platform: &dyn Platform,
     ) -> Result<(), FormatError> {
-        let (Some(until_ms), Some(replaced)) = (options.found_until_ms, &options.replaced_nodes)
-        else {
-            return Ok(());
-        };
+        let is_refused = options.is_past_deadline(platform) && !options.is_replaced(self.node_id);
         match plan.directories.first() {
-            Some(first) if platform.now_ms() > until_ms && !replaced.contains(&self.node_id) => {
-                Err(FormatError::NodeNotReplaced {
-                    path: first.path.clone(),
-                    node_id: self.node_id,
-                })
-            }
+            Some(first) if is_refused => Err(FormatError::NodeNotReplaced {
+                path: first.path.clone(),
+                node_id: self.node_id,
+            }),
             _ => Ok(()),
         }
     }

@@ -4,6 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::consent::how_to_accept;
 use super::restore_report::RestoreError;
 use crate::features::{FeatureError, KafkaRelease, KafkaVersionError};
 use crate::filesystem::FsError;
@@ -229,19 +230,23 @@ pub enum FormatError {
     /// A restore is refused, or its result fails verification.
     #[error(transparent)]
     Restore(RestoreError),
-    /// A strict run has warnings that the user has not accepted. The report has their messages.
+    /// The run has warnings that refuse it, and that the user has not accepted. The report has their
+    /// messages.
     #[error(
-        "--strict refuses this format, and {}.{}",
+        "{}, and {}.{}",
+        if *is_strict { "--strict refuses this format" } else { "This format is refused as unsafe" },
         if *is_staged { "has removed what it had created" } else { "nothing was written" },
-        strict_advice(codes, *node_id)
+        how_to_accept(codes, *node_id)
     )]
     #[non_exhaustive]
-    Strict {
+    Warnings {
         /// The codes of the warnings, each once.
         codes: Vec<Code>,
         /// The id of the node.
         node_id: NodeId,
-        /// True if only the new entries showed the cause. The run has removed them again.
+        /// True if the run is strict.
+        is_strict: bool,
+        /// True if only new entries showed the cause. The run has removed them again.
         is_staged: bool,
     },
     /// The command line has an invalid value that this run needs. A rerun may do without it.
@@ -264,23 +269,6 @@ pub enum FormatError {
     /// The Kafka version of the settings does not support another setting.
     #[error(transparent)]
     KafkaVersion(#[from] KafkaVersionError),
-}
-
-/// Says how to accept each warning. A new disk is accepted for one node, because `--ignore` would stay
-/// in a script that all nodes share, and accept every disk that fails to mount.
-fn strict_advice(codes: &[Code], node_id: NodeId) -> String {
-    let others = codes.iter().filter(|code| **code != Code::NewDirectory);
-    let names: Vec<&str> = others.map(|code| code.name()).collect();
-    let for_others = (!names.is_empty()).then(|| {
-        format!(
-            " Fix the warnings, or accept them with --ignore {}.",
-            names.join(",")
-        )
-    });
-    let for_disk = codes.contains(&Code::NewDirectory).then(|| {
-        format!(" Check the mounts. If the disk is new, pass --replaced-nodes {node_id}.")
-    });
-    for_others.into_iter().chain(for_disk).collect()
 }
 
 impl From<&FormatError> for ExitCode {
@@ -357,7 +345,8 @@ impl FormatError {
             Self::ClockNotSet => Code::ClockNotSet,
             Self::Step(error) => error.code(),
             Self::Restore(error) => error.code,
-            Self::Strict { .. } => Code::StrictRefusal,
+            Self::Warnings { is_strict, .. } if *is_strict => Code::StrictRefusal,
+            Self::Warnings { .. } => Code::UnsafeFormat,
             Self::Argument { code, .. } => *code,
             Self::NewerKafka => Code::UnknownRelease,
         }

@@ -12,7 +12,7 @@
 // | `caller_records` | the bootstrap records that a library caller supplies |
 // | `plan` | the steps of a run, as a value |
 // | `notes` | the notes and warnings that a run prints besides its result |
-// | `strict` | the refusal of a run that has warnings |
+// | `consent` | the warnings that refuse a run, and how the user accepts them |
 // | `run`, `options`, `platform` | one run, from the request to the report |
 // | `host_check` | the checks that the sandbox's guest cannot make |
 // | `report` | the result of a run, as a value |
@@ -21,6 +21,7 @@
 
 mod bootstrap_deadline;
 mod caller_records;
+mod consent;
 mod deferred;
 mod error;
 mod host_check;
@@ -37,9 +38,10 @@ mod request;
 mod restore_report;
 mod run;
 mod setters;
-mod strict;
 
 pub use crate::log_directories::DirectoryState;
+#[doc(hidden)]
+pub use consent::{IGNORE_VARIABLE, UnknownCode, how_to_accept, parse_ignore_variable};
 #[doc(hidden)]
 pub use deferred::{Deferred, NeededFor};
 pub use error::FormatError;
@@ -65,6 +67,8 @@ pub use plan::{IdSource, Plan, PlannedDirectory, PlannedFile, plan};
 pub use plan::{StageLog, voter_record};
 pub use platform::{Event, Platform};
 pub use remark::Remark;
+#[doc(hidden)]
+pub use remark::Severity;
 pub use report::{
     DirectoryReport, FailedRun, Failure, QuorumMode, Refusal, Report, RunResult, SCHEMA, Seeded,
     SeededCredential,

@@ -24,7 +24,7 @@ fn require_joining_node(
     let may_bootstrap = match role {
         ConfiguredRole::Unknown => is_voter,
         ConfiguredRole::Broker => false,
-        ConfiguredRole::StaticVoter => true,
+        ConfiguredRole::StaticVoter | ConfiguredRole::SoleStaticVoter => true,
     };
     if may_bootstrap {
         return Err(FormatError::NewerKafka);

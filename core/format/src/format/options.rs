@@ -7,9 +7,11 @@ use super::notes::Note;
 use crate::Code;
 use crate::ids::NodeId;
 
-/// The options of a run that do not depend on what it formats.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+/// The options of a run that do not depend on what it formats. The defaults are those of the command
+/// line.
+#[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "each is a separate option")]
 pub struct RunOptions {
     /// True if the run only reports what it would do.
     pub dry_run: bool,
@@ -24,26 +26,40 @@ pub struct RunOptions {
     /// the platform's clock, the node is formatted to join an existing quorum, with a new directory
     /// id.
     pub found_until_ms: Option<i64>,
-    /// If set, the only nodes whose empty directories are formatted after `found_until_ms`. These
-    /// nodes never get a warning about a new directory.
+    /// The nodes that may format a new disk, or one that replaces a lost disk. After
+    /// `found_until_ms`, no other node formats any directory.
     pub replaced_nodes: Option<Vec<NodeId>>,
-    /// True if a [warning](Note::is_warning) refuses the run before anything is written. A run that
-    /// has nothing to format is never refused for a warning.
+    /// True if every [warning](Note::is_warning) refuses the run before anything is written. Otherwise,
+    /// only those about a silently wrong result do. A run that has nothing to format is never refused
+    /// for a warning.
     pub strict: bool,
-    /// The warnings that a strict run accepts. They are still reported.
+    /// The warnings that do not refuse the run. They are still reported.
     pub ignored: Vec<Code>,
     /// True if a run as root gives what it creates to the user and group of the nearest existing
-    /// directory, so that the node's user can use it. The command line always sets this.
+    /// directory, so that the node's user can use it. This is the default.
     pub inherit_owner: bool,
     /// The notes on the typed arguments. Only a run that formats a directory reports them.
     #[doc(hidden)]
     pub argument_notes: Vec<Note>,
+    /// True if a person reads the notes on a terminal.
+    #[doc(hidden)]
+    pub is_interactive: bool,
 }
 
-impl RunOptions {
-    /// Returns whether a warning with this code refuses a run that would write.
-    #[doc(hidden)]
-    pub fn refuses_warning(&self, code: Code) -> bool {
-        self.strict && !self.ignored.contains(&code)
+impl Default for RunOptions {
+    fn default() -> Self {
+        Self {
+            dry_run: false,
+            source_date_ms: None,
+            fail_after: None,
+            notes: Vec::new(),
+            found_until_ms: None,
+            replaced_nodes: None,
+            strict: false,
+            ignored: Vec::new(),
+            inherit_owner: true,
+            argument_notes: Vec::new(),
+            is_interactive: false,
+        }
     }
 }

@@ -5,6 +5,7 @@ use alloc::boxed::Box;
 use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
+use core::fmt;
 
 use serde::{Deserialize, Serialize};
 
@@ -215,8 +216,7 @@ impl Refusal {
 }
 
 /// A run that did not succeed: its error, and its report.
-#[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
-#[display("{error}")]
+#[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct FailedRun {
     /// The cause.
@@ -225,6 +225,19 @@ pub struct FailedRun {
     pub report: Report,
     /// The reason why the metadata log directory cannot be read. Kafka's message omits it.
     unreadable_metadata: Option<Unreadable>,
+}
+
+/// A caller may print nothing but this text, so it includes the warnings that have refused the run.
+impl fmt::Display for FailedRun {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}", self.error)?;
+        let FormatError::Warnings { codes, .. } = &self.error else {
+            return Ok(());
+        };
+        let notes = self.report.notes.iter();
+        let mut causes = notes.filter(|note| note.warning && codes.contains(&note.code));
+        causes.try_for_each(|note| write!(f, " [{}] {}", note.code, note.message))
+    }
 }
 
 impl core::error::Error for FailedRun {

@@ -96,6 +96,8 @@ pub enum ConfiguredRole {
     Broker,
     /// The node is a controller of a static quorum, so it may bootstrap the cluster.
     StaticVoter,
+    /// The node is the only controller of a static quorum.
+    SoleStaticVoter,
 }
 
 /// A node's Kafka version, compared with those that this program knows.
@@ -599,6 +601,34 @@ impl Request {
     #[doc(hidden)]
     pub fn is_known_broker(&self) -> bool {
         self.role == ConfiguredRole::Broker
+    }
+
+    /// Returns whether the node is known to be the only voter, so that a new metadata log directory
+    /// starts a new cluster.
+    pub(super) fn is_sole_voter(&self) -> bool {
+        match &self.quorum {
+            Quorum::Standalone(_) => true,
+            Quorum::InitialControllers(voters) => {
+                let mut ids = voters.iter().map(|voter| voter.node_id);
+                ids.all(|id| id == self.node_id.get())
+            }
+            Quorum::Static | Quorum::NoInitialControllers => {
+                self.role == ConfiguredRole::SoleStaticVoter
+            }
+        }
+    }
+
+    /// Returns whether neither a version of Kafka nor one of krabka is given.
+    pub(super) fn names_no_broker(&self) -> bool {
+        self.layout == Layout::Krabka && self.feature_settings.krabka.is_none()
+    }
+
+    /// Returns whether these stored ids are this node's. Without a requested cluster id, the node id
+    /// decides.
+    pub(super) fn has_ids(&self, node_id: i32, cluster_id: &str) -> bool {
+        let stored = GivenClusterId::as_typed(cluster_id);
+        let mut requested = self.cluster_id.iter();
+        node_id == self.node_id.get() && requested.all(|given| given.id == stored.id)
     }
 
     /// Returns whether a seed or any explicit feature level was requested.

@@ -35,7 +35,6 @@ pub const PIPE_HELP_WIDTH: usize = 80;
     after_help = help::AFTER_HELP,
     after_long_help = help::AFTER_LONG_HELP,
     group(ArgGroup::new("quorum").args(["standalone", "initial_controllers", "no_initial_controllers"])),
-    group(ArgGroup::new("new_disk_guard").args(["found_until", "strict"]).multiple(true)),
 )]
 #[expect(
     clippy::struct_excessive_bools,
@@ -118,14 +117,13 @@ pub(crate) struct Arguments {
     #[arg(short = 'N', long, help_heading = "Quorum")]
     pub(crate) no_initial_controllers: bool,
 
-    /// Deadline for bootstrapping the cluster, such as 2026-01-31T12:00:00Z. After it, a node with
-    /// an empty disk joins the existing quorum
+    /// Deadline for bootstrapping the cluster, such as 2026-01-31T12:00:00Z. After it, only a
+    /// node in --replaced-nodes formats a disk, and joins the existing quorum
     #[arg(long, value_name = "TIME", value_parser = WithFlagId(found_until::parse), conflicts_with = "directory_id", help_heading = "Quorum")]
     pub(crate) found_until: Option<i64>,
 
-    /// Nodes that may get a new disk under --strict or after --found-until. Any other node exits
-    /// with 3. May be empty
-    #[arg(long, value_name = "IDS", value_parser = WithFlagId(found_until::parse_replaced), requires = "new_disk_guard", help_heading = "Quorum")]
+    /// Nodes that may get a new disk, or replace a lost one. May be empty
+    #[arg(long, value_name = "IDS", value_parser = WithFlagId(found_until::parse_replaced), help_heading = "Quorum")]
     pub(crate) replaced_nodes: Option<found_until::ReplacedNodes>,
 
     /// This controller's address, for --standalone
@@ -164,12 +162,11 @@ pub(crate) struct Arguments {
     #[arg(short = 'g', long, help_heading = "Behaviour")]
     pub(crate) ignore_formatted: bool,
 
-    /// Treat warnings as errors, before anything is written. Never fails a run that has nothing to
-    /// format
+    /// Refuse every warning, not only the unsafe ones. Never fails a run that has nothing to format
     #[arg(long, help_heading = "Behaviour")]
     pub(crate) strict: bool,
 
-    /// Let --strict accept this warning; repeatable or comma-separated
+    /// Format despite this warning; repeatable or comma-separated. Adds to `KRABKA_FORMAT_IGNORE`
     #[arg(
         long,
         value_name = "CODE",

@@ -44,7 +44,7 @@ Exit codes:
   0  the log directories are formatted
   2  invalid command line, credential or ACL
   3  a log directory is already formatted, has other files, or belongs to
-     another node or cluster; or a warning under --strict
+     another node or cluster; or a warning that refuses the format
   4  I/O error, another run is active, or invalid initial controllers
   5  invalid metadata.version, feature level or quorum mode
 

@@ -67,11 +67,14 @@ pub fn run(
     console: &mut dyn Console,
 ) -> Ended {
     let Prepared {
-        request, options, ..
+        request,
+        mut options,
+        ..
     } = match prepare(parsed, records, form) {
         Ok(prepared) => prepared,
         Err(error) => return report_invalid_arguments(parsed, &error, console).into(),
     };
+    options.is_interactive = console.is_terminal();
     let is_json = parsed.json;
     let console = &mut Styled::quiet(console, parsed.is_quiet());
     let mut shows_progress = false;

@@ -11,6 +11,7 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::features::KafkaRelease;
 use krabka_format_formatter::format::{
     FormatError, NeededFor, QuorumSettings, RunOptions, Settings, note_on_product,
+    parse_ignore_variable,
 };
 use krabka_format_formatter::ids::NegativeNodeId;
 use krabka_format_formatter::java::properties::LAST_SECOND;
@@ -66,7 +67,7 @@ impl ParsedFormat {
     /// Creates a format with default options, and applies the environment variables.
     ///
     /// # Errors
-    /// `SOURCE_DATE_EPOCH` is invalid.
+    /// A variable is invalid.
     pub fn from_settings(settings: Settings, inputs: &Inputs) -> Result<Self, Usage> {
         let mut parsed = Self {
             settings,
@@ -79,7 +80,6 @@ impl ParsedFormat {
             acls: Vec::new(),
             invalid_arguments: Vec::new(),
         };
-        parsed.options.inherit_owner = true;
         // A Dockerfile that copies an unset `ARG` into `ENV` leaves the variable empty.
         let is_set = |value: &&OsStr| !value.is_empty();
         let fail_after = inputs.fail_after.as_deref().filter(is_set);
@@ -87,6 +87,12 @@ impl ParsedFormat {
         if let Some(text) = inputs.source_date_epoch.as_deref().filter(is_set) {
             let date_ms = source_date_ms(text);
             parsed.options.source_date_ms = parsed.defer(date_ms, NeededFor::AnyDirectory)?;
+        }
+        if let Some(list) = &inputs.ignore {
+            let codes = parse_ignore_variable(&list.to_string_lossy());
+            let codes = codes.map_err(|error| Usage::bare(error.to_string()));
+            let codes = parsed.defer(codes, NeededFor::AnyDirectory)?;
+            parsed.options.ignored = codes.unwrap_or_default();
         }
         Ok(parsed)
     }

@@ -34,7 +34,7 @@ pub struct Line {
 pub enum Label {
     /// The line informs.
     Note,
-    /// `--strict` refuses the run.
+    /// The line may refuse the run.
     Warning,
 }
 

@@ -22,7 +22,7 @@ Format a node, here the only controller of a new Kafka cluster:
   -N, --no-initial-controllers         Join as a broker or a later controller
       --add-scram-file FILE            Create SCRAM users
   -g, --ignore-formatted               Skip formatted directories
-      --strict                         Treat warnings as errors
+      --strict                         Refuse every warning
       --dry-run                        Print the plan, and change nothing
 
 To format and check:   kafka-storage, check, info, explain

@@ -159,7 +159,7 @@ fn checked_node(
         &command_line,
     );
     if let Some(options) = &node.options {
-        review.add_strict_refusals(options, &command_line);
+        review.add_format_refusals(options, &command_line);
     }
     node.config_findings = review.findings;
     node.is_static_voter = config.is_static_voter();

@@ -10,6 +10,7 @@ use super::explicit::LISTENER_PREFIX;
 use crate::properties::dialect::Dialect;
 use crate::properties::findings::NodeFindings;
 use crate::properties::keys::consequence_of_change;
+use crate::properties::keys::{LOG_DIR, LOG_DIRS, METADATA_LOG_DIR};
 use crate::properties::server_properties::ServerProperties;
 use crate::rule::{StaticText, declare_rules};
 
@@ -58,6 +59,7 @@ declare_rules! {
         name: "values/misspelled-for-disks",
         code: UnknownKey,
         severity: Note,
+        refuses: NewPath,
         message: "Kafka ignores the unknown key {key}.",
         help: "Did you mean {meant}? A node that has run without it {harm}, so remove the key on \
                such a node.",
@@ -103,8 +105,24 @@ pub(super) fn review(
             None => check_unknown_key(name, definitions),
         };
         if let Some(note) = note {
-            findings.add(file.finding(name, note));
+            let finding = file.finding(name, note);
+            findings.add(finding.changing_path(drops_typed_path(file, name, definitions)));
         }
+    }
+}
+
+/// Returns whether `name` misspells a key for the log directories, so that Kafka uses a default instead
+/// of the typed path. Beside the real key, the name may belong to another program.
+fn drops_typed_path(file: &ServerProperties<'_>, name: &str, definitions: Definitions) -> bool {
+    let value = |key| file.secret(key).map(|value| value.reveal().trim());
+    let log_dirs = value(LOG_DIRS).or_else(|| value(LOG_DIR));
+    match definitions.nearest(Scope::Broker, name) {
+        Some(LOG_DIRS | LOG_DIR) => !file.has(LOG_DIRS) && !file.has(LOG_DIR),
+        Some(METADATA_LOG_DIR) if !file.has(METADATA_LOG_DIR) => {
+            let default = log_dirs.and_then(|list| list.split(',').next());
+            value(name) != default
+        }
+        Some(_) | None => false,
     }
 }
 

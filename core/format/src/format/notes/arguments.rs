@@ -10,6 +10,7 @@ use super::declare::declare_notes;
 use super::{Note, logins, seed};
 use crate::features::check_suffix;
 use crate::format::options::RunOptions;
+use crate::format::remark::Severity;
 use crate::format::request::{Quorum, Request};
 use crate::ids::{DirectoryId, Uuid, id_in_pasted_text};
 use crate::layout::Layout;
@@ -17,32 +18,35 @@ use crate::pasted::{self, Artifact, Field};
 use crate::shown::Refused;
 
 declare_notes! {
-    /// The cluster id is empty, or is pasted text.
-    #[note(Warning, ClusterIdMalformed)]
+    /// The cluster id of a sole voter is empty, or stands for a missing value. On other nodes, and for
+    /// other pasted text, this is a warning.
+    #[note(Refusal, ClusterIdMalformed)]
     fn cluster_id_malformed(id: Refused<'_>, problem: &str) =
         "the cluster id '{id}' {problem} It is stored exactly as given, and the node then refuses \
          any other id.";
 
     /// An id, a path, a name or a password contains a variable or a template that nothing has
-    /// expanded, or a path starts with `~`.
-    #[note(Warning, UnexpandedVariable)]
+    /// expanded, or a path starts with `~`. For a cluster id, this is a warning unless the node is the
+    /// sole voter.
+    #[note(Refusal, UnexpandedVariable)]
     fn unexpanded(subject: &str, value: Refused<'_>) =
         "{subject} '{value}' looks like an unexpanded variable, and is used literally. Check the \
          quoting, and that the variable is set.";
 
     /// A path, a name or a password is in quotes, contains an invisible or control character, or
-    /// is a word such as `null`.
-    #[note(Warning, PastedText)]
+    /// is a word such as `null`. For quotes around a password, this is a warning.
+    #[note(Refusal, PastedText)]
     fn pasted_text(subject: &str, value: Refused<'_>, artifact: Artifact) =
         "{subject} '{value}' {artifact}, and is used exactly as given. Correct the file or the \
          variable that supplies it.";
 
     /// A path or a name includes white space and then a flag of the command.
-    #[note(Warning, JoinedArgument)]
+    #[note(Refusal, JoinedArgument)]
     pub fn joined_argument(problem: &str) = "{problem}";
 
-    /// `--release-version` has text after its version, such as a second version.
-    #[note(Warning, ListAsOneValue)]
+    /// `--release-version` has text after its version, such as a second version. For krabka, this is a
+    /// warning.
+    #[note(Refusal, ListAsOneValue)]
     fn several_releases(text: Refused<'_>) =
         "--release-version '{text}' has text after its version, which has no effect. Pass only \
          the lowest version that the nodes run.";
@@ -56,7 +60,7 @@ declare_notes! {
 
     /// A node in `--replaced-nodes` becomes an initial controller again, so it votes with an empty
     /// log.
-    #[note(Warning, ReplacedVoter)]
+    #[note(Refusal, ReplacedVoter)]
     fn replaced_voter(node_id: i32, flag: &str) =
         "node {node_id} is in --replaced-nodes, but {flag} gives its empty disk a vote, so it can \
          elect a leader that lacks the cluster's metadata. Format a replacement with \
@@ -67,6 +71,12 @@ declare_notes! {
     fn replaced_nodes_without_deadline() =
         "without --found-until, --replaced-nodes guards only a node that still has a used disk. A \
          node whose disks are all empty, like this one, is formatted as a new node.";
+
+    /// `--replaced-nodes` still lists a node that has nothing to format.
+    #[note(Note, ReplacedNodesUnguarded)]
+    fn still_replaced(node_id: i32) =
+        "node {node_id} is in --replaced-nodes, so a disk that fails to mount would be formatted as a \
+         new one. Remove it from that list once it is in sync.";
 }
 
 /// Returns a note if the text of a Kafka version names Confluent Server.
@@ -76,25 +86,32 @@ pub fn note_on_product(version: &str) -> Option<Note> {
 }
 
 /// Checks the cluster id. Kafka stores any text, and afterwards refuses the id that was meant.
+///
+/// Only a sole voter is refused for it: any other node may have to match a running cluster. An id in
+/// quotes works if every node has the same text, so it is never refused.
 pub(super) fn check_cluster_id(request: &Request) -> Option<Note> {
     let text = &request.cluster_id()?.text;
-    if text.trim().is_empty() {
-        let problem = "is empty. Is its variable set?";
-        return Some(cluster_id_malformed(Refused(text), problem));
-    }
     // The characters of a generated id are random, and may look like a placeholder.
     if Uuid::parse(text).is_ok() {
         return None;
     }
-    let problem = match pasted::find(text, Field::Name) {
-        Some(Artifact::Template) => return Some(unexpanded("the cluster id", Refused(text))),
-        Some(artifact) => format!("{artifact}."),
-        None => format!(
-            "is probably {}, with a label or a typographic dash.",
-            id_in_pasted_text(text)?
-        ),
+    let malformed = |problem: &str| cluster_id_malformed(Refused(text), problem);
+    let note = match pasted::find(text, Field::Name) {
+        _ if text.trim().is_empty() => malformed("is empty. Is its variable set?"),
+        Some(Artifact::Template) => unexpanded("the cluster id", Refused(text)),
+        Some(artifact @ Artifact::MissingValue) => malformed(&format!("{artifact}.")),
+        Some(artifact @ (Artifact::Quote(_) | Artifact::Invisible(_) | Artifact::Space)) => {
+            malformed(&format!("{artifact}.")).at_most(Severity::Warning)
+        }
+        None => {
+            let id = id_in_pasted_text(text)?;
+            malformed(&format!(
+                "is probably {id}, with a label or a typographic dash."
+            ))
+            .at_most(Severity::Warning)
+        }
     };
-    Some(cluster_id_malformed(Refused(text), &problem))
+    Some(note.refusing_only_if(request.is_sole_voter()))
 }
 
 /// Checks the path of a directory that the run formats.
@@ -110,13 +127,16 @@ pub(super) fn check_bootstrap_values(
     has_scram_file: bool,
 ) -> Vec<Note> {
     let mut warnings = Vec::new();
-    // Apache Kafka starts on krabka's layout, so nothing else reveals this mistake.
-    if request.layout == Layout::Krabka && request.feature_settings.krabka.is_none() {
+    // krabka's specification has no version flag, so its scripts must not get this warning.
+    if request.names_no_broker() && (options.strict || options.is_interactive) {
         warnings.push(Note::FormattedFor(Layout::Krabka));
     }
     let release = request.feature_settings.release.as_deref();
     let several = release.filter(|text| check_suffix(text).is_err());
-    warnings.extend(several.map(|text| several_releases(Refused(text))));
+    // krabka's specification ignores that text.
+    let is_for_kafka = request.layout == Layout::Kafka;
+    warnings
+        .extend(several.map(|text| several_releases(Refused(text)).refusing_only_if(is_for_kafka)));
     warnings.extend(check_listener_name(request));
     warnings.extend(check_credentials(request));
     warnings.extend(logins::check_credentials(request));
@@ -144,6 +164,12 @@ pub(super) fn check_replaced_nodes(
     is_unguarded.then(replaced_nodes_without_deadline)
 }
 
+/// Checks `--replaced-nodes` in a run that has nothing to format.
+pub(super) fn check_still_replaced(request: &Request, options: &RunOptions) -> Option<Note> {
+    let is_listed = options.is_replaced(request.node_id);
+    is_listed.then(|| still_replaced(request.node_id.get()))
+}
+
 /// Checks the voters' listener name. Their hosts are covered by `voter-without-host`.
 fn check_listener_name(request: &Request) -> Option<Note> {
     let voters = request.voters(DirectoryId(Uuid::ZERO))?;
@@ -158,7 +184,10 @@ fn check_credentials(request: &Request) -> Vec<Note> {
         let (user, _) = credential.whose();
         warnings.extend(check_name("the SCRAM user", user));
         if let Some(artifact) = credential.artifact_in_password() {
-            warnings.push(artifact_warning("the password of", user, artifact));
+            // The login works if the clients get the same quotes, and otherwise fails loudly.
+            let is_quoted = matches!(artifact, Artifact::Quote(_));
+            let warning = artifact_warning("the password of", user, artifact);
+            warnings.push(warning.refusing_only_if(!is_quoted));
         }
     }
     warnings

@@ -5,20 +5,18 @@
 //! #[note(Warning, VoterWithoutPort)]
 //! ```
 //!
-//! A note is a `Warning` if it predicts a failed start, lost records, a failed login, or an ACL
-//! that is wider or weaker than typed, or if a stored value is plainly not the intended one
-//! (INV-14). Otherwise it is a `Note`. A declaration without either does not compile.
+//! | severity | cause |
+//! |---|---|
+//! | `Refusal` | Lost records, other access than was typed, or a stored path, user, password or voter that is plainly not the intended one (INV-17) |
+//! | `Warning` | A failure that is loud, and needs no new format to cure (INV-14) |
+//! | `Note` | Anything else |
+//!
+//! A declaration without a severity does not compile. If a cause is harmless on some nodes, its check
+//! lowers the severity there with `Note::at_most`.
 
 use crate::diagnostics::Consequence;
-use crate::format::remark::Remark;
+use crate::format::remark::{Remark, Severity};
 use crate::{Code, Finding};
-
-/// The severity of a note. `--strict` refuses only warnings.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Severity {
-    Note,
-    Warning,
-}
 
 /// The code and the severity of a note.
 #[derive(Debug, Clone, Copy)]
@@ -41,11 +39,7 @@ impl NoteKind {
     }
 
     pub(super) const fn from_remark(remark: &Remark) -> Self {
-        let severity = if remark.warning {
-            Severity::Warning
-        } else {
-            Severity::Note
-        };
+        let severity = remark.severity();
         let code = remark.code;
         Self { code, severity }
     }
@@ -62,7 +56,7 @@ macro_rules! note_kind {
     ($severity:ident, $code:ident) => {
         $crate::format::notes::declare::NoteKind {
             code: $crate::Code::$code,
-            severity: $crate::format::notes::declare::Severity::$severity,
+            severity: $crate::format::remark::Severity::$severity,
         }
     };
 }

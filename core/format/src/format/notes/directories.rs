@@ -1,30 +1,33 @@
 //! Warns about log directories that suggest a wrong path or an unmounted disk.
 #![deny(clippy::wildcard_enum_match_arm)]
 
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Note;
 use super::declare::declare_notes;
 use crate::diagnostics::{MetadataLogState, NodeFacts};
-use crate::filesystem::join;
+use crate::filesystem::{Directory, join};
 use crate::format::options::RunOptions;
 use crate::format::request::Request;
 use crate::ids::NodeId;
-use crate::layout::REMOTE_INDEX_CACHE;
+use crate::layout::{Layout, REMOTE_INDEX_CACHE};
 use crate::log_directories::{AllowedParents, KeptContent, Survey, SurveyedDirectory};
+use crate::meta_properties::MetaProperties;
 use crate::partition_name::PartitionName;
 use crate::shown::Shown;
 
 declare_notes! {
     /// A node that has already run gets a new directory, so a disk may not be mounted.
-    /// `--replaced-nodes` accepts it.
-    #[note(Warning, NewDirectory)]
+    /// `--replaced-nodes` accepts it. For krabka, this is a warning. `kafka-storage format` looks for
+    /// missing replicas instead, if it can read the metadata log.
+    #[note(Refusal, NewDirectory)]
     fn new_directory(path: Shown<'_>, used: Shown<'_>, node_id: NodeId) =
         "{path} is not formatted, but the node has already run on {used}. If a disk is not mounted, \
-         mount it before the node starts. With --strict, a new disk needs --replaced-nodes {node_id}.";
+         mount it before the node starts. For a new disk, pass --replaced-nodes {node_id}.";
 
-    /// The path is one level above a node's data.
-    #[note(Warning, LogDirectoryBelow)]
+    /// The path is one level above this node's data. Above another node's, this is a warning.
+    #[note(Refusal, LogDirectoryBelow)]
     fn data_below(path: Shown<'_>, below: Shown<'_>) =
         "a node's data is one level below {path}, in {below}. If that is this node, use that path: \
          Kafka does not look for data there.";
@@ -61,7 +64,7 @@ pub(super) fn check(
         let Some(kept) = directory.kept else {
             continue;
         };
-        if let Some(warning) = check_data_below(directory) {
+        if let Some(warning) = check_data_below(request, directory) {
             warnings.push(warning);
         } else if holds_partitions(request, index) {
             warnings.extend(check_subdirectory_names(directory));
@@ -88,32 +91,45 @@ fn check_new_disks_of_used_node(
     node: &NodeFacts,
 ) -> Vec<Note> {
     let node_id = request.node_id;
-    let replaced = options.replaced_nodes.as_deref().unwrap_or_default();
-    if replaced.contains(&node_id) {
-        return Vec::new();
-    }
-    let mut formatted = node
-        .directories
-        .iter()
-        .filter(|directory| directory.properties().is_some());
-    let Some(used) = formatted.find(|directory| {
-        directory.broker_data.is_some() || directory.bootstrap.log == Ok(MetadataLogState::Written)
-    }) else {
+    let Some(used) = used_directory(node).filter(|_| !options.is_replaced(node_id)) else {
         return Vec::new();
     };
-    let directories = survey.directories.iter();
-    directories
-        .filter(|directory| directory.is_new())
-        .map(|directory| new_directory(Shown(&directory.path), Shown(&used.path), node_id))
-        .collect()
+    let directories = survey.directories.iter().enumerate();
+    let new = directories.filter(|(_, directory)| directory.is_new());
+    new.map(|(index, directory)| {
+        // krabka's specification formats the rest of a mixed set, and its broker would adopt the
+        // directory anyway. A sole voter's metadata log directory has refusals of its own.
+        let has_own_refusal = index == 0 && request.is_sole_voter();
+        new_directory(Shown(&directory.path), Shown(used), node_id)
+            .refusing_only_if(request.layout == Layout::Kafka && !has_own_refusal)
+    })
+    .collect()
 }
 
-fn check_data_below(directory: &SurveyedDirectory) -> Option<Note> {
-    let below = join(
-        &directory.path,
-        directory.subdirectories.log_directory.as_ref()?,
-    );
-    Some(data_below(Shown(&directory.path), Shown(&below)))
+/// Returns a formatted directory on which the node has already run.
+pub(super) fn used_directory(node: &NodeFacts) -> Option<&str> {
+    let used = node.directories.iter().find(|directory| {
+        let has_log = directory.bootstrap.log == Ok(MetadataLogState::Written);
+        directory.properties().is_some() && (directory.broker_data.is_some() || has_log)
+    })?;
+    Some(&used.path)
+}
+
+fn is_of_this_node(request: &Request, directory: &dyn Directory) -> bool {
+    MetaProperties::read_for(Layout::Kafka, directory)
+        .is_ok_and(|stored| request.has_ids(stored.node_id(), stored.cluster_id_text()))
+}
+
+fn check_data_below(request: &Request, directory: &SurveyedDirectory) -> Option<Note> {
+    let subdirectories = &directory.subdirectories;
+    let first = subdirectories.log_directory.as_ref()?;
+    let is_own = |name: &&String| {
+        let below = directory.handle().map(|parent| parent.open_directory(name));
+        below.is_some_and(|below| below.is_ok_and(|below| is_of_this_node(request, below.as_ref())))
+    };
+    let own = subdirectories.names.iter().find(is_own);
+    let below = join(&directory.path, own.unwrap_or(first));
+    Some(data_below(Shown(&directory.path), Shown(&below)).refusing_only_if(own.is_some()))
 }
 
 /// Returns whether a broker loads partitions from the log directory with this index.

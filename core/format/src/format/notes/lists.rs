@@ -17,7 +17,7 @@ note_enum! {
     #[non_exhaustive]
     pub enum ListNote {
         /// The path of a log directory looks like several paths.
-        #[note(Warning, ListAsOneValue)]
+        #[note(Refusal, ListAsOneValue)]
         #[non_exhaustive]
         #[display(
             "'{}' is treated as one log directory. Separate multiple paths with commas.",
@@ -28,7 +28,7 @@ note_enum! {
             path: String,
         },
         /// The principal or the resource of an ACL looks like several names.
-        #[note(Warning, ListAsOneValue)]
+        #[note(Refusal, ListAsOneValue)]
         #[non_exhaustive]
         #[display(
             "'{}' of --add-acl number {number} is treated as one literal name. Pass one --add-acl \
@@ -42,7 +42,7 @@ note_enum! {
             name: String,
         },
         /// A credential has different values for one key.
-        #[note(Warning, KeyRepeated)]
+        #[note(Refusal, KeyRepeated)]
         #[non_exhaustive]
         #[display(
             "the SCRAM credential of {} repeats '{key}', and only the last value counts. Give each \
@@ -56,7 +56,7 @@ note_enum! {
             key: &'static str,
         },
         /// An ACL has different values for one key.
-        #[note(Warning, KeyRepeated)]
+        #[note(Refusal, KeyRepeated)]
         #[non_exhaustive]
         #[display(
             "--add-acl number {number} repeats '{key}', and only the last value counts. Pass one \

@@ -30,13 +30,13 @@ const OTHER_ATTRIBUTES: [&str; 9] = [
 
 declare_notes! {
     /// The name of a SCRAM user for Apache Kafka is not ASCII.
-    #[note(Warning, CredentialUnusable)]
+    #[note(Refusal, CredentialUnusable)]
     fn name_not_ascii(user: Refused<'_>) =
         "user '{user}' cannot log in: Kafka's SASL server accepts only ASCII names. Choose another \
          name.";
 
     /// A salted password does not have the length of its mechanism's hash.
-    #[note(Warning, CredentialUnusable)]
+    #[note(Refusal, CredentialUnusable)]
     fn salted_password_length(user: Refused<'_>, mechanism: &str, length: usize, expected: usize) =
         "user '{user}' cannot log in: a salted password for {mechanism} has {expected} bytes, but \
          this one has {length}. Check the mechanism, or give the password itself.";

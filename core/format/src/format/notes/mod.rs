@@ -1,6 +1,6 @@
 //! The notes of a run, one for each cause. A note tells the user something to check or to
-//! do. It changes neither the exit code nor the files that are written, unless it is a warning in a
-//! strict run. Most runs print no notes.
+//! do. It changes neither the exit code nor the files that are written, unless its severity
+//! refuses the run. Most runs print no notes.
 //!
 //! | module | owns |
 //! |---|---|
@@ -20,7 +20,7 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::fmt::Arguments;
 
-use super::remark::Remark;
+use super::remark::{Remark, Severity};
 use crate::features::KrabkaRelease;
 use crate::layout::Layout;
 use crate::log_directories::{EnclosingLogDirectory, MisplacedLog};
@@ -52,7 +52,7 @@ pub use catalog::{DeclaredWarning, declared_warnings};
 pub use cluster_id::ClusterIdNote;
 #[doc(hidden)]
 pub use cluster_id::note_on_sample_id;
-use declare::{NoteKind, Severity, note_enum};
+use declare::{NoteKind, note_enum};
 pub use differences::Difference;
 pub use lists::ListNote;
 use name_list::NameList;
@@ -63,6 +63,7 @@ pub(super) use on_plan::review_plan;
 pub use on_refusal::{RefusedValue, note_on_refusal};
 #[doc(hidden)]
 pub use on_refusal::{note_on_later_krabka, note_on_refused_text, note_on_syntax};
+pub(super) use on_request::limit_to_stored_values;
 #[doc(hidden)]
 pub use on_request::notes_on_first_format;
 pub use on_request::notes_on_request;
@@ -137,8 +138,9 @@ note_enum! {
              records have no effect."
         )]
         SeedWithoutEffect,
-        /// The path is inside a log directory that is not part of this run.
-        #[note(Warning, InsideLogDirectory)]
+        /// The path is inside a log directory of the same node that is not part of this run. Inside
+        /// another node's, this is a warning.
+        #[note(Refusal, InsideLogDirectory)]
         #[display(
             "a directory to be formatted is inside {path}, {}. A Kafka broker on {path} does not \
              start if a subdirectory is not a partition. A node on the new directory starts empty: \
@@ -186,7 +188,7 @@ note_enum! {
         )]
         ModesNotSet,
         /// A new node is formatted without `--kafka-version`, `--kafka-layout` or
-        /// `--krabka-version`.
+        /// `--krabka-version`. It is printed only with `--strict`, or on a terminal.
         #[note(Warning, FormattedFor)]
         #[display("{}", formatted_for(*_0))]
         FormattedFor(Layout),
@@ -279,35 +281,46 @@ impl Note {
         self.kind().code
     }
 
-    /// Returns whether this is a warning, which refuses a strict run that would write.
+    /// Returns whether this is a warning. Each one refuses a strict run that would write, and some
+    /// refuse any such run.
     pub const fn is_warning(&self) -> bool {
-        matches!(self.kind().severity, Severity::Warning)
+        !matches!(self.severity(), Severity::Note)
+    }
+
+    /// Returns the effect on a run that would write.
+    #[doc(hidden)]
+    pub const fn severity(&self) -> Severity {
+        self.kind().severity
     }
 
     /// Converts the note to its form in a report.
     #[doc(hidden)]
     pub fn remark(&self) -> Remark {
-        Remark {
-            code: self.code(),
-            message: self.to_string(),
-            warning: self.is_warning(),
-        }
+        Remark::new(self.code(), self.to_string()).with_severity(self.severity())
     }
 
-    /// Returns a note with the same code and text, which no strict run refuses.
-    fn without_warning(self) -> Self {
-        if !self.is_warning() {
+    /// Returns a note with the same code and text, and at most this severity.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn at_most(self, limit: Severity) -> Self {
+        if self.severity() <= limit {
             return self;
         }
-        Self::Other(Remark::new(self.code(), self.to_string()))
+        Self::Other(self.remark().with_severity(limit))
+    }
+
+    /// Lowers a refusal to a warning, unless `condition` holds.
+    fn refusing_only_if(self, condition: bool) -> Self {
+        if condition {
+            self
+        } else {
+            self.at_most(Severity::Warning)
+        }
     }
 
     fn from_kind(kind: NoteKind, message: Arguments<'_>) -> Self {
-        Self::Other(Remark {
-            code: kind.code,
-            message: alloc::fmt::format(message),
-            warning: kind.severity == Severity::Warning,
-        })
+        let remark = Remark::new(kind.code, alloc::fmt::format(message));
+        Self::Other(remark.with_severity(kind.severity))
     }
 
     /// Returns the note for a dry run. It does not name a generated id, since every run
@@ -326,8 +339,8 @@ impl Note {
 const fn formatted_for(layout: Layout) -> &'static str {
     match layout {
         Layout::Krabka => {
-            "this format is for krabka. Apache Kafka needs --kafka-version, or it may ignore the SCRAM \
-             users, ACLs and feature levels. For krabka, --krabka-version silences this warning."
+            "this format is for krabka. Apache Kafka needs --kafka-version, or it may not start, or \
+             start with other feature levels. For krabka, --krabka-version silences this warning."
         }
         Layout::Kafka => {
             "this format is for Apache Kafka. For krabka, omit --kafka-version and \

@@ -20,9 +20,12 @@ use crate::format::options::RunOptions;
 use crate::format::plan::Plan;
 use crate::format::request::{Quorum, Request};
 use crate::layout::Layout;
-use crate::log_directories::{KeptContent, Survey};
+use crate::log_directories::{EnclosingLogDirectory, KeptContent, Survey};
 use crate::seed::ScramFileError;
 use crate::shown::Shown;
+
+const MOUNT_THE_METADATA_DISK: &str = "Mount the disk that has the metadata log, or correct the paths. \
+    If that disk is lost, see docs/guide/restore.md.";
 
 declare_notes! {
     /// A rerun has an invalid value, but does not need it.
@@ -38,10 +41,28 @@ declare_notes! {
          it with --kafka-version.";
 
     /// A WASI runtime has preopened only `.` for an absolute log directory.
-    #[note(Warning, RelativePreopen)]
+    #[note(Refusal, RelativePreopen)]
     fn relative_preopen(path: Shown<'_>) =
         "the runtime has preopened only '.' for {path}, so the files go to .{path}. Preopen the \
          absolute directory instead, or use a relative log directory.";
+
+    /// A sole voter gets a new metadata log directory, although its other directories hold partitions.
+    #[note(Refusal, NewClusterBesidePartitions)]
+    fn new_cluster_beside_partitions(problem: &str) = "{problem}. {MOUNT_THE_METADATA_DISK}";
+
+    /// A sole voter that has already run has no metadata log. On any other node, this is a warning.
+    #[note(Refusal, MetadataLogMissing)]
+    fn sole_voter_without_log(problem: &str) =
+        "{problem}. This node is the only voter, so it starts an empty cluster that serves none of the \
+         old partitions. {MOUNT_THE_METADATA_DISK}";
+
+    /// An initial controller that has already run gets a new metadata log directory, and so votes with
+    /// an empty log.
+    #[note(Refusal, ReplacedVoter)]
+    fn voter_without_log(node_id: i32) =
+        "node {node_id} has already run, but --initial-controllers gives its empty metadata log \
+         directory a vote, so it can elect a leader that lacks the cluster's metadata. Mount its disk. \
+         If that is lost, format with --no-initial-controllers, or with a --found-until in the past.";
 
     /// A node that only joins is formatted for an older Kafka than it runs.
     #[note(Note, NewerFormat)]
@@ -97,7 +118,7 @@ fn check_writes(
 ) -> Vec<Note> {
     let mut notes = Vec::new();
     if plan.directories.is_empty() {
-        return notes;
+        return Vec::from_iter(arguments::check_still_replaced(request, options));
     }
     let has_formatted_directory = survey.formatted().next().is_some();
     // An added directory must get the stored cluster id, even if that id looks malformed.
@@ -111,6 +132,7 @@ fn check_writes(
             options,
             has_formatted_directory,
         ));
+        notes.extend(check_lost_log(request, options, survey, node));
     }
     for directory in &plan.directories {
         notes.extend(arguments::check_path(&directory.path));
@@ -137,8 +159,50 @@ fn check_resulting_node(
     } else {
         partitions::check_before_format(node, planned_log)
     };
+    let orphans = orphans.map(|finding| note_on_orphans(request, plan, finding));
     add_findings(&mut notes, node, orphans);
     notes
+}
+
+/// Checks a voter that gets a new metadata log directory, although it has already run.
+fn check_lost_log(
+    request: &Request,
+    options: &RunOptions,
+    survey: &Survey,
+    node: &NodeFacts,
+) -> Option<Note> {
+    let used = Shown(directories::used_directory(node)?);
+    let keeps_log = survey.directories.iter().any(|directory| {
+        directory.holds_metadata_log || directory.kept == Some(KeptContent::MetadataLog)
+    });
+    // krabka's specification formats the rest of a mixed set. A replaced node has its own check.
+    if keeps_log || request.layout == Layout::Krabka || options.is_replaced(request.node_id) {
+        return None;
+    }
+    if !request.is_sole_voter() {
+        let has_vote = request.listed_voter().is_some() && !request.is_known_broker();
+        return has_vote.then(|| voter_without_log(request.node_id.get()));
+    }
+    // With partitions, `note_on_orphans` says more.
+    (!node.has_partitions()).then(|| {
+        sole_voter_without_log(&format!(
+            "the node has already run on {used}, but has no metadata log"
+        ))
+    })
+}
+
+/// Refuses a format after which a new cluster would drop the partitions. Any other node may get its
+/// metadata from the quorum.
+fn note_on_orphans(request: &Request, plan: &Plan, finding: Finding) -> Note {
+    if !plan.formats_metadata() {
+        Note::Finding(finding)
+    } else if finding.code() == Code::NewClusterBesidePartitions {
+        new_cluster_beside_partitions(&finding.message())
+    } else if request.is_sole_voter() {
+        sole_voter_without_log(&finding.message())
+    } else {
+        Note::Finding(finding)
+    }
 }
 
 /// Returns the notes on a plan whose caller supplies the metadata log. The log has the cluster's
@@ -153,7 +217,8 @@ pub fn notes_on_supplied_log(
     let node = NodeFacts::observe(survey, Depth::Seed);
     let mut notes = check_directories(request, survey, plan, &node);
     let planned_log = plan.formats_metadata().then_some(TopicSource::Supplied);
-    add_findings(&mut notes, &node, partitions::check(&node, planned_log));
+    let orphans = partitions::check(&node, planned_log);
+    add_findings(&mut notes, &node, orphans.map(Note::Finding));
     notes.extend(Outcomes::predict(survey, plan).warnings());
     notes.extend(check_file_modes(plan, filesystem));
     notes
@@ -226,7 +291,7 @@ fn check_directories(
     if request.layout() == Layout::Kafka {
         notes.extend(check_duplicate_paths(survey));
     }
-    notes.extend(check_enclosing_directories(survey));
+    notes.extend(check_enclosing_directories(request, survey));
     notes.extend(check_unreadable(plan));
     notes.extend(placement::check_symlinks(survey).map(Note::Finding));
     notes.extend(placement::check_kept_content(survey).map(Note::Finding));
@@ -234,7 +299,7 @@ fn check_directories(
 }
 
 /// Adds the findings of the rules that a format shares with `info` and `doctor`.
-fn add_findings(notes: &mut Vec<Note>, node: &NodeFacts, orphans: Option<Finding>) {
+fn add_findings(notes: &mut Vec<Note>, node: &NodeFacts, orphans: Option<Note>) {
     // An earlier note on the placement takes precedence, since it also considers the request.
     let placement = placement::check(node).filter(|finding| {
         finding.consequence() != Consequence::Note
@@ -243,9 +308,8 @@ fn add_findings(notes: &mut Vec<Note>, node: &NodeFacts, orphans: Option<Finding
     let files = node.directories.iter().take(1).flat_map(bootstrap::check);
     let findings = files
         .filter(|finding| finding.code() != Code::TooLarge)
-        .chain(placement)
-        .chain(orphans);
-    notes.extend(findings.map(Note::Finding));
+        .chain(placement);
+    notes.extend(findings.map(Note::Finding).chain(orphans));
 }
 
 /// Returns a note if the plan has a file with credentials, but the platform cannot set file modes.
@@ -262,8 +326,9 @@ fn planned_log(request: &Request, survey: &Survey, plan: &Plan) -> Option<TopicS
     let keeps_log = directories.any(|directory| directory.kept == Some(KeptContent::MetadataLog));
     let log = match request.quorum() {
         _ if keeps_log => TopicSource::Supplied,
-        Quorum::NoInitialControllers => TopicSource::Supplied,
-        Quorum::Static => TopicSource::MayFetch,
+        // Kafka 3.9 accepts this flag beside static voters.
+        Quorum::NoInitialControllers if !request.is_sole_voter() => TopicSource::Supplied,
+        Quorum::Static | Quorum::NoInitialControllers => TopicSource::MayFetch,
         _ if cluster_id::has_other_nodes(request) => TopicSource::MayFetch,
         Quorum::Standalone(_) | Quorum::InitialControllers(_) => TopicSource::EmptyCluster,
     };
@@ -272,11 +337,13 @@ fn planned_log(request: &Request, survey: &Survey, plan: &Plan) -> Option<TopicS
 }
 
 /// Returns a note for each log directory that contains a directory that the run formats.
-fn check_enclosing_directories(survey: &Survey) -> Vec<Note> {
-    let enclosing = survey.enclosing().into_iter();
-    enclosing
-        .map(|outer| Note::InsideLogDirectory { outer })
-        .collect()
+fn check_enclosing_directories(request: &Request, survey: &Survey) -> Vec<Note> {
+    let note = |outer: EnclosingLogDirectory| {
+        let ids = outer.node_id.zip(outer.cluster_id.as_deref());
+        let is_own = ids.is_some_and(|(node_id, cluster_id)| request.has_ids(node_id, cluster_id));
+        Note::InsideLogDirectory { outer }.refusing_only_if(is_own)
+    };
+    survey.enclosing().into_iter().map(note).collect()
 }
 
 /// Returns a note for each log directory that was given in two spellings. krabka's broker treats

@@ -2,9 +2,10 @@
 
 use alloc::vec::Vec;
 
-use super::{ClusterIdNote, Note, arguments, cluster_id, lists, logins, seed, voters};
+use super::{ClusterIdNote, ListNote, Note, arguments, cluster_id, lists, logins, seed, voters};
 use crate::format::options::RunOptions;
 use crate::format::request::Request;
+use crate::log_directories::SurveyedDirectory;
 
 /// Returns the notes on a valid request, in the order in which they are printed.
 pub fn notes_on_request(request: &Request) -> Vec<Note> {
@@ -17,6 +18,17 @@ pub fn notes_on_request(request: &Request) -> Vec<Note> {
     notes.extend(logins::check_principals(request));
     notes.extend(lists::check(request));
     notes
+}
+
+/// Lowers a refusal from [`notes_on_request`] to a warning, if the run does not store its value. So an
+/// old mistake in a start script keeps no node from getting a disk.
+pub(crate) fn limit_to_stored_values(note: Note, directories: &[SurveyedDirectory]) -> Note {
+    let directory = match &note {
+        Note::List(ListNote::Paths { path }) => directories.iter().find(|it| it.path == *path),
+        // Only the metadata log directory stores voters, credentials and ACLs.
+        _ => directories.first(),
+    };
+    note.refusing_only_if(directory.is_some_and(SurveyedDirectory::is_new))
 }
 
 /// Returns the further notes that a first format gets from its arguments alone. `has_scram_file` is

@@ -53,7 +53,7 @@ declare_notes! {
          of {volume}.";
 
     /// A user owns a symbolic link on the path, but not the directory in which root creates entries.
-    #[note(Warning, ForeignLink)]
+    #[note(Refusal, ForeignLink)]
     pub fn foreign_link(path: Shown<'_>, user: u32) =
         "{path} leads through a symbolic link of user {user} into a directory of someone else, so \
          that user chooses where root writes. Use the link's target, or give the link to root.";

@@ -33,11 +33,11 @@ note_enum! {
     #[non_exhaustive]
     pub enum SeedNote {
         /// A credential is for a user without a name.
-        #[note(Warning, CredentialWithoutUser)]
+        #[note(Refusal, CredentialWithoutUser)]
         #[display("a SCRAM credential has an empty user name, so no client can use it. Set name=USER.")]
         NoUser,
         /// The principal of an ACL has no type.
-        #[note(Warning, PrincipalWithoutType)]
+        #[note(Refusal, PrincipalWithoutType)]
         #[display(
             "the principal '{}' of --add-acl number {number} has no type, and Kafka's authorizer \
              fails on it. Use TYPE:NAME, such as User:alice.",
@@ -50,7 +50,7 @@ note_enum! {
             principal: String,
         },
         /// The host of an ACL is neither `*` nor a client's IP address as Java spells it.
-        #[note(Warning, EntryForNoHost)]
+        #[note(Refusal, EntryForNoHost)]
         #[display(
             "the host '{}' of --add-acl number {number} matches no client. Use {}.",
             Shown(host),
@@ -66,7 +66,7 @@ note_enum! {
         },
         /// The host of an ACL is an address range, which matches no client before Kafka 4.4
         /// (KIP-1276).
-        #[note(Warning, EntryForAddressRange)]
+        #[note(Refusal, EntryForAddressRange)]
         #[display(
             "the host '{}' of --add-acl number {number} is an address range, which matches no client \
              before Kafka 4.4. Use single addresses, or * for all clients.",
@@ -80,7 +80,7 @@ note_enum! {
         },
         /// The resource of an ACL has an empty name, which matches everything as a prefix, and
         /// otherwise nothing.
-        #[note(Warning, EntryWithoutResource)]
+        #[note(Refusal, EntryWithoutResource)]
         #[display(
             "the resource of --add-acl number {number} has no name, so it matches {}. Use a name, or \
              * for all resources of the type.",
@@ -94,7 +94,7 @@ note_enum! {
             pattern_type: PatternType,
         },
         /// An ACL names a cluster other than `kafka-cluster`.
-        #[note(Warning, EntryForNoCluster)]
+        #[note(Refusal, EntryForNoCluster)]
         #[display(
             "the resource 'Cluster:{}' of --add-acl number {number} has no effect. Use \
              Cluster:{CLUSTER}, whatever the cluster id.",
@@ -112,34 +112,35 @@ note_enum! {
 declare_notes! {
     /// The principal of an ACL has an empty name, spells `User` in another case, or has a `*` that
     /// is no wildcard.
-    #[note(Warning, EntryForNoPrincipal)]
+    #[note(Refusal, EntryForNoPrincipal)]
     fn no_principal(principal: Refused<'_>, number: usize) =
         "the principal '{principal}' of --add-acl number {number} matches no client. Use User:NAME, \
          or User:* for all users.";
 
     /// An ACL names a topic or a prefix that no topic can have, such as `orders*`.
-    #[note(Warning, EntryForNoTopic)]
+    #[note(Refusal, EntryForNoTopic)]
     fn no_topic(name: Refused<'_>, number: usize) =
         "the resource '{name}' of --add-acl number {number} matches no topic: topic names have only \
          letters, digits, '.', '_' and '-'. Use Topic:PREFIX:Prefixed for a prefix, or Topic:* for \
          all topics.";
 
     /// An ACL has a `*` in the name or the prefix of a group or a transactional id.
-    #[note(Warning, LiteralWildcard)]
+    #[note(Refusal, LiteralWildcard)]
     fn literal_wildcard(name: Refused<'_>, number: usize, kind: ResourceType) =
         "the resource '{name}' of --add-acl number {number} matches only names that contain a *. Use \
          {kind:?}:PREFIX:Prefixed for a prefix, or {kind:?}:* for all.";
 
     /// An ACL names a topic that is `.`, `..`, or longer than any topic name.
-    #[note(Warning, EntryForNoTopic)]
+    #[note(Refusal, EntryForNoTopic)]
     fn reserved_topic(number: usize) =
         "the resource of --add-acl number {number} matches no topic: a topic name has at most \
          {MAX_TOPIC_LENGTH} characters, and is neither '.' nor '..'.";
 
     /// A later credential replaces an earlier one of the same user.
-    #[note(Warning, CredentialsIgnored)]
+    #[note(Refusal, CredentialsIgnored)]
     fn credential_replaced(user: Shown<'_>, mechanism: &str) =
-        "user '{user}' has several {mechanism} credentials, and only the last one takes effect.";
+        "user '{user}' has several {mechanism} credentials, and only the last one takes effect. \
+         Remove the others.";
 
     /// Credentials or ACLs are given to a node that is not an initial controller.
     #[note(Warning, CredentialsIgnored)]
@@ -202,7 +203,7 @@ pub(super) fn check_ignored_users(
 fn may_bootstrap(request: &Request, options: &RunOptions) -> bool {
     match request.role {
         ConfiguredRole::Broker => return false,
-        ConfiguredRole::StaticVoter => return true,
+        ConfiguredRole::StaticVoter | ConfiguredRole::SoleStaticVoter => return true,
         ConfiguredRole::Unknown => {}
     }
     // With `--found-until`, the initial controllers and later nodes share one command line.

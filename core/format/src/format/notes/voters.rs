@@ -10,8 +10,10 @@ use alloc::vec::Vec;
 use super::Note;
 use super::declare::{declare_notes, note_enum};
 use super::name_list::NameList;
+use crate::format::remark::Severity;
 use crate::format::request::{Quorum, Request};
 use crate::ids::{DirectoryId, NodeId};
+use crate::layout::Layout;
 use crate::log_directories::AllowedParents;
 use crate::shown::Shown;
 use crate::voters::reachability::Destination;
@@ -23,8 +25,8 @@ note_enum! {
     #[non_exhaustive]
     pub enum VoterNote {
         /// Several voters have the same directory id, with which only one of them can register as a
-        /// broker.
-        #[note(Warning, VotersSameDirectoryId)]
+        /// broker. This is a warning if the node may be only a controller.
+        #[note(Refusal, VotersSameDirectoryId)]
         #[display(
             "voters {} of --initial-controllers have the same directory id {directory_id}. Use each \
              voter's own id.",
@@ -37,7 +39,7 @@ note_enum! {
             directory_id: DirectoryId,
         },
         /// Several voters have the same address.
-        #[note(Warning, VotersSameAddress)]
+        #[note(Refusal, VotersSameAddress)]
         #[display(
             "voters {} of --initial-controllers have the same address {endpoint}. Use each \
              controller's own address.",
@@ -71,8 +73,9 @@ note_enum! {
             /// Each voter, and its host.
             voters: Vec<String>,
         },
-        /// The host of a voter is neither a host name nor an IP address.
-        #[note(Warning, VoterWithoutHost)]
+        /// The host of a voter is neither a host name nor an IP address. With one voter, this is a
+        /// warning.
+        #[note(Refusal, VoterWithoutHost)]
         #[display(
             "voter {node_id} of {flag} has the host '{}', which is neither a host name nor an IP \
              address. No node can reach it: correct the host.",
@@ -86,8 +89,8 @@ note_enum! {
             /// The host.
             host: String,
         },
-        /// The port of a voter is 0.
-        #[note(Warning, VoterWithoutPort)]
+        /// The port of a voter is 0. With one voter, this is a warning.
+        #[note(Refusal, VoterWithoutPort)]
         #[display(
             "voter {node_id} of --initial-controllers has port 0. Use the port that its controller \
              listens on."
@@ -106,13 +109,14 @@ note_enum! {
 
 declare_notes! {
     /// `--initial-controllers` has this node's address under another node id.
-    #[note(Warning, AddressOfOtherVoter)]
+    #[note(Refusal, AddressOfOtherVoter)]
     fn address_of_other_voter(other: i32, address: &Destination, node_id: NodeId) =
         "voter {other} of --initial-controllers has {address}, which is the address of this node, \
          node {node_id}. Give each voter the node id of the controller at its address.";
 
-    /// The host of a voter is an IPv4 address with fewer than four parts.
-    #[note(Warning, VoterWithoutHost)]
+    /// The host of a voter is an IPv4 address with fewer than four parts. With one voter, this is a
+    /// warning.
+    #[note(Refusal, VoterWithoutHost)]
     fn short_address(host: Shown<'_>, recorded: &str) =
         "--initial-controllers has the host '{host}', which Kafka reads as {recorded}. Write all four \
          parts of the address.";
@@ -120,6 +124,26 @@ declare_notes! {
 
 /// Returns the notes about the voters of a request, in the order in which they are printed.
 pub(super) fn check(request: &Request) -> Vec<Note> {
+    let notes = check_quorum(request).into_iter();
+    notes
+        .map(|note| {
+            let is_certain = is_certain(&note, request);
+            note.refusing_only_if(is_certain)
+        })
+        .collect()
+}
+
+/// Returns whether a mistake in the voters is certain to need a new format on this node.
+fn is_certain(note: &Note, request: &Request) -> bool {
+    if matches!(note, Note::Voters(VoterNote::SameDirectoryId { .. })) {
+        // A format with flags for Kafka does not know whether the node is a broker.
+        return request.like_kafka_storage || request.layout == Layout::Krabka;
+    }
+    // A sole voter elects itself, and then records the address of its own listener.
+    !request.is_sole_voter()
+}
+
+fn check_quorum(request: &Request) -> Vec<Note> {
     match request.quorum() {
         Quorum::Static | Quorum::NoInitialControllers => Vec::new(),
         Quorum::Standalone(endpoint) => {
@@ -145,7 +169,8 @@ fn check_list(voters: &VoterSet, request: &Request) -> Vec<Note> {
     // Scripts pass one list to all nodes. A broker gets the voters from the quorum's leader, so only
     // the controllers' own formats can tell whether the list does harm (INV-16).
     if request.is_known_broker() && request.listed_voter().is_none() {
-        return notes.into_iter().map(Note::without_warning).collect();
+        let notes = notes.into_iter();
+        return notes.map(|note| note.at_most(Severity::Note)).collect();
     }
     notes
 }
@@ -164,7 +189,7 @@ fn check_own_address(voters: &VoterSet, request: &Request) -> Option<Note> {
     // A controller that is not in the list may have taken over the address of a retired voter.
     Some(match request.listed_voter() {
         Some(_) => note,
-        None => note.without_warning(),
+        None => note.at_most(Severity::Note),
     })
 }
 

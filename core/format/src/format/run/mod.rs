@@ -11,14 +11,15 @@ use alloc::vec::Vec;
 
 use super::error::FormatError;
 use super::notes::{
-    Note, Outcomes, note_on_id_mismatch, notes_on_newer_versions, notes_on_request, review_plan,
+    Note, Outcomes, limit_to_stored_values, note_on_id_mismatch, notes_on_newer_versions,
+    notes_on_request, review_plan,
 };
 use super::options::RunOptions;
 use super::plan::{Plan, StageLog, plan, plan_with_log};
 use super::platform::{Event, Platform};
+use super::remark::Remark;
 use super::report::{FailedRun, Report, RunResult};
 use super::request::Request;
-use super::strict::{self, Stage};
 use crate::filesystem::{Durability, Filesystem};
 use crate::layout::Layout;
 use crate::log_directories::{
@@ -114,16 +115,24 @@ impl<'a> Run<'a> {
     /// # Errors
     /// A directory cannot be observed or locked.
     pub fn survey(&mut self, platform: &dyn Platform) -> Result<Survey, FormatError> {
+        let observed = observe(&self.request, platform).map(|mut survey| {
+            let locked = lock(&mut survey, self.options);
+            (survey, locked)
+        });
+        let directories = match &observed {
+            Ok((survey, _)) => survey.directories.as_slice(),
+            Err(_) => &[],
+        };
         let (cluster_id_notes, other_notes): (Vec<Note>, Vec<Note>) =
             notes_on_request(&self.request)
                 .into_iter()
+                .map(|note| limit_to_stored_values(note, directories))
                 .partition(|note| {
                     self.request.layout == Layout::Kafka && matches!(note, Note::ClusterId(_))
                 });
         self.emit_notes(other_notes);
 
-        let mut survey = observe(&self.request, platform)?;
-        let locked = lock(&mut survey, self.options);
+        let (mut survey, locked) = observed?;
         if self.options.inherit_owner {
             survey.inherit_owners();
         }
@@ -200,10 +209,10 @@ impl<'a> Run<'a> {
         )
     }
 
-    /// Step 3: reports the notes on a plan, and applies `--replaced-nodes` and `--strict`.
+    /// Step 3: reports the notes on a plan, and refuses it if the user has not accepted them.
     ///
     /// # Errors
-    /// One of these two flags refuses the plan.
+    /// A warning or `--found-until` refuses the plan.
     pub fn review(
         &mut self,
         plan: &Plan,
@@ -215,10 +224,7 @@ impl<'a> Run<'a> {
         }
         self.request
             .require_replaced_node(plan, self.options, platform)?;
-        let earlier = self.report.notes.iter().filter(|note| note.warning);
-        let new = notes.iter().filter(|note| note.is_warning());
-        let warnings = earlier.map(|note| note.code).chain(new.map(Note::code));
-        let verdict = strict::enforce(self.options, plan, warnings, Stage::Planned);
+        let verdict = self.require_consent(plan, &notes, false);
         if self.options.dry_run || verdict.is_err() {
             // An id that is never written must not be given to other nodes.
             self.emit_notes(notes.into_iter().map(Note::of_a_dry_run));
@@ -305,6 +311,27 @@ impl<'a> Run<'a> {
         }
     }
 
+    /// Refuses a run that would write despite a warning, among the reported ones or the `new` ones.
+    fn require_consent(
+        &self,
+        plan: &Plan,
+        new: &[Note],
+        is_staged: bool,
+    ) -> Result<(), FormatError> {
+        let new: Vec<Remark> = new.iter().map(Note::remark).collect();
+        let notes = self.report.notes.iter().chain(&new);
+        let codes = self.options.unaccepted(plan.node_id, notes);
+        if codes.is_empty() || plan.directories.is_empty() {
+            return Ok(());
+        }
+        Err(FormatError::Warnings {
+            codes,
+            node_id: plan.node_id,
+            is_strict: self.options.strict,
+            is_staged,
+        })
+    }
+
     fn now_ms(&self, platform: &dyn Platform) -> i64 {
         let fixed = self.options.source_date_ms;
         fixed.unwrap_or_else(|| platform.now_ms())
@@ -361,7 +388,7 @@ impl<'a> Run<'a> {
             .stage(&mut walk, plan, outcomes)
             .and_then(|()| self.publish(&mut walk, platform, check));
         self.report.changed = walk.has_changed();
-        if let Err(FormatError::Strict { .. }) = result {
+        if let Err(FormatError::Warnings { .. }) = result {
             result = self.take_back(&mut walk, plan, survey).and(result);
         }
         if result.is_err() {

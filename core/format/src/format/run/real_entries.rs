@@ -8,9 +8,8 @@ use super::Run;
 use crate::filesystem::{FsError, join};
 use crate::format::error::FormatError;
 use crate::format::new_entries::NewEntries;
-use crate::format::notes::{NewDirectory, Note, Outcomes};
+use crate::format::notes::{NewDirectory, Outcomes};
 use crate::format::plan::Plan;
-use crate::format::strict::{self, Stage};
 use crate::log_directories::{Place, State, StepError, Survey, Walk, classify_concurrent_change};
 
 impl Run<'_> {
@@ -78,8 +77,7 @@ impl Run<'_> {
         let mut warnings = outcomes.warnings();
         // An earlier warning with the same code has been printed and accepted.
         warnings.retain(|new| self.report.notes.iter().all(|old| old.code != new.code()));
-        let codes = warnings.iter().map(Note::code);
-        let verdict = strict::enforce(self.options, plan, codes, Stage::Written);
+        let verdict = self.require_consent(plan, &warnings, true);
         self.emit_notes(warnings);
         verdict
     }

@@ -19,6 +19,8 @@ pub struct EnclosingLogDirectory {
     pub path: String,
     /// The id of its node, if its `meta.properties` can be read.
     pub node_id: Option<i32>,
+    /// The id of its cluster, if the file has one.
+    pub(crate) cluster_id: Option<String>,
 }
 
 impl Survey {
@@ -86,6 +88,11 @@ fn as_log_directory(path: &str, directory: &dyn Directory) -> Option<EnclosingLo
     let properties = KafkaMetaProperties::parse(&bytes).ok();
     Some(EnclosingLogDirectory {
         path: path.into(),
-        node_id: properties.and_then(|properties| properties.node_id()),
+        node_id: properties.as_ref().and_then(KafkaMetaProperties::node_id),
+        cluster_id: match properties {
+            Some(KafkaMetaProperties::V0 { cluster_id, .. }) => cluster_id,
+            Some(KafkaMetaProperties::V1 { cluster_id, .. }) => Some(cluster_id),
+            None => None,
+        },
     })
 }

@@ -359,7 +359,7 @@ impl Survey {
 
 impl SurveyedDirectory {
     /// Returns the handle of a directory that exists and could be opened.
-    fn handle(&self) -> Option<&dyn Directory> {
+    pub(crate) fn handle(&self) -> Option<&dyn Directory> {
         let (_, opened) = self.opened.as_ref()?;
         opened
             .missing
