@@ -183,7 +183,8 @@ pub const SEEDED_FILES: [&str; 4] = [
 #[serde(rename_all = "camelCase")]
 pub enum Layout {
     /// For krabka: `bootstrap.records.bin`, `bootstrap.json`, and in a dynamic quorum also the zero
-    /// checkpoint. As in Kafka 4.4, this checkpoint contains the bootstrap records.
+    /// checkpoint. As in Kafka 4.4, this checkpoint contains the bootstrap records. If no broker is
+    /// named, requested users, ACLs or levels also go to `bootstrap.checkpoint`.
     #[default]
     Krabka,
     /// For Apache Kafka from 3.3 on, as Kafka 4.3 writes it: `bootstrap.checkpoint` and, if the

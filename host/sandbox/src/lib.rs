@@ -293,7 +293,7 @@ impl GuestResources {
         let seed = prepared.request.seed();
         let dry_run = prepared.options.dry_run;
         let request = &prepared.request;
-        let mut opened = handles::open(request.log_directories(), dry_run, request.layout());
+        let mut opened = handles::open(request.log_directories(), dry_run);
         if seed.holds_credentials() {
             opened.restrict_credential_files();
         }

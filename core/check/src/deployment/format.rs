@@ -545,7 +545,7 @@ impl FormatContainer {
         problems.extend(self.check_layout(review.dialect));
         problems.extend(self.check_user(user));
         let is_unstable = review.config.as_ref().is_none_or(|it| it.is_unstable);
-        if request.layout() == Layout::Kafka {
+        if self.writes_kafka_checkpoint() {
             problems.extend(self.check_metadata_version(review.dialect, is_unstable));
         }
         if let Some(config) = &review.config {
@@ -592,16 +592,29 @@ impl FormatContainer {
         bootstrap
     }
 
-    /// Reports krabka's layout on a Kafka node. Kafka starts on it, but uses its default bootstrap
-    /// records. Only a dynamic quorum of Kafka 4.4 keeps the requested ones.
+    /// Returns whether the format writes `bootstrap.checkpoint`.
+    fn writes_kafka_checkpoint(&self) -> bool {
+        let request = self.request();
+        request.layout() == Layout::Kafka
+            || request.adds_kafka_checkpoint()
+            || request.names_no_broker() && self.node.has_scram_file
+    }
+
+    /// Reports krabka's layout on a Kafka node. Kafka starts on it, but the requested bootstrap records
+    /// reach the metadata log only from a file that this version reads.
     fn check_layout(&self, dialect: Dialect) -> Option<ConfigProblem> {
         let request = self.request();
         if request.layout() == Layout::Kafka {
             return None;
         }
-        let records = dialect.release.node().zero_checkpoint_records;
-        let may_keep_records =
-            records == ZeroCheckpointRecords::Logged && !self.voters().is_empty();
+        let has_zero_checkpoint = !self.voters().is_empty();
+        let may_keep_records = match dialect.release.node().zero_checkpoint_records {
+            ZeroCheckpointRecords::Logged if has_zero_checkpoint => true,
+            ZeroCheckpointRecords::LoadedLocally if has_zero_checkpoint => false,
+            ZeroCheckpointRecords::Logged
+            | ZeroCheckpointRecords::LoadedLocally
+            | ZeroCheckpointRecords::Ignored => self.writes_kafka_checkpoint(),
+        };
         let has_custom_records = self.node.has_scram_file || request.has_chosen_records();
         if has_custom_records && !may_keep_records {
             return Some(seed_for_krabka());

@@ -619,8 +619,21 @@ impl Request {
     }
 
     /// Returns whether neither a version of Kafka nor one of krabka is given.
-    pub(super) fn names_no_broker(&self) -> bool {
+    #[doc(hidden)]
+    pub fn names_no_broker(&self) -> bool {
         self.layout == Layout::Krabka && self.feature_settings.krabka.is_none()
+    }
+
+    /// Returns whether krabka's layout also gets `bootstrap.checkpoint`. Without a version flag, the
+    /// node may be Apache Kafka, which would silently drop the users, ACLs and levels that were asked
+    /// for. A caller's topics are no such sign: they come from a restore of krabka.
+    #[doc(hidden)]
+    pub fn adds_kafka_checkpoint(&self) -> bool {
+        let is_acl = |record| matches!(record, &MetadataRecord::AccessControlEntry(_));
+        let has_access_records = self.seed.has_users()
+            || self.seed.holds_credentials()
+            || self.seed.records.iter().any(is_acl);
+        self.names_no_broker() && (has_access_records || !self.feature_settings.asked().is_empty())
     }
 
     /// Returns whether these stored ids are this node's. Without a requested cluster id, the node id

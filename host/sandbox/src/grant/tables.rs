@@ -5,7 +5,7 @@ use krabka_format_disks::doctor;
 use krabka_format_disks::dump::{Form, reads_directory, reads_file};
 use krabka_format_formatter::filesystem::NodeUser;
 use krabka_format_formatter::layout::{
-    BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, Layout, METADATA_PARTITION,
+    BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, METADATA_PARTITION,
     ZERO_CHECKPOINT,
 };
 use krabka_format_formatter::log_directories::restoring::Unfinished;
@@ -20,7 +20,7 @@ use super::{Grant, ITSELF, PARENT};
 type Row = (&'static str, &'static [Operation]);
 
 /// A log directory that has no `meta.properties`.
-const LOG_DIRECTORY: [Row; 7] = [
+const LOG_DIRECTORY: [Row; 8] = [
     (ITSELF, &[List, Sync]),
     (PARENT, &[Enter, Sync]),
     (FILE_NAME, &[Inspect, Read, Sync, RenameTo, Seal]),
@@ -30,14 +30,12 @@ const LOG_DIRECTORY: [Row; 7] = [
     ),
     (BOOTSTRAP_RECORDS, &LEFTOVER),
     (BOOTSTRAP_MANIFEST, &LEFTOVER),
+    (BOOTSTRAP_CHECKPOINT, &LEFTOVER),
     (
         METADATA_PARTITION,
         &[Inspect, Enter, CreateDirectory, RemoveDirectory],
     ),
 ];
-
-/// The additional file of a log directory in the layout of Apache Kafka.
-const FOR_KAFKA: [Row; 1] = [(BOOTSTRAP_CHECKPOINT, &LEFTOVER)];
 
 /// The directory of the metadata log, in a log directory that has no `meta.properties`.
 const METADATA_LOG: [Row; 2] = [(ITSELF, &[List, Sync]), (ZERO_CHECKPOINT, &LEFTOVER)];
@@ -85,13 +83,9 @@ const RESTORED: [Operation; 5] = [Inspect, Read, Probe, Create, OwnerOnly];
 /// Returns the grant for a log directory that has no `meta.properties`. If the log directory
 /// does not exist yet, this is the grant for its nearest existing ancestor. `missing` then has
 /// the names of the directories below this ancestor, down to the log directory itself.
-pub(crate) fn log_directory(missing: &[String], layout: Layout) -> Grant {
+pub(crate) fn log_directory(missing: &[String]) -> Grant {
     let below = Grant::from_table(METADATA_LOG);
-    let mut log_directory = Grant::from_table(LOG_DIRECTORY);
-    if layout == Layout::Kafka {
-        log_directory.merge(&Grant::from_table(FOR_KAFKA));
-    }
-    let log_directory = log_directory
+    let log_directory = Grant::from_table(LOG_DIRECTORY)
         .with_subdirectory(METADATA_PARTITION, &below)
         .with_subdirectory(PARENT, &Grant::from_table(HIGHER_ANCESTOR));
     let Some((last, ancestors)) = missing.split_last() else {

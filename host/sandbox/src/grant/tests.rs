@@ -1,7 +1,6 @@
 //! Tests that each grant allows exactly the documented operations.
 
 use krabka_format_disks::dump::Form;
-use krabka_format_formatter::layout::Layout;
 
 use super::*;
 
@@ -39,7 +38,7 @@ fn each_name_in_a_log_directory_has_its_own_operations() {
         RenameFrom, RenameTo, Seal, Sync,
     };
     let leftover = [Inspect, ReadPrefix, Create, Remove];
-    let grant = log_directory(&[], Layout::Krabka);
+    let grant = log_directory(&[]);
     for (name, expected) in [
         (".", &[List, Sync][..]),
         ("meta.properties", &[Inspect, Read, Sync, RenameTo, Seal]),
@@ -107,7 +106,7 @@ fn assert_only_meta_properties_is_readable(above: &Grant) {
 #[test]
 fn a_directory_that_another_run_has_locked_is_only_read() {
     use Operation::{Enter, Inspect, List, Read, ReadPrefix, Sync};
-    let grant = log_directory(&[], Layout::Krabka).when_locked_by_another_run();
+    let grant = log_directory(&[]).when_locked_by_another_run();
     assert!(grant.is_locked_by_another_run());
     for (name, expected) in [
         (".", &[List, Sync][..]),
@@ -126,7 +125,7 @@ fn a_directory_that_another_run_has_locked_is_only_read() {
     assert_eq!(allowed(&partition, checkpoint), [Inspect, ReadPrefix]);
     // If a handle is for several log directories, another run's lock on one of them counts for
     // the whole handle.
-    let mut merged = log_directory(&["d".to_owned()], Layout::Krabka);
+    let mut merged = log_directory(&["d".to_owned()]);
     assert!(!merged.is_locked_by_another_run());
     merged.merge(&grant);
     assert!(merged.is_locked_by_another_run());
@@ -135,7 +134,7 @@ fn a_directory_that_another_run_has_locked_is_only_read() {
 #[test]
 fn missing_directories_may_be_created_in_an_ancestor() {
     let missing = ["a".to_owned(), "b".to_owned()];
-    let grant = log_directory(&missing, Layout::Krabka);
+    let grant = log_directory(&missing);
     let missing_ancestor = [
         Operation::Inspect,
         Operation::Enter,
@@ -157,28 +156,19 @@ fn missing_directories_may_be_created_in_an_ancestor() {
         Operation::RemoveDirectory,
     ];
     assert_eq!(allowed(&grant.below("a"), "b"), to_be_created);
-    assert_eq!(
-        *grant.below("a").below("b"),
-        log_directory(&[], Layout::Krabka)
-    );
+    assert_eq!(*grant.below("a").below("b"), log_directory(&[]));
     // These are the ancestor, `a`, `b`, and the directory of the metadata log.
     assert_eq!(grant.directories(), 4);
 }
 
 #[test]
 fn a_union_allows_the_operations_of_both_grants() {
-    let first = log_directory(&["a".to_owned(), "b".to_owned()], Layout::Krabka);
-    let another = log_directory(&["a".to_owned(), "c".to_owned()], Layout::Krabka);
+    let first = log_directory(&["a".to_owned(), "b".to_owned()]);
+    let another = log_directory(&["a".to_owned(), "c".to_owned()]);
     let mut both = first.clone();
     both.merge(&another);
-    assert_eq!(
-        *both.below("a").below("b"),
-        log_directory(&[], Layout::Krabka)
-    );
-    assert_eq!(
-        *both.below("a").below("c"),
-        log_directory(&[], Layout::Krabka)
-    );
+    assert_eq!(*both.below("a").below("b"), log_directory(&[]));
+    assert_eq!(*both.below("a").below("c"), log_directory(&[]));
     assert_eq!(both.names.len(), 4);
     assert_eq!(allowed(&both, "."), [Operation::Sync]);
     let before = both.clone();
@@ -189,7 +179,7 @@ fn a_union_allows_the_operations_of_both_grants() {
 #[test]
 fn a_dry_run_may_change_nothing() {
     use Operation::{Enter, Inspect, List, QuerySpace, Read, ReadPrefix};
-    let grant = log_directory(&["a".to_owned()], Layout::Krabka).read_only();
+    let grant = log_directory(&["a".to_owned()]).read_only();
     assert_eq!(allowed(&grant, "."), [QuerySpace]);
     assert_eq!(allowed(&grant, ".."), [Enter]);
     assert_eq!(allowed(&grant, "a"), [Inspect, Enter]);

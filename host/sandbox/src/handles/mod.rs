@@ -17,7 +17,6 @@ use krabka_format_disks::dump::Form;
 use krabka_format_formatter::filesystem::{
     Directory, ErrorKind, Fault, Identity, Operation, Owner,
 };
-use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::meta_properties::FILE_NAME;
 use krabka_format_native::directory::NativeDirectory;
 use wasi_common::{Error, WasiDir};
@@ -42,8 +41,6 @@ pub(crate) type Handles = Vec<(String, Box<dyn WasiDir>)>;
 pub(crate) struct Preopens {
     /// The number of handles that the guest needs besides those that its grants count.
     extra_handles: usize,
-    /// The layout in which the log directories are to be formatted.
-    layout: Layout,
     /// The total size of the files that are only read.
     bytes_to_read: u64,
     /// The size of the log that is restored. It raises the limits on memory and written bytes.
@@ -79,8 +76,8 @@ enum Preopen {
 /// A writable log directory is locked before its grant is decided, and a missing one when the guest
 /// enters it. If another run holds the lock, the grant is read-only, and the guest gets an error
 /// when it asks to write. With `read_only`, nothing is locked or writable.
-pub(crate) fn open(log_directories: &[String], read_only: bool, layout: Layout) -> Preopens {
-    open_with_extra_grant(log_directories, read_only, layout, |_| Grant::default())
+pub(crate) fn open(log_directories: &[String], read_only: bool) -> Preopens {
+    open_with_extra_grant(log_directories, read_only, |_| Grant::default())
 }
 
 /// Like [`open`], but adds `extra_grant` to the metadata log directory, which is the first. The
@@ -88,12 +85,10 @@ pub(crate) fn open(log_directories: &[String], read_only: bool, layout: Layout) 
 fn open_with_extra_grant(
     log_directories: &[String],
     read_only: bool,
-    layout: Layout,
     extra_grant: fn(&Found) -> Grant,
 ) -> Preopens {
     let mut opened = Preopens {
         extra_handles: log_directories.len(),
-        layout,
         ..Preopens::default()
     };
     let mut extra_grant = Some(extra_grant);
@@ -114,7 +109,7 @@ fn open_with_extra_grant(
 
 /// Opens log directories for `info`, which changes nothing.
 pub(crate) fn open_for_info(log_directories: &[String]) -> Preopens {
-    let mut opened = open(log_directories, true, Layout::Kafka);
+    let mut opened = open(log_directories, true);
     for preopened in opened.named.values_mut() {
         if let Preopen::Granted(found, grant) = preopened
             && has_meta_properties(found)
@@ -139,7 +134,7 @@ pub(crate) fn open_for_doctor(log_directories: &[String]) -> Preopens {
 }
 
 fn open_with_rule(log_directories: &[String], rule: ReadRule) -> Preopens {
-    let mut opened = open(log_directories, true, Layout::Kafka);
+    let mut opened = open(log_directories, true);
     for preopened in opened.named.values_mut() {
         if let Preopen::Granted(found, grant) = preopened
             && found.missing.is_empty()
@@ -235,16 +230,11 @@ fn add(named: &mut BTreeMap<String, Preopen>, name: &str, opened: Preopen) {
 
 /// Returns the grant for a log directory. The directory counts as formatted if it has an
 /// entry named `meta.properties`, even if that entry is not a regular file.
-fn grant(
-    found: &Found,
-    read_only: bool,
-    layout: Layout,
-    extra_grant: Option<fn(&Found) -> Grant>,
-) -> Grant {
+fn grant(found: &Found, read_only: bool, extra_grant: Option<fn(&Found) -> Grant>) -> Grant {
     let grant = if has_meta_properties(found) {
         formatted_log_directory()
     } else {
-        let mut grant = log_directory(&found.missing, layout);
+        let mut grant = log_directory(&found.missing);
         grant.merge(
             &extra_grant
                 .map(|extra_grant| extra_grant(found))
@@ -282,7 +272,7 @@ impl Preopens {
                 .locks
                 .try_lock(&found.directory)
                 .map_err(|error| fault(Operation::Lock, &error))?;
-        let grant = grant(&found, read_only, self.layout, extra_grant);
+        let grant = grant(&found, read_only, extra_grant);
         if locked_by_another_run {
             return Ok((found, grant.when_locked_by_another_run()));
         }
@@ -381,10 +371,7 @@ mod tests {
     use super::*;
 
     fn names(log_directories: &[String]) -> Vec<String> {
-        open(log_directories, false, Layout::Krabka)
-            .named
-            .into_keys()
-            .collect()
+        open(log_directories, false).named.into_keys().collect()
     }
 
     #[test]
@@ -424,15 +411,13 @@ mod tests {
         let path = folder.path().to_str().expect("it is UTF-8");
         std::os::unix::fs::symlink(".", folder.path().join("link")).expect("a link");
         let absent = [format!("{path}/a"), format!("{path}/link/b")];
-        let mut union = log_directory(&["a".to_owned()], Layout::Krabka);
-        union.merge(&log_directory(&["b".to_owned()], Layout::Krabka));
+        let mut union = log_directory(&["a".to_owned()]);
+        union.merge(&log_directory(&["b".to_owned()]));
         assert_eq!(grants(&absent, false), [union.clone(), union]);
     }
 
     fn grants(log_directories: &[String], read_only: bool) -> Vec<Grant> {
-        let named = open(log_directories, read_only, Layout::Krabka)
-            .named
-            .into_values();
+        let named = open(log_directories, read_only).named.into_values();
         let grants = named.map(|opened| match opened {
             Preopen::Granted(_, grant) => grant,
             _ => panic!("it is refused"),
@@ -444,10 +429,10 @@ mod tests {
     fn the_grant_of_a_directory_depends_on_its_state() {
         let folder = tempfile::tempdir().expect("a temporary directory");
         let path = folder.path().to_str().expect("it is UTF-8").to_owned();
-        let missing = |name: &str| log_directory(&[name.to_owned()], Layout::Krabka);
+        let missing = |name: &str| log_directory(&[name.to_owned()]);
         assert_eq!(
             grants(std::slice::from_ref(&path), false),
-            [log_directory(&[], Layout::Krabka)]
+            [log_directory(&[])]
         );
         let absent = [format!("{path}/a"), format!("{path}/b")];
         let mut union = missing("a");
@@ -490,7 +475,7 @@ mod tests {
     #[test]
     fn a_path_that_cannot_be_opened_has_a_handle_with_the_reason() {
         let path = "Cargo.toml/x".to_owned();
-        let opened = open(std::slice::from_ref(&path), false, Layout::Krabka);
+        let opened = open(std::slice::from_ref(&path), false);
         let not_a_directory = Some(54);
         assert_eq!(errnos(opened, &path), (not_a_directory, not_a_directory));
     }
@@ -506,22 +491,19 @@ mod tests {
         // The run takes the lock once, however the directory is spelled and however often it
         // is given.
         let spellings = [path.clone(), format!("{path}/"), path.clone()];
-        let taken = open(&spellings, false, Layout::Krabka);
+        let taken = open(&spellings, false);
         let second = grants(&spellings, false);
-        assert_eq!(
-            second,
-            [log_directory(&[], Layout::Krabka).when_locked_by_another_run()]
-        );
+        assert_eq!(second, [log_directory(&[]).when_locked_by_another_run()]);
         let busy = (None, Some(10));
-        assert_eq!(errnos(open(&spellings, false, Layout::Krabka), &path), busy);
+        assert_eq!(errnos(open(&spellings, false), &path), busy);
         let not_permitted = (None, Some(63));
         let in_progress = (None, Some(26));
-        let dry = open(&spellings, true, Layout::Krabka);
+        let dry = open(&spellings, true);
         assert_eq!(errnos(dry, &path), in_progress, "a dry run");
         assert_eq!(errnos(taken, &path), not_permitted);
-        let again = open(&spellings, false, Layout::Krabka);
+        let again = open(&spellings, false);
         std::fs::write(folder.path().join(FILE_NAME), "").expect("a file");
-        let formatted = open(&spellings, false, Layout::Krabka);
+        let formatted = open(&spellings, false);
         assert_eq!(errnos(formatted, &path), not_permitted, "formatted");
         drop(again);
     }

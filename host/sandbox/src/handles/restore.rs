@@ -3,7 +3,6 @@
 use krabka_format_disks::dump::Form;
 use krabka_format_disks::restore::legacy::is_answer;
 use krabka_format_formatter::filesystem::ErrorKind;
-use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::log_directories::restoring::{Unfinished, files_to_replace};
 use krabka_format_native::ambient::{self, Found};
 use krabka_format_native::directory::NativeDirectory;
@@ -20,7 +19,7 @@ pub(crate) fn open(
     reports: Option<&str>,
     read_only: bool,
 ) -> Preopens {
-    let mut opened = open_with_extra_grant(log_directories, read_only, Layout::Kafka, for_restore);
+    let mut opened = open_with_extra_grant(log_directories, read_only, for_restore);
     add_input(&mut opened, source, |found| Input {
         bytes: bytes_to_dump(&found.directory, Form::State),
         grant: grant::restore_source(),

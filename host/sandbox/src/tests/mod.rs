@@ -16,7 +16,6 @@ mod sealed;
 
 use std::collections::BTreeSet;
 
-use krabka_format_formatter::layout::Layout;
 
 use super::*;
 
@@ -56,11 +55,7 @@ fn run_hostile(
     log_directories: &[String],
     time: TimeLimit,
 ) -> (Result<u8, SandboxError>, String) {
-    run_hostile_with(
-        arguments,
-        handles::open(log_directories, false, Layout::Krabka),
-        time,
-    )
+    run_hostile_with(arguments, handles::open(log_directories, false), time)
 }
 
 /// Runs one of the hostile guests, as [`run_guest`] does.
@@ -122,7 +117,7 @@ fn a_panic_becomes_an_error() {
 #[test]
 fn runs_the_embedded_guest_to_its_end() {
     let arguments = ["krabka-format", "--version"];
-    let opened = handles::open(&[], false, Layout::Krabka);
+    let opened = handles::open(&[], false);
     let (ended, printed) = run_embedded(&arguments, opened, TimeLimit::default());
     assert_eq!(ended.expect("it ends"), 0);
     assert_eq!(

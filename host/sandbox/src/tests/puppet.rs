@@ -63,10 +63,7 @@ impl Puppet {
     /// Creates a puppet with handles on these log directories.
     pub(super) fn for_format(log_directories: &[String]) -> Self {
         let guest = guest::load_hostile("puppet").expect("it was compiled");
-        Self::new(
-            &guest,
-            handles::open(log_directories, false, Layout::Krabka),
-        )
+        Self::new(&guest, handles::open(log_directories, false))
     }
 
     /// Returns the module and the name of each call that the linker binds.

@@ -115,7 +115,7 @@ fn instructions_for_a_credential_are_enough() {
         "--add-scram",
         credential,
     ];
-    let opened = handles::open(std::slice::from_ref(&absent), true, Layout::Krabka);
+    let opened = handles::open(std::slice::from_ref(&absent), true);
     let (ended, printed) = run_embedded(&arguments, opened, time);
     assert_eq!(ended.expect(&printed), 0, "{printed}");
 }
@@ -136,11 +136,7 @@ fn instructions_for_thousands_of_log_directories_are_few() {
     for path in &absent {
         arguments.extend(["--log-dir", path]);
     }
-    let (ended, printed) = run_embedded(
-        &arguments,
-        handles::open(&absent, true, Layout::Krabka),
-        time,
-    );
+    let (ended, printed) = run_embedded(&arguments, handles::open(&absent, true), time);
     assert_eq!(ended.expect("it ends"), 0, "{printed}");
 }
 

@@ -245,12 +245,14 @@ impl Contents {
         let cluster_id = properties.cluster_id().to_string();
         let manifest = krabka::manifest(&cluster_id, &records)?;
         self.add(BOOTSTRAP_MANIFEST, manifest);
+        if request.adds_kafka_checkpoint() {
+            self.add_kafka_checkpoint(request, seed, now_ms)?;
+        }
         Ok(())
     }
 
     /// Adds the files of [`Layout::Kafka`]. The zero checkpoint has no metadata records: Kafka
     /// before 4.4 would load them only on this node, and the other nodes would never get them.
-    /// `bootstrap.checkpoint` has no voters, since Kafka ignores them there.
     fn add_kafka_files(
         &mut self,
         request: &Request,
@@ -262,6 +264,16 @@ impl Contents {
             let bytes = encode_snapshot(request, Timestamps::all(now_ms), &control, &[])?;
             self.add(ZERO_CHECKPOINT, bytes);
         }
+        self.add_kafka_checkpoint(request, seed, now_ms)
+    }
+
+    /// Adds `bootstrap.checkpoint`. It has no voters, since Kafka ignores them there.
+    fn add_kafka_checkpoint(
+        &mut self,
+        request: &Request,
+        seed: &[MetadataRecord],
+        now_ms: i64,
+    ) -> Result<(), FormatError> {
         let records = with_feature_levels(request.features.kafka_order(), seed);
         self.seed_records = records.len();
         let timestamps = Timestamps {

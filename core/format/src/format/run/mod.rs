@@ -457,6 +457,8 @@ fn observe(request: &Request, platform: &dyn Platform) -> Result<Survey, SurveyE
         survey.adopt_foreign(Adoption::All);
     } else if request.nesting.outer != AllowedParents::None {
         survey.adopt_foreign(Adoption::ParentsOfLogDirectories);
+    } else if request.adds_kafka_checkpoint() {
+        survey.adopt_foreign(Adoption::KafkaCheckpoint);
     }
     if request.restores {
         survey.accept_unfinished_restore();

@@ -7,11 +7,11 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Leftovers, State, Survey, SurveyedDirectory};
+use super::{Leftovers, State, Survey, SurveyedDirectory, state_from_entries};
 use crate::filesystem::{Directory, Entry, EntryKind, Fault, components};
 use crate::layout::{
-    BOOTSTRAP_CHECKPOINT, METADATA_PARTITION, ZERO_CHECKPOINT, is_unfinished_zero_checkpoint,
-    temporary_directory_name,
+    BOOTSTRAP_CHECKPOINT, Layout, METADATA_PARTITION, ZERO_CHECKPOINT,
+    is_unfinished_zero_checkpoint, temporary_directory_name,
 };
 use crate::log_directories::unfinished::reads_as_left;
 use crate::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
@@ -36,6 +36,9 @@ pub(crate) enum Adoption {
     /// Those whose foreign entries only lead to other log directories of the node. An interrupted
     /// run may have created these entries (INV-2).
     ParentsOfLogDirectories,
+    /// Those whose only foreign entry is a leftover `bootstrap.checkpoint`, for a run that adds this file
+    /// to krabka's layout. A power cut can undo the creation of all other files (INV-2).
+    KafkaCheckpoint,
 }
 
 impl Survey {
@@ -43,6 +46,10 @@ impl Survey {
     /// their entries conflict with the new files.
     pub(crate) fn adopt_foreign(&mut self, adoption: Adoption) {
         self.adoption = Some(adoption);
+        if adoption == Adoption::KafkaCheckpoint {
+            let directories = self.directories.iter_mut();
+            return directories.for_each(SurveyedDirectory::adopt_kafka_checkpoint);
+        }
         let directories = self.directories.iter();
         let parent_flags: Vec<bool> = directories
             .map(|outer| self.holds_only_log_directories(outer))
@@ -83,6 +90,16 @@ impl Survey {
 }
 
 impl SurveyedDirectory {
+    fn adopt_kafka_checkpoint(&mut self) {
+        if self.state.has_only_kafka_checkpoint()
+            && let Some(handle) = self.handle()
+            && let Ok(state @ State::Interrupted(_)) =
+                state_from_entries(&self.path, handle, Layout::Kafka, None)
+        {
+            self.state = state;
+        }
+    }
+
     fn adopt(&mut self, is_metadata: bool, is_parent: bool) {
         if let (State::Foreign { .. }, None, Some((_, opened))) =
             (&self.state, &self.in_use, &self.opened)

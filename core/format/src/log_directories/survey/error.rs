@@ -87,8 +87,8 @@ pub struct ForeignDirectory {
     pub entries: Vec<String>,
     /// True if there are more foreign entries.
     pub more: bool,
-    /// True if `bootstrap.checkpoint` is the only foreign entry, and the run has no
-    /// `--kafka-layout`. An interrupted run with this flag may have left the file.
+    /// True if `bootstrap.checkpoint` is the only foreign entry, and the run does not write
+    /// that file. An interrupted run with other flags may have left it.
     pub may_be_unfinished: bool,
     /// True if `lost+found` is among the foreign entries.
     pub mounted_volume: bool,
@@ -199,8 +199,8 @@ impl fmt::Display for ForeignDirectory {
         }
         if self.may_be_unfinished {
             return f.write_str(
-                ". If an interrupted format for Kafka left this file, pass --kafka-version to \
-                 finish it. Otherwise, check the path, or move the file aside.",
+                ". If an interrupted format left this file, run that command again, or pass \
+                 --kafka-version. Otherwise, check the path, or move the file aside.",
             );
         }
         if self.may_be_restore {

@@ -18,8 +18,8 @@ use crate::filesystem::{
     Lock, Opened, ReadFile,
 };
 use crate::layout::{
-    BOOTSTRAP_CHECKPOINT, BROKER_LOCK, LEGACY_META_PROPERTIES, Layout, METADATA_PARTITION,
-    ZERO_CHECKPOINT,
+    BOOTSTRAP_CHECKPOINT, BOOTSTRAP_RECORDS, BROKER_LOCK, LEGACY_META_PROPERTIES, Layout,
+    METADATA_PARTITION, ZERO_CHECKPOINT,
 };
 use crate::meta_properties::{self, MetaProperties, MetaPropertiesError, ReadError};
 use crate::shown::Shown;
@@ -146,6 +146,12 @@ pub enum State {
 }
 
 impl State {
+    /// Returns whether `bootstrap.checkpoint` is the only foreign entry.
+    fn has_only_kafka_checkpoint(&self) -> bool {
+        matches!(self, Self::Foreign { entries, .. } if matches!(entries.as_slice(), [entry]
+            if entry.name == BOOTSTRAP_CHECKPOINT && entry.kind == EntryKind::File))
+    }
+
     /// Applies krabka's stricter rules to a `meta.properties` that was parsed by Kafka's rules. If
     /// it fails them, the state becomes unreadable.
     pub(crate) fn validate_for_krabka(&mut self, path: &str) {
@@ -346,9 +352,8 @@ impl Survey {
             };
             let in_use = directory.in_use.clone();
             let mut foreign = ForeignDirectory::new(&directory.path, entries, *more, in_use);
-            foreign.may_be_unfinished = self.layout == Layout::Krabka
-                && matches!(entries.as_slice(), [entry]
-                    if entry.name == BOOTSTRAP_CHECKPOINT && entry.kind == EntryKind::File);
+            foreign.may_be_unfinished =
+                self.layout == Layout::Krabka && directory.state.has_only_kafka_checkpoint();
             if let Some(name) = &directory.subdirectories.log_directory {
                 foreign.set_log_directory_below(name);
             }
@@ -699,6 +704,13 @@ pub(crate) fn state_from_entries(
         return state_from_meta_properties(path, directory, entry.kind, layout);
     }
     let more = entries.len() >= MAX_SURVEYED_ENTRIES;
+    // Kafka's tool never writes krabka's records, so a `bootstrap.checkpoint` beside them is ours.
+    let has_krabka_records = entries.iter().any(|entry| entry.name == BOOTSTRAP_RECORDS);
+    let leftover_names = if has_krabka_records {
+        Layout::Kafka.unfinished_files()
+    } else {
+        layout.unfinished_files()
+    };
     let mut leftovers = Leftovers::default();
     let mut foreign = Vec::new();
     for entry in entries {
@@ -712,7 +724,7 @@ pub(crate) fn state_from_entries(
                 }
             }
             (known, EntryKind::File)
-                if layout.unfinished_files().contains(&known)
+                if leftover_names.contains(&known)
                     && unfinished::is_leftover(path, directory, known)
                         .map_err(Unreadable::File)? =>
             {

@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 
-use krabka_format_formatter::layout::{BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, Layout};
+use krabka_format_formatter::layout::{BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS};
 use krabka_format_formatter::meta_properties::TEMPORARY_FILE_NAME;
 use rustix::fs::{CWD, Mode, mkfifoat};
 use tempfile::TempDir;
@@ -316,11 +316,11 @@ fn write_open_errno(directory: &dyn WasiDir) -> Option<Errno> {
 fn only_a_dry_run_learns_whether_a_change_would_fail() {
     let folder = tempfile::tempdir().expect("a temporary directory");
     let handle = |grant| handle_on(folder.path(), grant);
-    let dry = handle(log_directory(&[], Layout::Krabka).read_only());
+    let dry = handle(log_directory(&[]).read_only());
     assert_eq!(write_open_errno(&dry), Some(Errno::Inprogress));
     let status = poll_once(dry.get_filestat()).expect("it has a status");
     assert!(status.size > 0 && status.nlink > 1, "there is room");
-    let real = handle(log_directory(&[], Layout::Krabka));
+    let real = handle(log_directory(&[]));
     assert_eq!(write_open_errno(&real), Some(Errno::Perm));
 }
 
@@ -329,7 +329,7 @@ fn only_a_dry_run_learns_whether_a_change_would_fail() {
 fn a_new_log_directory_is_locked_when_it_is_entered() {
     let folder = tempfile::tempdir().expect("a temporary directory");
     let missing = ["d".to_owned()];
-    let handle = handle_on(folder.path(), log_directory(&missing, Layout::Krabka));
+    let handle = handle_on(folder.path(), log_directory(&missing));
     fs::create_dir(folder.path().join("d")).expect("it appears");
     let other = || fs::File::open(folder.path().join("d")).expect("it is a directory");
     let held = other();
@@ -456,7 +456,7 @@ fn only_the_first_bytes_of_a_leftover_can_be_read() {
     for (length, refused) in [(TELLING_BYTES - 1, false), (TELLING_BYTES + 6, true)] {
         let content = "x".repeat(length);
         fs::write(folder.path().join("bootstrap.json"), content).expect("a file");
-        let handle = handle_on(folder.path(), log_directory(&[], Layout::Krabka));
+        let handle = handle_on(folder.path(), log_directory(&[]));
         let (read, last) = read_to_end(&handle, "bootstrap.json");
         assert_eq!(read, "x".repeat(length.min(TELLING_BYTES)));
         assert_eq!(last, refused.then_some(Errno::Fbig));
@@ -487,7 +487,7 @@ fn read_to_end(handle: &dyn WasiDir, name: &str) -> (String, Option<Errno>) {
 fn a_file_that_the_guest_created_can_be_read_in_whole() {
     let folder = tempfile::tempdir().expect("a temporary directory");
     let at = |name: &str| folder.path().join(name);
-    let handle = handle_on(folder.path(), log_directory(&[], Layout::Krabka));
+    let handle = handle_on(folder.path(), log_directory(&[]));
     let content = "x".repeat(TELLING_BYTES + 6);
     for name in ["meta.properties.tmp", "bootstrap.json"] {
         let created = file(open(&handle, name, EXCLUSIVE, true));
@@ -511,7 +511,7 @@ fn ancestors_expose_only_meta_properties() {
     for name in ["a/meta.properties", "a/notes", "a/b/meta.properties"] {
         fs::write(at(name), "text").expect("a file");
     }
-    let handle = handle_on(&at("a/b/c"), log_directory(&[], Layout::Krabka));
+    let handle = handle_on(&at("a/b/c"), log_directory(&[]));
     for path in ["..", "./..", "../.."] {
         let above = directory(open(&handle, path, OFlags::DIRECTORY, false));
         let status = poll_once(above.get_path_filestat("meta.properties", false));
@@ -690,7 +690,7 @@ fn a_file_that_is_only_read_cannot_be_synced() {
 fn concurrent_meta_properties_is_neither_replaced_nor_removed() {
     let folder = tempfile::tempdir().expect("a temporary directory");
     let at = |name: &str| folder.path().join(name);
-    let handle = handle_on(folder.path(), log_directory(&[], Layout::Krabka));
+    let handle = handle_on(folder.path(), log_directory(&[]));
     drop(file(open(&handle, "meta.properties.tmp", EXCLUSIVE, true)));
     fs::write(at("meta.properties"), "somebody's").expect("it appears");
     let renamed = poll_once(handle.rename("meta.properties.tmp", &handle, "meta.properties"));

@@ -117,8 +117,8 @@ impl Sequence {
         };
         let paths: Vec<String> = names.iter().map(|name| tree.path(name)).collect();
         let opened = match kind {
-            Command::Format => handles::open(&paths, false, Layout::Krabka),
-            Command::DryRun => handles::open(&paths, true, Layout::Krabka),
+            Command::Format => handles::open(&paths, false),
+            Command::DryRun => handles::open(&paths, true),
             Command::Dump => {
                 let mut paths = paths;
                 paths.push(tree.path(tree::FILE));
