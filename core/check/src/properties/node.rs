@@ -20,6 +20,7 @@ use super::quorum::QuorumConfig;
 use super::security::plain::PlainLogin;
 use super::server_properties::{Places, ServerProperties};
 use super::storage::{self, Storage};
+use crate::mask::Secret;
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -51,6 +52,8 @@ pub struct NodeConfig {
     pub(crate) protocol_version: Option<String>,
     /// The SASL/PLAIN logins between nodes. Only a `Review` fills them in.
     pub(crate) plain_logins: Vec<PlainLogin>,
+    /// True if any listener enables SCRAM, or the node logs in with it.
+    pub(crate) uses_scram: bool,
     pub(crate) places: Places,
 }
 
@@ -112,6 +115,7 @@ impl NodeConfig {
             is_unstable,
             protocol_version,
             plain_logins: Vec::new(),
+            uses_scram: uses_scram(file),
             places: file.places.clone(),
         })
     }
@@ -147,6 +151,7 @@ impl NodeConfig {
     pub(crate) fn settings(&self) -> Settings {
         let mut settings = self.storage.settings(self.node_id);
         settings.features.unstable = self.is_unstable;
+        settings.uses_scram = self.uses_scram;
         settings.own_address = self
             .controller_address()
             .filter(|_| self.roles.is_controller);
@@ -162,4 +167,23 @@ impl NodeConfig {
         }
         settings
     }
+}
+
+/// Returns whether any key names a SCRAM mechanism, for the node or for one listener. A controller's
+/// file may do so only for its brokers, but its metadata log gets their users too.
+fn uses_scram(file: &ServerProperties<'_>) -> bool {
+    const MECHANISM_KEYS: [&str; 3] = [
+        "sasl.enabled.mechanisms",
+        "sasl.mechanism.inter.broker.protocol",
+        "sasl.mechanism.controller.protocol",
+    ];
+    let is_mechanism_key = |key: &&str| MECHANISM_KEYS.iter().any(|base| key.ends_with(base));
+    let mut keys = file.keys().filter(is_mechanism_key);
+    // A config provider may supply any mechanism.
+    keys.any(|key| {
+        let value = file.secret(key).map(Secret::reveal);
+        value.is_none_or(|value| {
+            value.to_ascii_uppercase().contains("SCRAM-") || value.contains("${")
+        })
+    })
 }

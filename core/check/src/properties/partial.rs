@@ -99,6 +99,7 @@ impl PartialConfig {
             is_unstable: false,
             protocol_version: None,
             plain_logins: Vec::new(),
+            uses_scram: false,
             places: file.places.clone(),
         };
         Some(ComparableConfig {

@@ -72,6 +72,7 @@ impl Changes {
         };
         let mut zero_checkpoint = BTreeMap::new();
         let mut removes_metadata_log = false;
+        let mut has_private_log = false;
         for step in staging {
             match step {
                 Step::WriteFile { name, bytes, .. } => {
@@ -84,6 +85,7 @@ impl Changes {
                 }
                 Step::RemoveFile { name, .. } => drop(changes.removed.insert(name.clone())),
                 Step::RemoveDirectory { .. } => removes_metadata_log = true,
+                Step::RestrictMetadataLog { .. } => has_private_log = true,
                 // The written files imply their directories and their final names, and `doctor` ignores
                 // leftovers.
                 Step::Announce(_)
@@ -97,7 +99,7 @@ impl Changes {
                 Step::Rename { .. } | Step::CopyFile { .. } | _ => return None,
             }
         }
-        if !zero_checkpoint.is_empty() {
+        if has_private_log || !zero_checkpoint.is_empty() {
             changes.metadata_log = Some(Rc::new(Self {
                 inode: inode.saturating_sub(1),
                 files: zero_checkpoint,

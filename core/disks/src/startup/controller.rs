@@ -114,8 +114,8 @@ fn check_non_directory(log_dir: LogDir<'_>) -> Option<Finding> {
     }
 }
 
-/// Reports a missing bootstrap file. A formatter creates `__cluster_metadata-0` only to hold the
-/// zero checkpoint. Without that file, the node is not a voter (`KRaftControlRecordStateMachine`),
+/// Reports a missing bootstrap file. Without SCRAM, a formatter creates `__cluster_metadata-0` only to
+/// hold the zero checkpoint. Without that file, the node is not a voter (`KRaftControlRecordStateMachine`),
 /// unless its configuration lists the voters.
 fn check_missing_bootstrap_file(startup: &Startup<'_>, facts: &DirectoryFacts) -> Option<Finding> {
     let problem = bootstrap::missing_file_problem(&facts.bootstrap)?;

@@ -126,7 +126,7 @@ pub fn missing_file_problem(files: &BootstrapFiles) -> Option<Problem> {
     let has_manifest = files.has_unread_manifest || files.manifest.is_ok();
     Some(match (&files.log, &files.krabka_records) {
         (Ok(MetadataLogState::Written), _) => return None,
-        (Ok(MetadataLogState::Empty), _) => {
+        (Ok(MetadataLogState::Empty), _) if !files.may_have_private_log() => {
             zero_checkpoint_missing(METADATA_PARTITION, ZERO_CHECKPOINT)
         }
         (_, Err(UnreadReason::Missing)) if has_manifest => {

@@ -71,6 +71,7 @@ impl From<SnapshotError> for UnreadReason {
 /// The state of `__cluster_metadata-0`, as its file names show.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MetadataLogState {
+    /// A format for SCRAM leaves it so if it records no voters. Or its files are lost.
     Empty,
     /// It has only the zero checkpoint: no node has run yet.
     OnlyZeroCheckpoint,
@@ -186,14 +187,34 @@ impl BootstrapFiles {
         match (&self.log, &self.zero_checkpoint) {
             (_, Ok(file)) => file.voters.as_ref().is_none_or(Vec::is_empty),
             (Ok(MetadataLogState::Written), Err(_)) => self.has_no_snapshot,
-            (log, Err(_)) => *log == Err(UnreadReason::Missing),
+            (_, Err(_)) => self.has_no_log_file(),
         }
+    }
+
+    /// Returns whether `__cluster_metadata-0` is absent or empty.
+    pub fn has_no_log_file(&self) -> bool {
+        matches!(
+            self.log,
+            Err(UnreadReason::Missing) | Ok(MetadataLogState::Empty)
+        )
+    }
+
+    /// Returns whether an empty `__cluster_metadata-0` may be what a format for SCRAM has left. For
+    /// Kafka, the configuration can ask for that, so no file shows it.
+    pub(crate) fn may_have_private_log(&self) -> bool {
+        let is_credential = |record| matches!(record, &MetadataRecord::ScramCredential(_));
+        let is_explained = match &self.krabka_records {
+            Ok(file) => file.records.iter().any(is_credential),
+            Err(UnreadReason::Missing) => self.kafka_checkpoint.is_ok(),
+            Err(_) => true,
+        };
+        self.log == Ok(MetadataLogState::Empty) && is_explained
     }
 
     /// Returns the initial voters, or `None` if a node may have written to the metadata log.
     pub(crate) fn first_voters(&self) -> Option<&[Voter]> {
         match (&self.log, &self.zero_checkpoint) {
-            (Err(UnreadReason::Missing), _) => Some(&[]),
+            _ if self.has_no_log_file() => Some(&[]),
             (Ok(MetadataLogState::OnlyZeroCheckpoint), Ok(file)) => {
                 Some(file.voters.as_deref().unwrap_or(&[]))
             }

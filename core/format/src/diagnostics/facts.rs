@@ -215,9 +215,15 @@ impl DirectoryFacts {
         )
     }
 
+    /// Returns whether a formatted directory has a `__cluster_metadata-0` that is not empty.
+    pub fn has_log_files(&self) -> bool {
+        self.holds_metadata_log() && !self.bootstrap.has_no_log_file()
+    }
+
     /// Returns whether the files show a static quorum. Only krabka's layout reveals this.
     pub fn is_static(&self) -> bool {
-        self.layout == Some(Layout::Krabka) && !self.holds_metadata_log()
+        let has_no_log = !self.holds_metadata_log() || self.bootstrap.may_have_private_log();
+        self.layout == Some(Layout::Krabka) && has_no_log
     }
 
     /// Returns whether a formatted directory has neither bootstrap records nor a metadata log.

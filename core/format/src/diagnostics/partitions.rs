@@ -83,7 +83,7 @@ impl<'a> Orphans<'a> {
             (data.partitions > 0).then_some((directory, data))
         })?;
         let path = Shown(&metadata.path);
-        let lacks_log = !metadata.holds_metadata_log();
+        let lacks_log = !metadata.has_log_files();
         let properties = holder.properties();
         let (cause, problem) = match planned.or_else(|| new_log_on_disk(node.broker, metadata))? {
             TopicSource::EmptyCluster => (OrphanCause::NewCluster, new_cluster(partitions, path)),
@@ -148,7 +148,7 @@ fn new_log_on_disk(broker: Layout, metadata: &DirectoryFacts) -> Option<TopicSou
     let log = match metadata.bootstrap.first_voters()? {
         [only] if only.node_id == metadata.properties()?.node_id() => TopicSource::EmptyCluster,
         // A krabka node that is only a broker needs no metadata log on its disk.
-        [] if metadata.holds_metadata_log() || broker == Layout::Krabka => TopicSource::Supplied,
+        [] if metadata.has_log_files() || broker == Layout::Krabka => TopicSource::Supplied,
         _ => TopicSource::MayFetch,
     };
     match metadata.bootstrap.records() {

@@ -381,6 +381,20 @@ pub trait Directory: core::fmt::Debug {
     #[doc(hidden)]
     fn share_credentials(&self) {}
 
+    /// Opens the empty directory `name` to the users who may write this directory, and to nobody else.
+    /// It also gets the [inherited owner](Self::inherit_owner). Does nothing on a platform without
+    /// file permissions.
+    ///
+    /// # Errors
+    /// Those of [`open_directory`](Self::open_directory), and [`ErrorKind::DirectoryNotEmpty`].
+    ///
+    /// # After a crash
+    /// The change may be lost until the directory `name` is synced.
+    #[doc(hidden)]
+    fn restrict_directory(&self, _name: &str) -> Result<(), Fault> {
+        Ok(())
+    }
+
     /// Reads the permissions of the entry `name`, or of this directory for `.`. Returns `None` if the
     /// platform hides them.
     ///

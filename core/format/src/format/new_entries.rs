@@ -25,7 +25,9 @@ pub(super) struct NewEntries {
     /// `None` if the log directory existed before the run.
     pub(super) log_directory: Option<EntryPermissions>,
     pub(super) with_credentials: Vec<EntryPermissions>,
-    /// `__cluster_metadata-0`, and the files without credentials.
+    /// `__cluster_metadata-0`, if it is created for only the writers of the log directory.
+    pub(super) private_log: Option<EntryPermissions>,
+    /// Any other `__cluster_metadata-0`, and the files without credentials.
     pub(super) others: Vec<EntryPermissions>,
     /// True if Kafka will write snapshots here, and this process may not change a new file's mode.
     pub(super) refuses_mode_change: bool,
@@ -62,12 +64,19 @@ impl NewEntries {
         };
         let mut readers = planned.files.iter().map(|file| file.readers);
         let has_credentials = readers.any(|readers| readers == Readers::Owner);
-        let metadata_log = has_metadata_log(planned).then_some(directory);
+        let has_log_for = |readers| planned.metadata_log == Some(readers);
+        let metadata_log = has_log_for(Readers::Everybody).then_some(directory);
+        let private_log = EntryPermissions {
+            owner,
+            owner_may_use: true,
+            other_users: besides_owner(writers, owner),
+        };
         Self {
             owner,
             is_owner_certain: !volume.may_squash_root,
             log_directory: is_missing.then_some(directory),
             with_credentials: Vec::from_iter(has_credentials.then_some(with_credentials)),
+            private_log: has_log_for(Readers::Owner).then_some(private_log),
             others: metadata_log.into_iter().chain([file]).collect(),
             refuses_mode_change: false,
         }
@@ -80,6 +89,7 @@ impl NewEntries {
             is_owner_certain: true,
             log_directory: Some(ancestor),
             with_credentials: Vec::new(),
+            private_log: None,
             others: Vec::new(),
             refuses_mode_change: false,
         }
@@ -112,12 +122,16 @@ impl NewEntries {
             is_owner_certain: true,
             log_directory: if is_missing { read(ITSELF)? } else { None },
             with_credentials: Vec::new(),
+            private_log: None,
             others: Vec::from([meta_properties]),
             refuses_mode_change,
         };
         let mut metadata_log = None;
-        if has_metadata_log(planned) {
-            entries.others.extend(read(METADATA_PARTITION)?);
+        if let Some(readers) = planned.metadata_log {
+            match readers {
+                Readers::Owner => entries.private_log = read(METADATA_PARTITION)?,
+                Readers::Everybody => entries.others.extend(read(METADATA_PARTITION)?),
+            }
             let opened = directory.open_directory(METADATA_PARTITION);
             metadata_log = Some(opened.map_err(|fault| error_at(METADATA_PARTITION, fault))?);
         }
@@ -138,7 +152,8 @@ impl NewEntries {
 
     /// Lists the entries inside the log directory.
     pub(super) fn contents(&self) -> impl Iterator<Item = &EntryPermissions> {
-        self.with_credentials.iter().chain(&self.others)
+        let private = self.with_credentials.iter().chain(&self.private_log);
+        private.chain(&self.others)
     }
 
     /// Returns who can read any credentials besides their owner, or `None` if there are none.
@@ -148,16 +163,20 @@ impl NewEntries {
     }
 }
 
-/// Returns whether the run writes a file into `__cluster_metadata-0`.
-fn has_metadata_log(planned: &PlannedDirectory) -> bool {
-    planned.files.iter().any(|file| file.name.contains('/'))
+/// Leaves the owner of an entry out of the users who may use it.
+fn besides_owner(users: Users, owner: Owner) -> Users {
+    let owner = Users::of(owner.user);
+    if users.union(owner) == owner {
+        Users::Root
+    } else {
+        users
+    }
 }
 
 /// Predicts the most users who can read credentials besides their owner: the writers of the log
 /// directory, as far as the umask or the default ACL allows.
 fn credential_readers(writers: Users, owner: Owner, volume: &Volume) -> Users {
-    let owner = Users::of(owner.user);
-    if writers.union(owner) == owner || volume.new_file_readers == Users::Root {
+    if besides_owner(writers, owner) == Users::Root || volume.new_file_readers == Users::Root {
         return Users::Root;
     }
     match writers {

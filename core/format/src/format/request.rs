@@ -83,6 +83,9 @@ pub struct Settings {
     /// The address at which the node's configuration has its controller listener.
     #[doc(hidden)]
     pub own_address: Option<Destination>,
+    /// True if the cluster has SCRAM users, even if this format creates none.
+    #[doc(hidden)]
+    pub uses_scram: bool,
 }
 
 /// A node's part in bootstrapping the cluster, according to its configuration.
@@ -201,6 +204,7 @@ impl Settings {
             role: ConfiguredRole::Unknown,
             kafka_support: KafkaSupport::Unknown,
             own_address: None,
+            uses_scram: false,
         }
     }
 
@@ -358,6 +362,7 @@ impl Settings {
             is_past_deadline: false,
             restores: self.restores,
             role: self.role,
+            uses_scram: self.uses_scram,
             seed: Seed::default(),
         };
         request.check_directory_id()?;
@@ -539,6 +544,7 @@ pub struct Request {
     /// True if a restored log takes the place of the bootstrap records.
     pub(super) restores: bool,
     pub(super) role: ConfiguredRole,
+    pub(super) uses_scram: bool,
     pub(super) seed: Seed,
 }
 
@@ -634,6 +640,13 @@ impl Request {
             || self.seed.holds_credentials()
             || self.seed.records.iter().any(is_acl);
         self.names_no_broker() && (has_access_records || !self.feature_settings.asked().is_empty())
+    }
+
+    /// Returns whether the metadata log will hold SCRAM keys. Kafka writes its segments and snapshots
+    /// for all to read, so only their directory can keep them private.
+    #[doc(hidden)]
+    pub fn needs_private_log(&self) -> bool {
+        self.uses_scram || self.seed.holds_credentials()
     }
 
     /// Returns whether these stored ids are this node's. Without a requested cluster id, the node id

@@ -69,6 +69,11 @@ pub enum Step {
         /// The name of the new directory.
         name: String,
     },
+    /// Closes the empty `__cluster_metadata-0` to all who may not write its log directory.
+    RestrictMetadataLog {
+        /// The log directory.
+        parent: Place,
+    },
     /// Creates a file exclusively, writes it and syncs it.
     WriteFile {
         /// The directory.
@@ -300,6 +305,14 @@ impl Steps {
     pub fn create_metadata_log(&mut self, log_directory: Place) -> Place {
         self.create_directory(log_directory, METADATA_PARTITION);
         self.add_metadata_log_place(log_directory)
+    }
+
+    /// Makes the empty metadata log `log` private. Only a sync of that directory makes its mode durable.
+    pub(crate) fn restrict_metadata_log(&mut self, log_directory: Place, log: Place) {
+        self.planned.push(Step::RestrictMetadataLog {
+            parent: log_directory,
+        });
+        self.mark_dirty(log);
     }
 
     fn add_metadata_log_place(&mut self, log_directory: Place) -> Place {

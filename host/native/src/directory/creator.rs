@@ -96,6 +96,15 @@ impl EntryCreator {
         }
     }
 
+    /// Opens the empty directory `name` to only those who may write `parent`, and gives it its owner.
+    #[doc(hidden)]
+    pub fn restrict_directory(&self, parent: &Dir, name: &str) -> io::Result<()> {
+        let directory = open_empty_directory(parent, name)?;
+        let log_directory = DirectoryPermissions::read(parent)?;
+        let give = |owner| self.record_refusal(set_owner(&directory, owner));
+        self.share_and_give(&log_directory, &directory, NodeAccess::Creates, &give)
+    }
+
     /// Creates the file `name`, which must not exist, and opens it for writing. At no moment can
     /// anybody but its final readers open it.
     pub fn create_file(&self, directory: &Dir, name: &str, readers: Readers) -> io::Result<File> {
@@ -127,17 +136,30 @@ impl EntryCreator {
         } else {
             NodeAccess::Reads
         };
+        let give = |owner| self.give_file(directory, file, owner);
+        self.share_and_give(&log_directory, file, access, &give)
+    }
+
+    /// Opens an entry to the writers of its log directory. `give` sets the owner, and returns false if
+    /// the system refuses that.
+    fn share_and_give(
+        &self,
+        log_directory: &DirectoryPermissions,
+        entry: &File,
+        access: NodeAccess,
+        give: &dyn Fn(Owner) -> io::Result<bool>,
+    ) -> io::Result<()> {
         if let Some(owner) = self.owner {
-            // The user comes last, since root may lack the capability to change another user's file.
-            self.record_refusal(fchown(file, None, Some(Gid::from_raw(owner.group))))?;
-            log_directory.share(file, owner.user, access)?;
-            if self.give_file(directory, file, owner)? {
+            // The user comes last, since root may lack the capability to change another user's entry.
+            self.record_refusal(fchown(entry, None, Some(Gid::from_raw(owner.group))))?;
+            log_directory.share(entry, owner.user, access)?;
+            if give(owner)? {
                 return Ok(());
             }
         } else {
-            log_directory.pass_group_to(file)?;
+            log_directory.pass_group_to(entry)?;
         }
-        log_directory.share(file, file.metadata()?.uid(), access)
+        log_directory.share(entry, entry.metadata()?.uid(), access)
     }
 
     /// Sets the owner of a new file, and of its directory if that is the new directory of a metadata
@@ -176,14 +198,18 @@ impl EntryCreator {
     }
 
     fn give_empty_directory(&self, parent: &Dir, name: &str, owner: Owner) -> io::Result<File> {
-        let directory = parent.open_dir_nofollow(name)?;
-        if directory.entries()?.next().is_some() {
-            return Err(Errno::NOTEMPTY.into());
-        }
-        let handle = open_for_sync(&directory)?;
+        let handle = open_empty_directory(parent, name)?;
         self.record_refusal(set_owner(&handle, owner))?;
         Ok(handle)
     }
+}
+
+fn open_empty_directory(parent: &Dir, name: &str) -> io::Result<File> {
+    let directory = parent.open_dir_nofollow(name)?;
+    if directory.entries()?.next().is_some() {
+        return Err(Errno::NOTEMPTY.into());
+    }
+    open_for_sync(&directory)
 }
 
 /// Creates the temporary directory for `name`, or finds that of an interrupted run.

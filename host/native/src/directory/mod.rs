@@ -245,6 +245,12 @@ impl Directory for NativeDirectory {
         self.creator.borrow_mut().shares_credentials = true;
     }
 
+    fn restrict_directory(&self, name: &str) -> Result<(), Fault> {
+        let creator = self.creator.borrow();
+        let restricted = creator.restrict_directory(&self.directory, name);
+        restricted.map_err(to_fault(Operation::Create))
+    }
+
     fn permissions(&self, name: &str) -> Result<Option<EntryPermissions>, Fault> {
         let permissions = entry_permissions(&self.directory, name);
         permissions.map(Some).map_err(to_fault(Operation::Inspect))

@@ -8,9 +8,7 @@ use rustix::io::Errno;
 use rustix::process::{getegid, geteuid};
 
 use crate::ambient::process::effective_capabilities;
-use crate::permissions::{DirectoryPermissions, is_refusal, unnamed_file};
-
-const STICKY: u32 = 0o1000;
+use crate::permissions::{DirectoryPermissions, STICKY, is_refusal, unnamed_file};
 
 /// The bits of Linux's capability sets.
 const CAP_CHOWN: u64 = 1;

@@ -20,15 +20,18 @@ pub use entry::{entry_permissions, refuses_mode_change};
 
 const ROOT: u32 = 0;
 const SET_GROUP_ID: u32 = 0o2000;
+pub(crate) const STICKY: u32 = 0o1000;
 
 /// The permissions that creating an entry in a directory needs.
 const CREATE: u16 = WRITE | ENTER;
 
-/// What a node does with a file that holds credentials.
-#[derive(Debug, Clone, Copy)]
+/// What a node does with an entry that holds credentials.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum NodeAccess {
     Reads,
     Appends,
+    /// The entry is a directory, in which the node creates files.
+    Creates,
 }
 
 /// The permissions of a directory.
@@ -41,6 +44,7 @@ pub(crate) struct DirectoryPermissions {
     /// The most that a new entry allows: the default ACL, or else what the umask leaves.
     inherited: Acl,
     passes_group_on: bool,
+    is_sticky: bool,
     /// The user as the system shows it.
     shown_user: u32,
 }
@@ -61,6 +65,7 @@ impl DirectoryPermissions {
             access: access.unwrap_or_else(|| Acl::from_mode(status.mode())),
             inherited: inherited.unwrap_or_else(|| Acl::from_mode(!umask())),
             passes_group_on: status.mode() & SET_GROUP_ID != 0,
+            is_sticky: status.mode() & STICKY != 0,
         })
     }
 
@@ -105,27 +110,31 @@ impl DirectoryPermissions {
         self.shown_group == self.owner.group
     }
 
-    /// Opens a new, private file to the users who may write this directory, and to nobody else.
-    /// `user` is the file's final owner. Without ACLs, the file gets the part that a mode can express.
-    pub(crate) fn share(&self, file: &File, user: u32, access: NodeAccess) -> io::Result<()> {
-        let owner = Owner::new(user, file.metadata()?.gid());
-        let acl = self.acl_for_writers(owner, access);
+    /// Opens a new, private file or an empty directory to the users who may write this directory, and to
+    /// nobody else. `user` is the entry's final owner. Without ACLs, the entry gets the part that a mode
+    /// can express.
+    pub(crate) fn share(&self, entry: &File, user: u32, access: NodeAccess) -> io::Result<()> {
+        let status = entry.metadata()?;
+        let acl = self.acl_for_writers(Owner::new(user, status.gid()), access);
+        let mut mode = u32::from(acl.narrower_mode());
+        if access == NodeAccess::Creates {
+            // A directory starts with the mode of the umask, and an ACL cannot set these two bits.
+            mode |= status.mode() & SET_GROUP_ID | if self.is_sticky { STICKY } else { 0 };
+            set_mode(entry, mode)?;
+            return unless_refused(acl.write(entry)).map(drop);
+        }
         let is_private = acl.mask() | acl.others == 0;
-        if is_private || unless_refused(acl.write(file))? {
+        if is_private || unless_refused(acl.write(entry))? {
             return Ok(());
         }
-        let mode = Permissions::from_mode(acl.narrower_mode().into());
-        match file.set_permissions(mode) {
-            // A file system with fixed modes, such as SMB.
-            Err(error) if Errno::from_io_error(&error).is_some_and(is_refusal) => Ok(()),
-            changed => changed,
-        }
+        set_mode(entry, mode)
     }
 
     fn acl_for_writers(&self, file: Owner, access: NodeAccess) -> Acl {
         let needed = match access {
             NodeAccess::Reads => READ,
             NodeAccess::Appends => READ | WRITE,
+            NodeAccess::Creates => READ | CREATE,
         };
         let grant = |permissions: u16| match permissions {
             _ if allows(permissions, CREATE) => needed,
@@ -146,14 +155,25 @@ impl DirectoryPermissions {
         for permissions in named.chain([&mut acl.owning_group, &mut acl.others]) {
             *permissions = grant(*permissions);
         }
-        acl.owner = READ | WRITE;
-        acl.limit_group_class(self.inherited.mask());
-        acl.others &= self.inherited.others;
+        acl.owner = READ | WRITE | needed;
+        // A node would create this directory itself, so the formatter's umask must not lock it out.
+        if access != NodeAccess::Creates {
+            acl.limit_group_class(self.inherited.mask());
+            acl.others &= self.inherited.others;
+        }
         if acl.group_class().all(|entry| entry == acl.others) {
             acl.users.clear();
             acl.groups.clear();
         }
         acl
+    }
+}
+
+fn set_mode(entry: &File, mode: u32) -> io::Result<()> {
+    match entry.set_permissions(Permissions::from_mode(mode)) {
+        // A file system with fixed modes, such as SMB.
+        Err(error) if Errno::from_io_error(&error).is_some_and(is_refusal) => Ok(()),
+        changed => changed,
     }
 }
 

@@ -16,7 +16,6 @@ mod sealed;
 
 use std::collections::BTreeSet;
 
-
 use super::*;
 
 /// Runs a guest with these arguments and these handles. Returns how it ended and

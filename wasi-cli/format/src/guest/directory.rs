@@ -20,6 +20,8 @@ use rustix::fs::{
 use rustix::io::Errno;
 use rustix::path::Arg;
 
+use super::owners::host_sets_modes;
+
 /// The errors of runtimes that cannot sync a directory. Different runtimes return different
 /// errors.
 const CANNOT_SYNC: [Errno; 6] = [
@@ -289,6 +291,13 @@ impl Directory for GuestDirectory {
     /// Only reports the owner: the sandbox's host sets it.
     fn inherit_owner(&self) -> Option<Owner> {
         self.new_owner
+    }
+
+    fn restrict_directory(&self, name: &str) -> Result<(), Fault> {
+        if host_sets_modes() {
+            self.ask_host(name, "restrict", Operation::Create)?;
+        }
+        Ok(())
     }
 
     fn permissions(&self, name: &str) -> Result<Option<EntryPermissions>, Fault> {

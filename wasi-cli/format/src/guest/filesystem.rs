@@ -20,9 +20,6 @@ use super::{owners, windows_path};
 /// fewer, but a runtime may never report a root.
 const MAX_ANCESTORS: usize = 256;
 
-/// The variable by which the sandbox's host says that it sets the modes of new files.
-const HOST_SETS_MODES: &str = "KRABKA_FORMAT_HOST_SETS_MODES";
-
 /// The directories that the runtime preopened. A path outside of them does not
 /// exist for the guest.
 #[derive(Debug)]
@@ -141,7 +138,7 @@ impl Filesystem for PreopenedFilesystem {
     }
 
     fn sets_modes(&self) -> bool {
-        std::env::var_os(HOST_SETS_MODES).is_some()
+        super::owners::host_sets_modes()
     }
 }
 

@@ -10,6 +10,11 @@ type ByPath = BTreeMap<String, String>;
 static VOLUMES: LazyLock<ByPath> = LazyLock::new(|| listed("KRABKA_FORMAT_HOST_VOLUMES"));
 static NEW_OWNERS: LazyLock<ByPath> = LazyLock::new(|| listed("KRABKA_FORMAT_HOST_NEW_OWNERS"));
 
+/// Returns whether the sandbox's host runs this program, and protects its credentials.
+pub(super) fn host_sets_modes() -> bool {
+    std::env::var_os("KRABKA_FORMAT_HOST_SETS_MODES").is_some()
+}
+
 /// Returns the permissions of a log directory.
 pub(super) fn volume(path: &str) -> Option<Volume> {
     Volume::decode(VOLUMES.get(path)?)

@@ -312,10 +312,12 @@ fn add_findings(notes: &mut Vec<Note>, node: &NodeFacts, orphans: Option<Note>) 
     notes.extend(findings.map(Note::Finding).chain(orphans));
 }
 
-/// Returns a note if the plan has a file with credentials, but the platform cannot set file modes.
+/// Returns a note if the plan has a file or a directory for credentials, but the platform cannot set file modes.
 fn check_file_modes(plan: &Plan, filesystem: &dyn Filesystem) -> Option<Note> {
     let mut files = plan.directories.iter().flat_map(|planned| &planned.files);
-    let has_credentials = files.any(|file| file.readers == Readers::Owner);
+    let mut logs = plan.directories.iter().map(|planned| planned.metadata_log);
+    let has_credentials = files.any(|file| file.readers == Readers::Owner)
+        || logs.any(|readers| readers == Some(Readers::Owner));
     (has_credentials && !filesystem.sets_modes()).then_some(Note::ModesNotSet)
 }
 

@@ -198,7 +198,9 @@ impl NewDirectory<'_> {
 
     fn check_credentials(&self) -> Option<Note> {
         let path = self.location.path();
-        match self.entries.credential_readers()? {
+        let of_log = self.entries.private_log.map(|log| log.other_users);
+        let readers = self.entries.credential_readers().into_iter().chain(of_log);
+        match readers.reduce(Users::union)? {
             Users::Everybody => Some(credentials_exposed(path)),
             Users::Root if self.file_owner() == Users::Root => Some(credentials_root_only(path)),
             Users::Root | Users::One(_) | Users::Several => None,

@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 use alloc::{format, vec};
 use sha2::{Digest as _, Sha256};
 
-use super::ids::{AssignedId, Ids, requested_cluster_id};
+use super::ids::{Ids, requested_cluster_id};
 use super::planned::{Plan, PlannedDirectory};
 use crate::features::Feature;
 use crate::filesystem::Readers;
@@ -74,6 +74,7 @@ pub(super) fn build_plan(
             MetaProperties::spelled(&plan.cluster_id_text, request.node_id, assigned.id);
         let meta_properties =
             properties.write_spelled(now_ms.div_euclid(1000), &plan.cluster_id_text);
+        let mut metadata_log = Some(Readers::Everybody);
         let files = if let Some(stage_log) = stage_log.as_mut().filter(|_| assigned.index == 0) {
             plan.voters = request.voters(assigned.id);
             stage_log(&mut steps, place, &meta_properties)?
@@ -95,9 +96,18 @@ pub(super) fn build_plan(
                 .unfinished_publication()
                 .filter(|_| assigned.index == 0);
             contents.clean_and_stage(&mut steps, place, directory, interrupted_publish);
+            metadata_log = contents.metadata_log();
             contents.files()
         };
-        plan.add_directory(&directory.path, place, kind, assigned, files);
+        plan.directories.push(PlannedDirectory {
+            path: directory.path.clone(),
+            kind,
+            directory_id: assigned.id,
+            id_source: assigned.source,
+            files,
+            metadata_log,
+            place,
+        });
         staged.push((kind, place));
     }
     steps.remove_leftovers_from_formatted(survey);
@@ -153,24 +163,6 @@ impl Plan {
             places: Vec::new(),
         }
     }
-
-    fn add_directory(
-        &mut self,
-        path: &str,
-        place: Place,
-        kind: DirectoryKind,
-        assigned: &AssignedId,
-        files: Vec<PlannedFile>,
-    ) {
-        self.directories.push(PlannedDirectory {
-            path: path.to_owned(),
-            kind,
-            directory_id: assigned.id,
-            id_source: assigned.source,
-            files,
-            place,
-        });
-    }
 }
 
 /// The files of one log directory.
@@ -181,6 +173,8 @@ struct Contents {
     meta_properties: Vec<u8>,
     /// The readers of the bootstrap files. Everybody may read `meta.properties`.
     readers: Readers,
+    /// True if `__cluster_metadata-0` is created for only the writers of the log directory.
+    has_private_log: bool,
     voters: Option<VoterSet>,
     seed_records: usize,
 }
@@ -209,6 +203,7 @@ impl Contents {
             } else {
                 Readers::Everybody
             },
+            has_private_log: kind != DirectoryKind::Data && request.needs_private_log(),
             voters: None,
             seed_records: 0,
         };
@@ -289,6 +284,16 @@ impl Contents {
         self.bootstrap.push(BootstrapFile { name, bytes });
     }
 
+    /// Returns who may read `__cluster_metadata-0`, or `None` if the run does not create it.
+    fn metadata_log(&self) -> Option<Readers> {
+        if self.has_private_log {
+            return Some(Readers::Owner);
+        }
+        let mut names = self.bootstrap.iter().map(|file| file.name);
+        let has_checkpoint = names.any(|name| name == ZERO_CHECKPOINT);
+        has_checkpoint.then_some(Readers::Everybody)
+    }
+
     /// Returns the files, with `meta.properties` last.
     fn files(&self) -> Vec<PlannedFile> {
         let planned = |name: String, readers, bytes: &[u8]| {
@@ -363,8 +368,7 @@ impl Contents {
         leftovers: &Leftovers,
         may_keep_log: bool,
     ) -> Option<Place> {
-        let mut names = self.bootstrap.iter().map(|file| file.name);
-        if may_keep_log && names.any(|name| name == ZERO_CHECKPOINT) {
+        if may_keep_log && self.metadata_log().is_some() {
             return steps.remove_leftover_files(place, leftovers);
         }
         steps.remove_leftover_bootstrap_files(place, leftovers);
@@ -372,11 +376,15 @@ impl Contents {
     }
 
     fn stage_bootstrap(&self, steps: &mut Steps, place: Place, emptied_log: Option<Place>) {
+        let log = self.metadata_log().map(|readers| {
+            let log = emptied_log.unwrap_or_else(|| steps.create_metadata_log(place));
+            if readers == Readers::Owner {
+                steps.restrict_metadata_log(place, log);
+            }
+            log
+        });
         for BootstrapFile { name, bytes } in &self.bootstrap {
-            let place = match *name {
-                ZERO_CHECKPOINT => emptied_log.unwrap_or_else(|| steps.create_metadata_log(place)),
-                _ => place,
-            };
+            let place = log.filter(|_| *name == ZERO_CHECKPOINT).unwrap_or(place);
             steps.write_file_for(self.readers, place, name, bytes.clone());
         }
     }

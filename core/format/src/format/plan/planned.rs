@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-use crate::filesystem::Durability;
+use crate::filesystem::{Durability, Readers};
 use crate::format::planned_file::PlannedFile;
 use crate::ids::{ClusterId, DirectoryId, NodeId};
 use crate::layout::DirectoryKind;
@@ -84,6 +84,8 @@ pub struct PlannedDirectory {
     pub id_source: IdSource,
     /// The files, with `meta.properties` last.
     pub files: Vec<PlannedFile>,
+    /// The users who may read `__cluster_metadata-0`, if the run creates that directory.
+    pub(crate) metadata_log: Option<Readers>,
     pub(crate) place: Place,
 }
 

@@ -35,7 +35,10 @@ impl Executor<'_> {
         let has_written_log = directories
             .chain(self.copy_destinations.iter().copied())
             .any(|directory| directory != place && self.log_directory(directory) == Some(place));
-        if self.keeps_metadata_log(place) || has_written_log {
+        if self.keeps_metadata_log(place)
+            || has_written_log
+            || self.with_private_log.contains(&place)
+        {
             return Ok(());
         }
         let path = self.path(place);

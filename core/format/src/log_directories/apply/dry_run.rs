@@ -105,6 +105,7 @@ impl<'a> DryRun<'a> {
                 })
             }
             Step::Announce(_)
+            | Step::RestrictMetadataLog { .. }
             | Step::Rename { .. }
             | Step::Publish { .. }
             | Step::RemoveLeftover { .. }

@@ -10,6 +10,7 @@ use super::error::{StepError, file_error, missing_handle_error};
 use crate::filesystem::{
     Directory, Durability, ErrorKind, Fault, FsError, Operation, Readers, join,
 };
+use crate::layout::METADATA_PARTITION;
 use crate::log_directories::progress::Journal;
 use crate::log_directories::steps::{HandleSource, Place, PlaceOrigin, Role, Step};
 use crate::log_directories::survey::{KeptContent, State, Survey};
@@ -62,6 +63,8 @@ pub(crate) struct Executor<'a> {
     pub(super) written: Vec<WrittenFile<'a>>,
     /// The directories into which this run has copied a file.
     pub(super) copy_destinations: Vec<Place>,
+    /// The log directories whose metadata log this run has made private.
+    pub(super) with_private_log: Vec<Place>,
     /// The entries that this run has created, in that order.
     pub(super) created: Vec<CreatedEntry<'a>>,
     durability: Durability,
@@ -79,6 +82,7 @@ impl<'a> Executor<'a> {
             failed: Vec::new(),
             written: Vec::new(),
             copy_destinations: Vec::new(),
+            with_private_log: Vec::new(),
             created: Vec::new(),
             durability: Durability::Durable,
             has_changed: false,
@@ -126,6 +130,7 @@ impl<'a> Executor<'a> {
                 Some(*directory)
             }
             Step::Announce(_)
+            | Step::RestrictMetadataLog { .. }
             | Step::WriteFile { .. }
             | Step::CopyFile { .. }
             | Step::Rename { .. }
@@ -144,6 +149,7 @@ impl<'a> Executor<'a> {
                 Ok(())
             }
             Step::CreateDirectory { parent, name } => self.create_directory(step, *parent, name),
+            Step::RestrictMetadataLog { parent } => self.restrict_metadata_log(*parent),
             Step::WriteFile {
                 directory,
                 name,
@@ -228,6 +234,15 @@ impl<'a> Executor<'a> {
                 if may_exist && fault.kind == ErrorKind::AlreadyExists => {}
             Err(error) => return Err(error),
         }
+        Ok(())
+    }
+
+    fn restrict_metadata_log(&mut self, parent: Place) -> Result<(), StepError> {
+        self.require_unchanged_meta_properties(parent)?;
+        self.with_handle(parent, METADATA_PARTITION, |handle| {
+            handle.restrict_directory(METADATA_PARTITION)
+        })?;
+        self.with_private_log.push(parent);
         Ok(())
     }
 
@@ -461,6 +476,7 @@ fn has_changed_disk(step: &Step, error: Option<&StepError>) -> bool {
             )
         }
         Step::CreateDirectory { .. }
+        | Step::RestrictMetadataLog { .. }
         | Step::Rename { .. }
         | Step::Publish { .. }
         | Step::RemoveFile { .. }

@@ -3,6 +3,7 @@
 //! The guest reads the symbolic link `NAME/QUESTION`, and the host makes up its target. No real link
 //! is ever read. `wasi-cli/format/src/guest/directory.rs` asks the questions.
 
+use krabka_format_formatter::layout::METADATA_PARTITION;
 use krabka_format_formatter::meta_properties::TEMPORARY_FILE_NAME;
 use krabka_format_native::directory::{entry_permissions, refuses_mode_change};
 use wasi_common::{Error, ErrorExt};
@@ -25,6 +26,12 @@ impl GuestDirectory {
                 self.require_change(name, Operation::Create)?;
                 let is_refused = refuses_mode_change(&self.directory, name).map_err(error)?;
                 Ok(is_refused.to_string())
+            }
+            Some((name @ METADATA_PARTITION, "restrict")) => {
+                self.require_change(name, Operation::CreateDirectory)?;
+                let restricted = self.creator.restrict_directory(&self.directory, name);
+                restricted.map_err(error)?;
+                Ok("restricted".to_owned())
             }
             Some((name, "try-owner")) => {
                 self.require_change(name, Operation::CreateDirectory)?;

@@ -141,7 +141,7 @@ fn compare_bootstrap_files(
 ) -> Vec<Difference> {
     let mut differences = Vec::new();
     // If a broker has run here, the metadata log may have been lost, so its absence proves nothing.
-    let may_be_lost = directory.broker_data.is_some() && !directory.holds_metadata_log();
+    let may_be_lost = directory.broker_data.is_some() && !directory.has_log_files();
     if requested.joins_later && directory.is_static() && !may_be_lost {
         differences.push(Difference::StaticQuorum);
     }
