@@ -21,6 +21,11 @@ pub fn temporary_directory_name(name: &str) -> String {
     format!(".krabka-format-{number:016x}.tmp")
 }
 
+/// The empty file on which a run tries owners and modes. It holds nothing, so a survey ignores it, and
+/// the next trial removes one that a crash has left.
+#[doc(hidden)]
+pub const TRIAL_FILE: &str = ".krabka-format-trial.tmp";
+
 /// The manifest of the bootstrap records, for operators to read.
 pub const BOOTSTRAP_MANIFEST: &str = "bootstrap.json";
 /// The bootstrap records, in krabka's encoding.

@@ -36,6 +36,31 @@ impl EntryPermissions {
     }
 }
 
+/// What the file system has done with a throwaway file.
+#[doc(hidden)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct TrialFile {
+    pub permissions: EntryPermissions,
+    /// True if this process may not change the file's mode.
+    pub refuses_mode_change: bool,
+}
+
+impl TrialFile {
+    /// Encodes the result for the sandbox's guest.
+    pub fn encode(&self) -> String {
+        format!("{};{}", self.refuses_mode_change, self.permissions.encode())
+    }
+
+    /// Parses the result of [`Self::encode`].
+    pub fn decode(text: &str) -> Option<Self> {
+        let (refuses_mode_change, permissions) = text.split_once(';')?;
+        Some(Self {
+            permissions: EntryPermissions::decode(permissions)?,
+            refuses_mode_change: refuses_mode_change.parse().ok()?,
+        })
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -50,6 +75,11 @@ mod tests {
             };
             let decoded = EntryPermissions::decode(&permissions.encode());
             assert_eq!(decoded, Some(permissions));
+            let trial = TrialFile {
+                permissions,
+                refuses_mode_change: other_users == Users::Root,
+            };
+            assert_eq!(TrialFile::decode(&trial.encode()), Some(trial));
         }
     }
 }

@@ -31,7 +31,7 @@ use serde::{Deserialize, Serialize};
 
 pub use access::{Access, NodeUser};
 #[doc(hidden)]
-pub use entry_permissions::EntryPermissions;
+pub use entry_permissions::{EntryPermissions, TrialFile};
 pub use fault::{ErrorKind, Fault, FsError, Operation};
 #[doc(hidden)]
 pub use finish_program::FinishProgram;
@@ -405,13 +405,14 @@ pub trait Directory: core::fmt::Debug {
         Ok(None)
     }
 
-    /// Sets the mode that the new file `name` already has, and returns whether that was refused.
+    /// Creates an empty file as [`create_file`](Self::create_file) would, inspects it, and removes it
+    /// again. Returns `None` if the platform hides permissions.
     ///
     /// # Errors
-    /// The same as [`open_file`](Self::open_file).
+    /// The same as `create_file`.
     #[doc(hidden)]
-    fn refuses_mode_change(&self, _name: &str) -> Result<bool, Fault> {
-        Ok(false)
+    fn try_file(&self, _readers: Readers) -> Result<Option<TrialFile>, Fault> {
+        Ok(None)
     }
 
     /// Tries the [inherited owner](Self::inherit_owner) on the new directory `name`, while that has

@@ -1,16 +1,14 @@
 //! The permissions of the entries that a run creates for one log directory (INV-16).
 //!
-//! Before the first write, they are predicted from the volume. Before publishing, they are read from
-//! the staged entries, since a file system may refuse an owner or an ACL, or have fixed modes.
-
-use alloc::vec::Vec;
+//! Before the first write, they are predicted from the volume. Before any file is staged or
+//! removed, they are tried on a throwaway file, since a file system may refuse an owner or an ACL, or have
+//! fixed modes.
 
 use super::plan::PlannedDirectory;
 use crate::filesystem::{
-    Directory, EntryPermissions, Fault, FsError, Owner, Readers, Users, Volume, join,
+    Directory, EntryPermissions, FsError, Owner, Readers, Users, Volume, join,
 };
-use crate::layout::{DirectoryKind, Layout, METADATA_PARTITION};
-use crate::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
+use crate::layout::{DirectoryKind, Layout, TRIAL_FILE};
 
 /// The name by which a directory refers to itself.
 const ITSELF: &str = ".";
@@ -24,11 +22,14 @@ pub(super) struct NewEntries {
     pub(super) is_owner_certain: bool,
     /// `None` if the log directory existed before the run.
     pub(super) log_directory: Option<EntryPermissions>,
-    pub(super) with_credentials: Vec<EntryPermissions>,
+    /// The files without credentials.
+    file: EntryPermissions,
+    /// The files with credentials, if there are any.
+    with_credentials: Option<EntryPermissions>,
     /// `__cluster_metadata-0`, if it is created for only the writers of the log directory.
     pub(super) private_log: Option<EntryPermissions>,
-    /// Any other `__cluster_metadata-0`, and the files without credentials.
-    pub(super) others: Vec<EntryPermissions>,
+    /// Any other new `__cluster_metadata-0`.
+    plain_log: Option<EntryPermissions>,
     /// True if Kafka will write snapshots here, and this process may not change a new file's mode.
     pub(super) refuses_mode_change: bool,
 }
@@ -65,7 +66,6 @@ impl NewEntries {
         let mut readers = planned.files.iter().map(|file| file.readers);
         let has_credentials = readers.any(|readers| readers == Readers::Owner);
         let has_log_for = |readers| planned.metadata_log == Some(readers);
-        let metadata_log = has_log_for(Readers::Everybody).then_some(directory);
         let private_log = EntryPermissions {
             owner,
             owner_may_use: true,
@@ -75,91 +75,78 @@ impl NewEntries {
             owner,
             is_owner_certain: !volume.may_squash_root,
             log_directory: is_missing.then_some(directory),
-            with_credentials: Vec::from_iter(has_credentials.then_some(with_credentials)),
+            file,
+            with_credentials: has_credentials.then_some(with_credentials),
             private_log: has_log_for(Readers::Owner).then_some(private_log),
-            others: metadata_log.into_iter().chain([file]).collect(),
+            plain_log: has_log_for(Readers::Everybody).then_some(directory),
             refuses_mode_change: false,
         }
     }
 
-    /// Describes a missing log directory by the real permissions of its first new ancestor.
-    pub(super) const fn below(ancestor: EntryPermissions) -> Self {
-        Self {
-            owner: ancestor.owner,
-            is_owner_certain: true,
-            log_directory: Some(ancestor),
-            with_credentials: Vec::new(),
-            private_log: None,
-            others: Vec::new(),
-            refuses_mode_change: false,
+    /// Corrects the prediction for a missing log directory with its first new ancestor.
+    pub(super) fn take_owner_of(&mut self, ancestor: EntryPermissions) {
+        self.owner = ancestor.owner;
+        self.is_owner_certain = true;
+        self.log_directory = Some(ancestor);
+        let files = [
+            &mut self.with_credentials,
+            &mut self.private_log,
+            &mut self.plain_log,
+        ];
+        for entry in files.into_iter().flatten().chain([&mut self.file]) {
+            entry.owner = ancestor.owner;
         }
     }
 
-    /// Reads the staged entries in `directory`. Returns `None` if the platform hides their
-    /// permissions.
-    pub(super) fn read(
+    /// Corrects a prediction with the result of a trial in the log directory. Keeps the prediction if
+    /// the platform hides permissions.
+    pub(super) fn try_in(
+        &mut self,
         planned: &PlannedDirectory,
         directory: &dyn Directory,
         layout: Layout,
-        is_missing: bool,
-    ) -> Result<Option<Self>, FsError> {
-        let error_at = |name: &str, fault: Fault| fault.at(join(&planned.path, name));
-        let read = |name: &str| {
-            let permissions = directory.permissions(name);
-            permissions.map_err(|fault| error_at(name, fault))
+    ) -> Result<(), FsError> {
+        let try_file = |readers| {
+            let tried = directory.try_file(readers);
+            tried.map_err(|fault| fault.at(join(&planned.path, TRIAL_FILE)))
         };
-        let Some(meta_properties) = read(TEMPORARY_FILE_NAME)? else {
-            return Ok(None);
+        if self.log_directory.is_some() {
+            let real = directory.permissions(ITSELF);
+            let real = real.map_err(|fault| fault.at(planned.path.as_str()))?;
+            self.log_directory = real.or(self.log_directory);
+        }
+        let Some(file) = try_file(Readers::Everybody)? else {
+            return Ok(());
         };
+        self.owner = file.permissions.owner;
+        self.is_owner_certain = true;
+        self.file = file.permissions;
         // Kafka makes each snapshot of the metadata log read-only, and drops it if that fails.
         let has_snapshots = layout == Layout::Kafka && planned.kind != DirectoryKind::Data;
-        let refuses_mode_change = has_snapshots
-            && directory
-                .refuses_mode_change(TEMPORARY_FILE_NAME)
-                .map_err(|fault| error_at(TEMPORARY_FILE_NAME, fault))?;
-        let mut entries = Self {
-            owner: meta_properties.owner,
-            is_owner_certain: true,
-            log_directory: if is_missing { read(ITSELF)? } else { None },
-            with_credentials: Vec::new(),
-            private_log: None,
-            others: Vec::from([meta_properties]),
-            refuses_mode_change,
-        };
-        let mut metadata_log = None;
-        if let Some(readers) = planned.metadata_log {
-            match readers {
-                Readers::Owner => entries.private_log = read(METADATA_PARTITION)?,
-                Readers::Everybody => entries.others.extend(read(METADATA_PARTITION)?),
-            }
-            let opened = directory.open_directory(METADATA_PARTITION);
-            metadata_log = Some(opened.map_err(|fault| error_at(METADATA_PARTITION, fault))?);
+        self.refuses_mode_change = has_snapshots && file.refuses_mode_change;
+        if self.with_credentials.is_some() {
+            self.with_credentials = try_file(Readers::Owner)?.map(|file| file.permissions);
         }
-        for file in planned.files.iter().filter(|file| file.name != FILE_NAME) {
-            let permissions = match (file.name.split_once('/'), &metadata_log) {
-                (Some((_, name)), Some(log)) => log
-                    .permissions(name)
-                    .map_err(|fault| error_at(&file.name, fault))?,
-                _ => read(&file.name)?,
-            };
-            match file.readers {
-                Readers::Owner => entries.with_credentials.extend(permissions),
-                Readers::Everybody => entries.others.extend(permissions),
-            }
+        // No directory is tried: after a power cut, ext4 with `fast_commit` can lose one that follows a
+        // removed one. A new log directory shows what its subdirectory gets.
+        for log in self.private_log.iter_mut().chain(&mut self.plain_log) {
+            log.owner = self.owner;
         }
-        Ok(Some(entries))
+        if self.plain_log.is_some() {
+            self.plain_log = self.log_directory.or(self.plain_log);
+        }
+        Ok(())
     }
 
     /// Lists the entries inside the log directory.
     pub(super) fn contents(&self) -> impl Iterator<Item = &EntryPermissions> {
-        let private = self.with_credentials.iter().chain(&self.private_log);
-        private.chain(&self.others)
+        let files = [&self.file].into_iter().chain(&self.with_credentials);
+        files.chain(&self.private_log).chain(&self.plain_log)
     }
 
-    /// Returns who can read any credentials besides their owner, or `None` if there are none.
+    /// Returns who can read the files with credentials besides their owner, or `None` if there are none.
     pub(super) fn credential_readers(&self) -> Option<Users> {
-        let readers = self.with_credentials.iter().map(|file| file.other_users);
-        readers.reduce(Users::union)
+        self.with_credentials.map(|file| file.other_users)
     }
 }
 

@@ -343,6 +343,13 @@ impl Report {
         }
     }
 
+    /// Removes a generated cluster id that no directory has got.
+    pub(super) fn forget_cluster_id(&mut self) {
+        self.cluster_id = None;
+        self.cluster_id_text = None;
+        self.cluster_id_source = None;
+    }
+
     /// Stops calling any file private. A report has only two modes, and must not understate who can
     /// read a file.
     pub(super) fn mark_credentials_shared(&mut self) {

@@ -10,8 +10,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use cap_fs_ext::{DirExt as _, FollowSymlinks, OpenOptionsFollowExt as _};
 use cap_std::fs::{Dir, File, MetadataExt as _, OpenOptions, OpenOptionsExt as _};
-use krabka_format_formatter::filesystem::{EntryPermissions, Owner, Readers};
-use krabka_format_formatter::layout::{METADATA_PARTITION, temporary_directory_name};
+use krabka_format_formatter::filesystem::{EntryPermissions, Owner, Readers, TrialFile};
+use krabka_format_formatter::layout::{METADATA_PARTITION, TRIAL_FILE, temporary_directory_name};
 use rustix::fs::{Gid, fchown};
 use rustix::io::Errno;
 use rustix::process::geteuid;
@@ -19,7 +19,9 @@ use rustix::process::geteuid;
 use super::owner::set_owner;
 use super::system_calls::{open_for_sync, rename_exclusively, sync_directory};
 use crate::ambient;
-use crate::permissions::{DirectoryPermissions, NodeAccess, entry_permissions, unless_refused};
+use crate::permissions::{
+    DirectoryPermissions, NodeAccess, entry_permissions, refuses_mode_change, unless_refused,
+};
 
 /// The number of temporary names that are tried for one directory.
 const TEMPORARY_NAMES: u8 = 16;
@@ -124,6 +126,24 @@ impl EntryCreator {
         Ok(file)
     }
 
+    /// Creates a throwaway file, inspects it, and removes it again. A `chmod` is never tried on a real
+    /// file: with `NFSv4` ACLs, it can discard inherited entries.
+    #[doc(hidden)]
+    pub fn try_file(&self, directory: &Dir, readers: Readers) -> io::Result<TrialFile> {
+        remove_trial_file(directory)?;
+        let tried = self
+            .create_file(directory, TRIAL_FILE, readers)
+            .and_then(|file| {
+                Ok(TrialFile {
+                    permissions: entry_permissions(directory, TRIAL_FILE)?,
+                    refuses_mode_change: refuses_mode_change(&file)?,
+                })
+            });
+        // The file is closed by now, or NFS would keep it under another name.
+        let removed = remove_trial_file(directory);
+        tried.and_then(|trial| removed.map(|()| trial))
+    }
+
     fn share_and_give_file(&self, directory: &Dir, file: &File, name: &str) -> io::Result<()> {
         let log_directory = if self.is_in_metadata_log {
             DirectoryPermissions::read(&ambient::open_parent(directory)?)?
@@ -201,6 +221,21 @@ impl EntryCreator {
         let handle = open_empty_directory(parent, name)?;
         self.record_refusal(set_owner(&handle, owner))?;
         Ok(handle)
+    }
+}
+
+/// Removes the throwaway file of this run or of an interrupted one. An entry with content is not ours.
+fn remove_trial_file(directory: &Dir) -> io::Result<()> {
+    let removed = directory.symlink_metadata(TRIAL_FILE).and_then(|status| {
+        if status.is_file() && status.len() == 0 {
+            directory.remove_file(TRIAL_FILE)
+        } else {
+            Err(Errno::EXIST.into())
+        }
+    });
+    match removed {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+        removed => removed,
     }
 }
 

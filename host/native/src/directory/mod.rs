@@ -15,7 +15,7 @@ use cap_fs_ext::{DirExt, FollowSymlinks, OpenOptionsFollowExt, OpenOptionsSyncEx
 use cap_std::fs::{Dir, DirEntry, File, FileType, OpenOptions};
 use krabka_format_formatter::filesystem::{
     Access, Directory, Durability, Entry, EntryKind, EntryPermissions, ErrorKind, Fault, Holder,
-    Identity, Lock, Operation, Owner, ReadFile, Readers, Repairable, Room, in_blocks,
+    Identity, Lock, Operation, Owner, ReadFile, Readers, Repairable, Room, TrialFile, in_blocks,
 };
 use krabka_format_os::{OpenFile, fault, read_bounded};
 
@@ -25,7 +25,7 @@ use crate::room::{access_to, room};
 use system_calls::{move_exclusively, sync_directory};
 
 #[doc(hidden)]
-pub use crate::permissions::{entry_permissions, refuses_mode_change};
+pub use crate::permissions::entry_permissions;
 pub use creator::EntryCreator;
 pub use system_calls::{open_for_sync, rename_exclusively, sync_to_disk};
 
@@ -256,8 +256,9 @@ impl Directory for NativeDirectory {
         permissions.map(Some).map_err(to_fault(Operation::Inspect))
     }
 
-    fn refuses_mode_change(&self, name: &str) -> Result<bool, Fault> {
-        refuses_mode_change(&self.directory, name).map_err(to_fault(Operation::Inspect))
+    fn try_file(&self, readers: Readers) -> Result<Option<TrialFile>, Fault> {
+        let tried = self.creator.borrow().try_file(&self.directory, readers);
+        tried.map(Some).map_err(to_fault(Operation::Create))
     }
 
     fn try_owner(&self, name: &str) -> Result<Option<EntryPermissions>, Fault> {

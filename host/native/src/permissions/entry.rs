@@ -2,7 +2,7 @@
 
 use std::io;
 
-use cap_std::fs::{Dir, MetadataExt as _};
+use cap_std::fs::{Dir, File, MetadataExt as _};
 use krabka_format_formatter::filesystem::{EntryPermissions, Users};
 use rustix::fs::{Access, Mode, fchmod, fstat};
 use rustix::process::geteuid;
@@ -62,20 +62,9 @@ fn may_use(directory: &Dir, name: &str, is_directory: bool) -> bool {
     check_access(directory, name, access).is_ok()
 }
 
-/// Sets the mode that the file `name` already has, and returns whether the system refuses that.
-/// Returns false for a file that this user may not open, since that shows nothing about modes.
-///
-/// # Errors
-/// The file cannot be inspected, or the change fails for another reason.
-pub fn refuses_mode_change(directory: &Dir, name: &str) -> io::Result<bool> {
-    if !directory.symlink_metadata(name)?.is_file() {
-        return Ok(false);
-    }
-    let file = match open_for_reading(directory, name) {
-        Err(error) if error.kind() == io::ErrorKind::PermissionDenied => return Ok(false),
-        opened => opened?,
-    };
-    let mode = Mode::from_raw_mode(fstat(&file)?.st_mode);
-    let is_changed = unless_refused(fchmod(&file, mode))?;
+/// Sets the mode that a file already has, and returns whether the system refuses that.
+pub(crate) fn refuses_mode_change(file: &File) -> io::Result<bool> {
+    let mode = Mode::from_raw_mode(fstat(file)?.st_mode);
+    let is_changed = unless_refused(fchmod(file, mode))?;
     Ok(!is_changed)
 }

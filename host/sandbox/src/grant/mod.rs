@@ -45,7 +45,7 @@ pub(crate) enum Operation {
     /// Ask whether this user may read and write the entry, and whether a node has locked it. Also
     /// allows seeking forward in a readable file.
     Probe,
-    /// Create, write and sync the file, which must not exist yet. The same handle may remove it again.
+    /// Create, write and sync the file, which must not exist yet.
     Create,
     /// The host creates the file with mode 0600. The guest cannot request that, because WASI has no
     /// permissions.

@@ -10,7 +10,7 @@ use std::os::fd::{BorrowedFd, OwnedFd};
 
 use krabka_format_formatter::filesystem::{
     Access, Directory, Durability, Entry, EntryKind, EntryPermissions, ErrorKind, Fault, Holder,
-    Identity, Lock, Operation, Owner, ReadFile, Readers, Room, in_blocks, join,
+    Identity, Lock, Operation, Owner, ReadFile, Readers, Room, TrialFile, in_blocks, join,
 };
 use krabka_format_os::{OpenFile, fault, read_bounded};
 use rustix::fs::{
@@ -305,9 +305,13 @@ impl Directory for GuestDirectory {
         Ok(EntryPermissions::decode(&answer))
     }
 
-    fn refuses_mode_change(&self, name: &str) -> Result<bool, Fault> {
-        let answer = self.ask_host(name, "refuses-mode-change", Operation::Inspect)?;
-        Ok(answer == "true")
+    fn try_file(&self, readers: Readers) -> Result<Option<TrialFile>, Fault> {
+        let question = match readers {
+            Readers::Everybody => "try-file",
+            Readers::Owner => "try-private-file",
+        };
+        let answer = self.ask_host(".", question, Operation::Create)?;
+        Ok(TrialFile::decode(&answer))
     }
 
     fn try_owner(&self, name: &str) -> Result<Option<EntryPermissions>, Fault> {

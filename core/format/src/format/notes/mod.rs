@@ -323,10 +323,9 @@ impl Note {
         Self::Other(remark.with_severity(kind.severity))
     }
 
-    /// Returns the note for a dry run. It does not name a generated id, since every run
-    /// generates a new one.
+    /// Returns the note for a run that writes no generated id. The next run would generate another.
     #[must_use]
-    pub fn of_a_dry_run(self) -> Self {
+    pub(super) fn without_generated_id(self) -> Self {
         match self {
             Self::ClusterId(ClusterIdNote::Generated { .. }) => {
                 Self::ClusterId(ClusterIdNote::Generated { id: None })

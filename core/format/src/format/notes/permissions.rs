@@ -112,7 +112,7 @@ impl<'a> Location<'a> {
         })
     }
 
-    pub(in crate::format) const fn is_missing(&self) -> bool {
+    const fn is_missing(&self) -> bool {
         !self.opened.missing.is_empty()
     }
 
@@ -312,15 +312,15 @@ impl<'a> Outcomes<'a> {
         }
         let mut new = self.new.iter();
         let unusable = new.find(|directory| narrow(&directory.location, directory.node_users()))?;
+        let path = unusable.location.path();
+        if unusable.locks_out_owner() {
+            return Some(owner_locked_out(path, unusable.file_owner()));
+        }
         // The node may also run as root if no directory is set up for anybody else.
         let new_locations = self.new.iter().map(|directory| &directory.location);
         let mut locations = self.formatted.iter().chain(new_locations);
         let expected = single_user.or_else(|| locations.find_map(Location::expectation))?;
-        let path = unusable.location.path();
-        Some(if unusable.locks_out_owner() {
-            owner_locked_out(path, unusable.file_owner())
-        } else {
-            owner_mismatch(path, unusable.node_users(), expected.path, expected.owner)
-        })
+        let users = unusable.node_users();
+        Some(owner_mismatch(path, users, expected.path, expected.owner))
     }
 }

@@ -1,7 +1,7 @@
 //! One run, from the request to the report: survey, plan, review, apply.
 //!
 //! Only the last step changes anything on disk, so a refused run leaves no trace (INV-4). That step
-//! reviews the real entries before it publishes them: see [`real_entries`].
+//! reviews the real entries before it stages any file: see [`real_entries`].
 
 mod real_entries;
 
@@ -20,6 +20,7 @@ use super::platform::{Event, Platform};
 use super::remark::Remark;
 use super::report::{FailedRun, Report, RunResult};
 use super::request::Request;
+use crate::Code;
 use crate::filesystem::{Durability, Filesystem};
 use crate::layout::Layout;
 use crate::log_directories::{
@@ -73,6 +74,9 @@ pub struct Run<'a> {
     /// error.
     lock_conflict: Option<SurveyError>,
     unreadable_metadata: Option<Unreadable>,
+    /// The warning that names a generated cluster id. It waits until the id is about to be published,
+    /// since one that is never written must not be given to other nodes.
+    generated_id: Option<Note>,
 }
 
 impl<'a> Run<'a> {
@@ -107,6 +111,7 @@ impl<'a> Run<'a> {
             report,
             lock_conflict: None,
             unreadable_metadata: None,
+            generated_id: None,
         }
     }
 
@@ -226,9 +231,11 @@ impl<'a> Run<'a> {
             .require_replaced_node(plan, self.options, platform)?;
         let verdict = self.require_consent(plan, &notes, false);
         if self.options.dry_run || verdict.is_err() {
-            // An id that is never written must not be given to other nodes.
-            self.emit_notes(notes.into_iter().map(Note::of_a_dry_run));
+            self.emit_notes(notes.into_iter().map(Note::without_generated_id));
         } else {
+            let is_generated =
+                |note: &mut Note| note.code() == Code::ClusterIdGenerated && note.is_warning();
+            self.generated_id = notes.extract_if(.., is_generated).next();
             self.emit_notes(notes);
         }
         verdict?;
@@ -294,7 +301,11 @@ impl<'a> Run<'a> {
     ///
     /// # Errors
     /// The error of `result`, with the report.
-    pub fn finish(self, result: Result<(), FormatError>) -> Result<Report, Box<FailedRun>> {
+    pub fn finish(mut self, result: Result<(), FormatError>) -> Result<Report, Box<FailedRun>> {
+        if let Some(unpublished) = self.generated_id.take() {
+            self.emit_notes([unpublished.without_generated_id()]);
+            self.report.forget_cluster_id();
+        }
         let error = self.lock_conflict.map(FormatError::from).or(result.err());
         match error {
             None => Ok(self.report),
@@ -385,11 +396,15 @@ impl<'a> Run<'a> {
     ) -> Result<Durability, FormatError> {
         let mut walk = Walk::new(&plan.steps, &plan.places, survey);
         let mut result = self
-            .stage(&mut walk, plan, outcomes)
+            .create_directories(&mut walk, plan, outcomes)
+            .and_then(|()| self.stage(&mut walk))
             .and_then(|()| self.publish(&mut walk, platform, check));
         self.report.changed = walk.has_changed();
         if let Err(FormatError::Warnings { .. }) = result {
-            result = self.take_back(&mut walk, plan, survey).and(result);
+            match walk.take_back() {
+                Ok(()) => self.report.changed = false,
+                Err(error) => result = Err(error.into()),
+            }
         }
         if result.is_err() {
             match observe(&self.request, platform) {
@@ -400,8 +415,8 @@ impl<'a> Run<'a> {
         result.map(|()| walk.durability())
     }
 
-    /// Executes the steps before the first `meta.properties` gets its name, and reviews their result.
-    fn stage(
+    /// Executes the steps that create the log directories, and reviews what new entries get there.
+    fn create_directories(
         &mut self,
         walk: &mut Walk<'_>,
         plan: &Plan,
@@ -409,12 +424,21 @@ impl<'a> Run<'a> {
     ) -> Result<(), FormatError> {
         while let Some(step) = walk.next_step() {
             match step {
-                Step::Publish { .. } => return self.review_staged(walk, plan, outcomes),
+                Step::Announce(_) => return self.review_trials(walk, plan, outcomes),
                 Step::CreateDirectory { parent, name } => {
                     self.review_new_owner(walk, plan, outcomes, *parent, name)?;
                 }
                 _ => {}
             }
+            walk.take_step(&mut self.journal())?;
+        }
+        Ok(())
+    }
+
+    /// Executes the steps before the first `meta.properties` gets its name.
+    fn stage(&mut self, walk: &mut Walk<'_>) -> Result<(), FormatError> {
+        let is_staging = |step: &Step| !matches!(step, Step::Publish { .. });
+        while walk.next_step().is_some_and(is_staging) {
             walk.take_step(&mut self.journal())?;
         }
         Ok(())
@@ -429,6 +453,8 @@ impl<'a> Run<'a> {
         if walk.next_step().is_some() {
             check(platform.filesystem())?;
         }
+        let generated_id = self.generated_id.take();
+        self.emit_notes(generated_id);
         while walk.take_step(&mut self.journal())? {}
         Ok(())
     }

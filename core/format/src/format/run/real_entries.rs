@@ -1,16 +1,15 @@
-//! Reviews the owners and modes that the file system has really given to the new entries.
+//! Reviews the owners and modes that the file system really gives to new entries.
 //!
-//! The review before the first write can only predict them. If `--strict` refuses the real ones, the
-//! run removes what it has created (INV-4), so a retry finds the same volume and gets the same
-//! answer (INV-2).
+//! The review before the first write can only predict them. This one comes before any file is staged,
+//! and before any leftover is removed. So a refused run has created only empty directories, which it
+//! removes again (INV-4), and a retry gets the same answer (INV-2).
 
 use super::Run;
 use crate::filesystem::{FsError, join};
 use crate::format::error::FormatError;
-use crate::format::new_entries::NewEntries;
 use crate::format::notes::{NewDirectory, Outcomes};
 use crate::format::plan::Plan;
-use crate::log_directories::{Place, State, StepError, Survey, Walk, classify_concurrent_change};
+use crate::log_directories::{Place, StepError, Walk, classify_concurrent_change};
 
 impl Run<'_> {
     /// Reviews the owner of a directory that root is about to create in an existing one.
@@ -41,12 +40,12 @@ impl Run<'_> {
         let Some(permissions) = tried else {
             return Ok(());
         };
-        below.for_each(|directory| directory.entries = NewEntries::below(permissions));
+        below.for_each(|directory| directory.entries.take_owner_of(permissions));
         self.review_outcomes(plan, outcomes)
     }
 
-    /// Replaces the predictions with the permissions of the staged entries, and reviews those.
-    pub(super) fn review_staged(
+    /// Corrects the predictions with a trial in each log directory, and reviews the result.
+    pub(super) fn review_trials(
         &mut self,
         walk: &mut Walk<'_>,
         plan: &Plan,
@@ -54,11 +53,8 @@ impl Run<'_> {
     ) -> Result<(), FormatError> {
         for directory in &mut outcomes.new {
             let handle = walk.handle(directory.planned.place)?;
-            let is_missing = directory.location.is_missing();
-            let read = NewEntries::read(directory.planned, handle, self.request.layout, is_missing);
-            if let Some(entries) = read.map_err(step_error)? {
-                directory.entries = entries;
-            }
+            let tried = (directory.entries).try_in(directory.planned, handle, self.request.layout);
+            tried.map_err(step_error)?;
         }
         self.review_outcomes(plan, outcomes)
     }
@@ -80,24 +76,6 @@ impl Run<'_> {
         let verdict = self.require_consent(plan, &warnings, true);
         self.emit_notes(warnings);
         verdict
-    }
-
-    /// Removes what a refused run has created.
-    pub(super) fn take_back(
-        &mut self,
-        walk: &mut Walk<'_>,
-        plan: &Plan,
-        survey: &Survey,
-    ) -> Result<(), FormatError> {
-        // If an earlier run has published some directories, only a staged file in the metadata log
-        // directory shows that the node is unfinished.
-        let metadata = plan.directories.first();
-        let keeps_marker = metadata.filter(|_| survey.unfinished_publication().is_some());
-        walk.take_back(keeps_marker.map(|planned| planned.place))?;
-        // The leftovers of an earlier run stay removed.
-        let mut states = survey.directories.iter().map(|directory| &directory.state);
-        self.report.changed &= states.any(|state| matches!(state, State::Interrupted(_)));
-        Ok(())
     }
 }
 

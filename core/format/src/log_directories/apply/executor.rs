@@ -24,30 +24,11 @@ pub(super) struct WrittenFile<'a> {
     pub(super) bytes: &'a [u8],
 }
 
-/// A file or a directory that this run has created.
+/// A directory that this run has created.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct CreatedEntry<'a> {
+pub(super) struct CreatedDirectory<'a> {
     pub(super) parent: Place,
     pub(super) name: &'a str,
-    pub(super) is_directory: bool,
-}
-
-impl<'a> CreatedEntry<'a> {
-    const fn file(parent: Place, name: &'a str) -> Self {
-        Self {
-            parent,
-            name,
-            is_directory: false,
-        }
-    }
-
-    const fn directory(parent: Place, name: &'a str) -> Self {
-        Self {
-            parent,
-            name,
-            is_directory: true,
-        }
-    }
 }
 
 /// The execution of steps on the directories that a survey opened.
@@ -65,8 +46,8 @@ pub(crate) struct Executor<'a> {
     pub(super) copy_destinations: Vec<Place>,
     /// The log directories whose metadata log this run has made private.
     pub(super) with_private_log: Vec<Place>,
-    /// The entries that this run has created, in that order.
-    pub(super) created: Vec<CreatedEntry<'a>>,
+    /// The directories that this run has created, in that order.
+    pub(super) created: Vec<CreatedDirectory<'a>>,
     durability: Durability,
     /// True if any step so far has changed anything on disk.
     pub(super) has_changed: bool,
@@ -160,7 +141,6 @@ impl<'a> Executor<'a> {
                 self.with_handle(*directory, name, |handle| {
                     handle.create_file(name, bytes, *readers)
                 })?;
-                self.created.push(CreatedEntry::file(*directory, name));
                 self.written.push(WrittenFile {
                     directory: *directory,
                     name,
@@ -175,7 +155,6 @@ impl<'a> Executor<'a> {
                 readers,
             } => {
                 self.copy(*directory, name, *size, *readers)?;
-                self.created.push(CreatedEntry::file(*directory, name));
                 self.copy_destinations.push(*directory);
                 self.inject_failure(*directory, name, journal)
             }
@@ -229,7 +208,7 @@ impl<'a> Executor<'a> {
             .created_or_synced_place(step)
             .is_some_and(|new| self.is_ancestor(new));
         match self.with_handle(parent, name, |handle| handle.create_directory(name)) {
-            Ok(()) => self.created.push(CreatedEntry::directory(parent, name)),
+            Ok(()) => self.created.push(CreatedDirectory { parent, name }),
             Err(StepError::File(FsError { fault, .. }))
                 if may_exist && fault.kind == ErrorKind::AlreadyExists => {}
             Err(error) => return Err(error),

@@ -85,10 +85,9 @@ impl<'a> Walk<'a> {
         self.executor.handle(place)
     }
 
-    /// Removes what the steps so far have created. No directory may have been published.
-    /// `keeps_marker` is a log directory whose `meta.properties.tmp` has to stay.
-    pub(crate) fn take_back(&mut self, keeps_marker: Option<Place>) -> Result<(), StepError> {
-        self.executor.take_back(keeps_marker)
+    /// Removes the directories that the steps so far have created. No file may have been staged.
+    pub(crate) fn take_back(&mut self) -> Result<(), StepError> {
+        self.executor.take_back()
     }
 
     /// Carries out the next step. Returns false if no step is left.

@@ -19,7 +19,7 @@ use crate::filesystem::{
 };
 use crate::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_RECORDS, BROKER_LOCK, LEGACY_META_PROPERTIES, Layout,
-    METADATA_PARTITION, ZERO_CHECKPOINT,
+    METADATA_PARTITION, TRIAL_FILE, ZERO_CHECKPOINT,
 };
 use crate::meta_properties::{self, MetaProperties, MetaPropertiesError, ReadError};
 use crate::shown::Shown;
@@ -715,7 +715,7 @@ pub(crate) fn state_from_entries(
     let mut foreign = Vec::new();
     for entry in entries {
         match (entry.name.as_str(), entry.kind) {
-            (LEGACY_META_PROPERTIES, EntryKind::File) => {}
+            (LEGACY_META_PROPERTIES | TRIAL_FILE, EntryKind::File) => {}
             (name, EntryKind::Directory) if Some(name) == ignored => {}
             (METADATA_PARTITION, EntryKind::Directory) => {
                 if let Some(partition) = inspect_metadata_partition(path, directory)? {

@@ -3,9 +3,10 @@
 //! The guest reads the symbolic link `NAME/QUESTION`, and the host makes up its target. No real link
 //! is ever read. `wasi-cli/format/src/guest/directory.rs` asks the questions.
 
+use krabka_format_formatter::filesystem::Readers;
 use krabka_format_formatter::layout::METADATA_PARTITION;
 use krabka_format_formatter::meta_properties::TEMPORARY_FILE_NAME;
-use krabka_format_native::directory::{entry_permissions, refuses_mode_change};
+use krabka_format_native::directory::entry_permissions;
 use wasi_common::{Error, ErrorExt};
 
 use super::GuestDirectory;
@@ -22,11 +23,8 @@ impl GuestDirectory {
                 let permissions = entry_permissions(&self.directory, name).map_err(error)?;
                 Ok(permissions.encode())
             }
-            Some((name @ TEMPORARY_FILE_NAME, "refuses-mode-change")) => {
-                self.require_change(name, Operation::Create)?;
-                let is_refused = refuses_mode_change(&self.directory, name).map_err(error)?;
-                Ok(is_refused.to_string())
-            }
+            Some((ITSELF, "try-file")) => self.try_file(Readers::Everybody),
+            Some((ITSELF, "try-private-file")) => self.try_file(Readers::Owner),
             Some((name @ METADATA_PARTITION, "restrict")) => {
                 self.require_change(name, Operation::CreateDirectory)?;
                 let restricted = self.creator.restrict_directory(&self.directory, name);
@@ -43,5 +41,12 @@ impl GuestDirectory {
             }
             _ => Err(Error::not_supported()),
         }
+    }
+
+    /// Makes a trial where the guest may stage a `meta.properties`. The guest never gets the file.
+    fn try_file(&self, readers: Readers) -> Result<String, Error> {
+        self.require_change(TEMPORARY_FILE_NAME, Operation::Create)?;
+        let trial = self.creator.try_file(&self.directory, readers);
+        Ok(trial.map_err(error)?.encode())
     }
 }
