@@ -1,6 +1,7 @@
 //! POSIX access control lists, and the extended attributes in which Linux stores them.
 
 use std::collections::BTreeMap;
+use std::mem;
 
 use cap_std::fs::File;
 use rustix::io::Errno;
@@ -32,6 +33,10 @@ pub(super) struct Acl {
     pub(super) owning_group: u16,
     pub(super) groups: BTreeMap<u32, u16>,
     pub(super) others: u16,
+    /// The permissions of the named users and groups that a user namespace does not map. It shows no id
+    /// for them, and the system refuses a list that has such an entry.
+    unmapped_users: Vec<u16>,
+    unmapped_groups: Vec<u16>,
 }
 
 impl Acl {
@@ -74,6 +79,17 @@ impl Acl {
         }
     }
 
+    /// Drops the unmapped entries. Their users then get the permissions of a group or of the others, so
+    /// those must not exceed a dropped entry.
+    pub(super) fn drop_unmapped(&mut self) {
+        let common = |entries: Vec<u16>| entries.into_iter().fold(ALL, |all, entry| all & entry);
+        let of_users = common(mem::take(&mut self.unmapped_users));
+        self.others &= of_users & common(mem::take(&mut self.unmapped_groups));
+        for permissions in self.groups.values_mut().chain([&mut self.owning_group]) {
+            *permissions &= of_users;
+        }
+    }
+
     /// Returns what any named user or any group may do.
     pub(super) fn mask(&self) -> u16 {
         self.group_class().fold(0, |mask, entry| mask | entry)
@@ -99,9 +115,8 @@ impl Acl {
             let id = u32::from_le_bytes(*id);
             match u16::from_le_bytes([*tag_low, *tag_high]) {
                 OWNER_TAG => acl.owner = permissions,
-                // A user namespace shows no id for a user or a group that it does not map. Such an
-                // entry names nobody here, and the system refuses a list that has one.
-                USER_TAG | GROUP_TAG if id == NO_ID => {}
+                USER_TAG if id == NO_ID => acl.unmapped_users.push(permissions),
+                GROUP_TAG if id == NO_ID => acl.unmapped_groups.push(permissions),
                 USER_TAG => *acl.users.entry(id).or_default() |= permissions,
                 OWNING_GROUP_TAG => acl.owning_group = permissions,
                 GROUP_TAG => *acl.groups.entry(id).or_default() |= permissions,

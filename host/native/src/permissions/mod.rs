@@ -142,6 +142,7 @@ impl DirectoryPermissions {
             _ => 0,
         };
         let mut acl = self.access.clone();
+        acl.drop_unmapped();
         // The directory's owner and group need entries of their own, unless the file has them too.
         acl.users.insert(self.owner.user, acl.owner);
         acl.users
@@ -149,6 +150,9 @@ impl DirectoryPermissions {
         if file.group != self.shown_group {
             if self.has_real_group() {
                 *acl.groups.entry(self.owner.group).or_default() |= acl.owning_group;
+            } else {
+                // No entry can name an unmapped group, so its members count among the others.
+                acl.others &= acl.owning_group;
             }
             acl.owning_group = acl.groups.remove(&file.group).unwrap_or(acl.others);
         }
