@@ -10,7 +10,6 @@ use krabka_format_command::format::{
 use krabka_format_disks::restore::legacy::{self, Restore};
 use krabka_format_formatter::format::{Event, FormatError, RunOptions, Settings, check_outside};
 use krabka_format_formatter::records::MetadataRecord;
-use krabka_format_os::InputFiles;
 
 /// One invocation of `format`.
 #[derive(Debug, Clone)]
@@ -74,9 +73,9 @@ impl FormatInvocation {
 pub fn prepare(
     invocation: &FormatInvocation,
     records: Vec<MetadataRecord>,
-    files: &dyn InputFiles,
+    form: &dyn Form,
 ) -> Result<Prepared, FormatError> {
-    format::prepare(&invocation.parsed(), records, files)
+    format::prepare(&invocation.parsed(), records, form)
 }
 
 /// Checks a format for `check`, and returns its node. `line` is the line of the command.

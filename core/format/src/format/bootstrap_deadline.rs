@@ -22,8 +22,7 @@ impl RunOptions {
 }
 
 impl Request {
-    /// Returns the request to use instead of this one, if it has initial voters and the deadline
-    /// has passed.
+    /// Returns the request to use instead of this one, if the deadline has passed.
     ///
     /// The new request records no voters and gets a new directory id, so the node starts as an
     /// observer.
@@ -32,13 +31,30 @@ impl Request {
         options: &RunOptions,
         platform: &dyn Platform,
     ) -> Option<Self> {
-        (self.has_initial_voters() && options.is_past_deadline(platform)).then(|| Self {
-            quorum: Quorum::NoInitialControllers,
-            directory_id: None,
-            unrecorded_endpoint: None,
+        // The library accepts a deadline for a static voter, which can bootstrap at any time.
+        let can_join = self.quorum != Quorum::Static || self.is_known_broker();
+        if !can_join || !options.is_past_deadline(platform) {
+            return None;
+        }
+        let mut joiner = Self {
             is_past_deadline: true,
             ..self.clone()
-        })
+        };
+        if self.has_initial_voters() {
+            joiner.quorum = Quorum::NoInitialControllers;
+            joiner.directory_id = None;
+            joiner.unrecorded_endpoint = None;
+            joiner.has_dropped_voters = true;
+        }
+        Some(joiner)
+    }
+
+    /// Drops the credentials and ACLs, for a new node that joins after the deadline. They would have no
+    /// effect, and the passwords may have been rotated since.
+    pub(super) fn drop_users(&mut self) {
+        self.uses_scram = self.needs_private_log();
+        self.seed.credentials.clear();
+        self.seed.acls.clear();
     }
 
     const fn has_initial_voters(&self) -> bool {

@@ -15,7 +15,9 @@ use crate::seed::ScramError;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[doc(hidden)]
 pub enum NeededFor {
-    /// Runs that format the metadata log directory: feature levels, voters, credentials and ACLs.
+    /// Runs that format the metadata log directory before `--found-until`: credentials and ACLs.
+    NewCluster,
+    /// Runs that format the metadata log directory: feature levels and voters.
     Bootstrap,
     /// Runs that format any directory: the flags that guard against a lost disk, for example.
     AnyDirectory,
@@ -34,6 +36,8 @@ pub(super) struct InvalidValue {
 pub struct Deferred {
     /// False for a first format, which either writes or is refused.
     may_be_rerun: bool,
+    /// True if `--found-until` has passed, so that the node gets its users from the cluster.
+    cluster_exists: bool,
     layout: Layout,
     pub(super) values: Vec<InvalidValue>,
 }
@@ -42,6 +46,7 @@ impl Deferred {
     pub(super) const fn new(may_be_rerun: bool, layout: Layout) -> Self {
         Self {
             may_be_rerun,
+            cluster_exists: false,
             layout,
             values: Vec::new(),
         }
@@ -56,12 +61,20 @@ impl Deferred {
         self.first_error().cloned().map_or(Ok(()), Err)
     }
 
+    /// Defers the errors of credentials and ACLs even in a first format, since `--found-until` has passed.
+    /// The first passwords may have been deleted or rotated by the time a disk is replaced.
+    pub const fn assume_existing_cluster(&mut self) {
+        self.cluster_exists = true;
+    }
+
     /// Defers an error until planning.
     ///
     /// # Errors
     /// `error` itself, if it cannot be deferred.
     pub fn add(&mut self, error: FormatError, needed_for: NeededFor) -> Result<(), FormatError> {
-        if !self.may_be_rerun || self.layout == Layout::Krabka && is_fatal_in_krabka(&error) {
+        let may_be_unneeded =
+            self.may_be_rerun || self.cluster_exists && needed_for == NeededFor::NewCluster;
+        if !may_be_unneeded || self.layout == Layout::Krabka && is_fatal_in_krabka(&error) {
             return Err(error);
         }
         self.values.push(InvalidValue { error, needed_for });
@@ -79,6 +92,20 @@ impl Deferred {
         }
     }
 
+    /// Like [`Self::check`], for a credential or an ACL.
+    ///
+    /// # Errors
+    /// As for [`Self::add`].
+    pub fn check_user<T>(
+        &mut self,
+        value: Result<T, FormatError>,
+    ) -> Result<Option<T>, FormatError> {
+        match value {
+            Ok(value) => Ok(Some(value)),
+            Err(error) => self.add(error, NeededFor::NewCluster).map(|()| None),
+        }
+    }
+
     /// Returns the error that refuses a first format.
     pub fn first_error(&self) -> Option<&FormatError> {
         self.values.first().map(|value| &value.error)
@@ -91,6 +118,7 @@ impl Deferred {
         formats_any: bool,
     ) -> Result<(), FormatError> {
         let needed = self.values.iter().find(|value| match value.needed_for {
+            NeededFor::NewCluster => formats_metadata && !self.cluster_exists,
             NeededFor::Bootstrap => formats_metadata,
             NeededFor::AnyDirectory => formats_any,
         });

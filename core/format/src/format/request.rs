@@ -360,6 +360,7 @@ impl Settings {
             layout: self.layout,
             like_kafka_storage: self.like_kafka_storage && self.layout == Layout::Kafka,
             is_past_deadline: false,
+            has_dropped_voters: false,
             restores: self.restores,
             role: self.role,
             uses_scram: self.uses_scram,
@@ -539,8 +540,10 @@ pub struct Request {
     pub ignore_formatted: bool,
     pub(super) layout: Layout,
     pub(super) like_kafka_storage: bool,
-    /// True if the initial voters were dropped because `--found-until` has passed.
+    /// True if `--found-until` has passed, so that the cluster exists.
     pub(super) is_past_deadline: bool,
+    /// True if the initial voters were dropped for that reason.
+    pub(super) has_dropped_voters: bool,
     /// True if a restored log takes the place of the bootstrap records.
     pub(super) restores: bool,
     pub(super) role: ConfiguredRole,

@@ -14,7 +14,7 @@ use krabka_format_os::InputFiles;
 use zeroize::Zeroizing;
 
 use super::parsed::ParsedFormat;
-use crate::form::MAX_INPUT_BYTES;
+use crate::form::{Form, MAX_INPUT_BYTES};
 
 /// The inputs of a run.
 #[derive(Debug)]
@@ -33,6 +33,8 @@ pub struct Prepared {
 enum RunKind {
     /// The first invalid value is an error.
     FirstFormat,
+    /// A first format after `--found-until`. It needs no credentials and ACLs.
+    Join,
     /// Invalid values are deferred. The plan decides from the survey whether they matter.
     Rerun,
 }
@@ -51,20 +53,25 @@ struct Validated {
 pub fn prepare(
     parsed: &ParsedFormat,
     records: Vec<MetadataRecord>,
-    files: &dyn InputFiles,
+    form: &dyn Form,
 ) -> Result<Prepared, FormatError> {
+    let files: &dyn InputFiles = form;
+    let first_run = if parsed.options.is_past_deadline(form) {
+        RunKind::Join
+    } else {
+        RunKind::FirstFormat
+    };
     let mut scram_file = parsed.scram_file.as_deref().map(|path| ScramFile {
         path,
         files,
         content: None,
     });
-    let Validated { request, mut seed } =
-        match validate(parsed, RunKind::FirstFormat, scram_file.as_mut()) {
-            Err(_) if may_be_rerun(&parsed.settings, files) => {
-                validate(parsed, RunKind::Rerun, scram_file.as_mut())?
-            }
-            validated => validated?,
-        };
+    let Validated { request, mut seed } = match validate(parsed, first_run, scram_file.as_mut()) {
+        Err(_) if may_be_rerun(&parsed.settings, files) => {
+            validate(parsed, RunKind::Rerun, scram_file.as_mut())?
+        }
+        validated => validated?,
+    };
     seed.records = records;
     let request = request.with_seed(seed)?;
     let mut options = parsed.options.clone();
@@ -99,38 +106,43 @@ fn validate(
     kind: RunKind,
     scram_file: Option<&mut ScramFile<'_>>,
 ) -> Result<Validated, FormatError> {
-    if kind == RunKind::FirstFormat
+    if kind != RunKind::Rerun
         && let Some(first) = parsed.invalid_arguments.first()
     {
         return Err(first.error());
     }
-    let mut request = parsed.settings.clone().check()?;
+    let has_credentials = !parsed.scram.is_empty() || parsed.scram_file.is_some();
+    let mut settings = parsed.settings.clone();
+    settings.uses_scram |= has_credentials;
+    let mut request = settings.check()?;
     let scram_support = request.check_scram();
     let deferred = &mut request.deferred;
-    if kind == RunKind::FirstFormat {
+    if kind != RunKind::Rerun {
         deferred.disable()?;
+    }
+    if kind == RunKind::Join {
+        deferred.assume_existing_cluster();
     }
     for argument in &parsed.invalid_arguments {
         deferred.add(argument.error(), argument.needed_for)?;
     }
 
     let mut seed = Seed::default();
-    let has_credentials = !parsed.scram.is_empty() || parsed.scram_file.is_some();
     // Like Kafka, this checks the release before any credential is parsed.
-    if has_credentials && deferred.check(scram_support)?.is_some() {
+    if has_credentials && deferred.check_user(scram_support)?.is_some() {
         for (number, text) in (1..).zip(&parsed.scram) {
             let credential = ScramSpecification::parse(text.reveal())
                 .map_err(|cause| FormatError::Scram { number, cause });
-            seed.credentials.extend(deferred.check(credential)?);
+            seed.credentials.extend(deferred.check_user(credential)?);
         }
         if let Some(file) = scram_file {
-            let credentials = deferred.check(file.credentials())?;
+            let credentials = deferred.check_user(file.credentials())?;
             seed.credentials.extend(credentials.unwrap_or_default());
         }
     }
     for (number, text) in (1..).zip(&parsed.acls) {
         let acl = AclSpecification::parse(text).map_err(|cause| FormatError::Acl { number, cause });
-        seed.acls.extend(deferred.check(acl)?);
+        seed.acls.extend(deferred.check_user(acl)?);
     }
     Ok(Validated { request, seed })
 }

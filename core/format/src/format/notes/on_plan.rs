@@ -33,6 +33,11 @@ declare_notes! {
     fn invalid_value(error: Shown<'_>, reason: &str) =
         "{error}. Continuing, since {reason} already formatted. An empty one would be refused.";
 
+    /// A node that joins after `--found-until` has an invalid credential or ACL, but does not need it.
+    #[note(Note, RefusalWaived)]
+    fn invalid_user(error: Shown<'_>) =
+        "{error}. Continuing, since --found-until has passed: the node gets its users from the cluster.";
+
     /// A feature level needs a later Kafka than the metadata.version does, and no `--kafka-version`
     /// says that the nodes run one.
     #[note(Warning, NeedsLaterKafka)]
@@ -227,18 +232,21 @@ pub fn notes_on_supplied_log(
 fn check_values(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Note> {
     let mut notes = Vec::new();
     for value in &request.deferred.values {
-        let reason = match value.needed_for {
-            NeededFor::Bootstrap => "the metadata log directory is",
-            NeededFor::AnyDirectory => "every log directory is",
-        };
         let error = error_text(&value.error);
-        notes.push(invalid_value(Shown(error.trim_end_matches('.')), reason));
+        let error = Shown(error.trim_end_matches('.'));
+        notes.push(match value.needed_for {
+            NeededFor::NewCluster if request.is_past_deadline => invalid_user(error),
+            NeededFor::NewCluster | NeededFor::Bootstrap => {
+                invalid_value(error, "the metadata log directory is")
+            }
+            NeededFor::AnyDirectory => invalid_value(error, "every log directory is"),
+        });
     }
     if request.has_defaults_of_older_kafka() && plan.formats_metadata() {
         let version = request.features.metadata_version();
         notes.push(joiner_of_newer_kafka(version.name()));
     }
-    if request.is_past_deadline && plan.formats_metadata() {
+    if request.has_dropped_voters && plan.formats_metadata() {
         notes.push(Note::FoundingOver);
     }
     notes.extend(cluster_id::check_stored_spelling(survey, plan));

@@ -128,6 +128,11 @@ impl<'a> Run<'a> {
             Ok((survey, _)) => survey.directories.as_slice(),
             Err(_) => &[],
         };
+        if self.request.is_past_deadline
+            && directories.first().is_some_and(SurveyedDirectory::is_new)
+        {
+            self.request.to_mut().drop_users();
+        }
         let (cluster_id_notes, other_notes): (Vec<Note>, Vec<Note>) =
             notes_on_request(&self.request)
                 .into_iter()

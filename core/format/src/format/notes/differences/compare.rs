@@ -171,7 +171,15 @@ fn compare_bootstrap_files(
         differences.extend(compare_voters(requested.voters.as_deref(), &[]));
     }
     if let Ok(records) = directory.bootstrap.records() {
-        differences.extend(compare_seed(requested.seed, records, passwords));
+        // A node that has joined after `--found-until` was formatted without users on purpose.
+        let is_level = |record| matches!(record, &MetadataRecord::FeatureLevel(_));
+        let zero_checkpoint = directory.bootstrap.zero_checkpoint.iter();
+        let mut voters = zero_checkpoint.flat_map(|file| file.voters.iter().flatten());
+        let has_joined =
+            request.is_past_deadline && records.iter().all(is_level) && voters.next().is_none();
+        if !has_joined {
+            differences.extend(compare_seed(requested.seed, records, passwords));
+        }
     }
     differences
 }
