@@ -102,7 +102,9 @@ impl ParsedVersion {
             Self::Invalid => Self::parse(words(version).next().unwrap_or(version)),
             parsed => parsed,
         };
-        if parsed != Self::Invalid {
+        // The first number of a tag such as `0.49.1-kafka-4.1.1` belongs to another product, so the
+        // Kafka version after it is no second one.
+        if !matches!(parsed, Self::Invalid | Self::TooOld) {
             check_suffix(text)?;
         }
         Ok(parsed)

@@ -113,11 +113,12 @@ fn likely_cause(fault: ScramFileFault, line: &[u8], next_line: &[u8]) -> ScramFi
 
 /// Parses a line. Returns `None` for a blank line or a comment.
 fn parse_line(text: &[u8]) -> Result<Option<ScramSpecification>, ScramFileFault> {
-    let text = str::from_utf8(text).map_err(|_| ScramFileFault::NotUtf8)?;
-    let text = java_text::trim(text);
-    if text.is_empty() || text.starts_with('#') {
+    // A comment may have any encoding. Like Java's `trim`, this skips control characters too.
+    if matches!(text.iter().find(|byte| **byte > b' '), None | Some(b'#')) {
         return Ok(None);
     }
+    let text = str::from_utf8(text).map_err(|_| ScramFileFault::NotUtf8)?;
+    let text = java_text::trim(text);
     let parsed = ScramSpecification::parse(text);
     parsed
         .map(Some)

@@ -96,6 +96,10 @@ note_enum! {
 }
 
 declare_notes! {
+    /// The id is not written in the spelling in which it was given, and the broker is krabka.
+    #[note(Note, ClusterIdRespelled)]
+    fn respelled_for_krabka(text: Shown<'_>, id: ClusterId) = "cluster id {text} is written as {id}.";
+
     /// A new cluster gets a sample id in another spelling, which Kafka's layout keeps.
     #[note(Note, ClusterIdSample)]
     fn sample_as_typed(text: Shown<'_>) =
@@ -119,6 +123,9 @@ pub(super) fn check_respelling(request: &Request) -> Option<Note> {
     if given.is_canonical() || is_kept || request.like_kafka_storage {
         return None;
     }
+    if request.feature_settings.krabka.is_some() {
+        return Some(respelled_for_krabka(Shown(&given.text), given.id));
+    }
     Some(Note::ClusterId(ClusterIdNote::Respelled {
         given: given.clone(),
     }))
@@ -135,8 +142,15 @@ pub(super) fn check_is_uuid(request: &Request) -> Option<Note> {
 }
 
 /// Returns a note if the run adds directories in which the id has another spelling than in the
-/// formatted ones.
-pub(super) fn check_stored_spelling(survey: &Survey, plan: &Plan) -> Option<Note> {
+/// formatted ones. krabka compares the decoded ids.
+pub(super) fn check_stored_spelling(
+    request: &Request,
+    survey: &Survey,
+    plan: &Plan,
+) -> Option<Note> {
+    if request.feature_settings.krabka.is_some() {
+        return None;
+    }
     let (_, first) = survey.formatted().next()?;
     let found = first.cluster_id_text();
     let differs = !plan.directories.is_empty() && found != plan.cluster_id_text;

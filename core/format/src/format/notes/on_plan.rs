@@ -249,7 +249,7 @@ fn check_values(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Note> {
     if request.has_dropped_voters && plan.formats_metadata() {
         notes.push(Note::FoundingOver);
     }
-    notes.extend(cluster_id::check_stored_spelling(survey, plan));
+    notes.extend(cluster_id::check_stored_spelling(request, survey, plan));
     notes.extend(cluster_id::check_generated(request, plan));
     if survey.formatted().next().is_none() {
         notes.extend(cluster_id::note_on_sample_id(request));
