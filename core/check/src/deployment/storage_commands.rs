@@ -326,6 +326,7 @@ impl StorageCommands {
             voter_ports: format.voter_ports(config),
             credentials: format.known_credentials(mounts),
             has_access_control_entries: false,
+            metadata_level: None,
         };
         let joins = matches!(format.quorum, Some(VotersFlag::NoInitialControllers));
         review.check_container_format(&bootstrap, joins, format.options.as_ref(), &format.place);

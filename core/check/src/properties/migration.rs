@@ -4,12 +4,13 @@
 use alloc::boxed::Box;
 
 use krabka_format_disks::config_finding::{ConfigProblem, EnabledMigration, Suspicion};
+use krabka_format_formatter::features::MetadataVersion;
 
 use super::dialect::refused_by_some;
 use super::keys::{MIGRATION, ZOOKEEPER};
 use super::partial::NodeView;
 use super::server_properties::ServerProperties;
-use crate::rule::declare_rules;
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     /// The first leader of such a cluster registers no KRaft broker until the metadata is migrated.
@@ -21,6 +22,16 @@ declare_rules! {
                   ZooKeeper cluster, and refuses this node's own broker. The node then stops.",
         help: "Remove the key before the first start. To migrate a cluster, use dedicated \
                controllers.",
+    }
+
+    fn level_too_low(lowest: StaticText) {
+        name: "formatter/level-without-migration",
+        code: FormatMismatch,
+        severity: ErrorAtFirstStart,
+        refuses: AnyFormat,
+        message: "the format's metadata.version does not support a migration from ZooKeeper, so the \
+                  controller stops as soon as it leads.",
+        help: "Format with --release-version {lowest} or later.",
     }
 
     fn in_kraft_cluster() {
@@ -49,10 +60,19 @@ pub(super) fn check(file: &ServerProperties<'_>, node: NodeView<'_>) -> Option<S
             refused_by_some("3.x", &problem)
         }
     };
+    let patch = dialect.version().and_then(|version| version.patch);
+    let needs_transactions = dialect.release.node().migration_needs_transactions;
+    let lowest = if needs_transactions.include(patch) == Some(true) {
+        MetadataVersion::TRANSACTIONS
+    } else {
+        MetadataVersion::MIGRATION
+    };
     value.eq_ignore_ascii_case("true").then(|| {
         Suspicion::Migration(Box::new(EnabledMigration {
             place: file.places.for_key(MIGRATION),
             in_new_cluster: (node.roles.is_broker).then(|| for_version(on_combined_node())),
+            lowest_level: lowest.feature_level(),
+            below_lowest_level: for_version(level_too_low(StaticText(lowest.name()))),
             in_kraft_cluster: for_version(in_kraft_cluster()),
         }))
     })

@@ -4,6 +4,7 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
+use krabka_format_formatter::features::Feature;
 use krabka_format_formatter::format::{Quorum, Request};
 use krabka_format_formatter::records::{MetadataRecord, ScramCredential, ScramMechanism};
 use krabka_format_formatter::seed::ScramSpecification;
@@ -21,6 +22,8 @@ pub struct PlannedBootstrap {
     /// `None` if the command reads credentials that are not known.
     pub credentials: Option<Vec<ScramSpecification>>,
     pub has_access_control_entries: bool,
+    /// The level of `metadata.version`, if it is known.
+    pub metadata_level: Option<i16>,
 }
 
 impl PlannedBootstrap {
@@ -37,8 +40,18 @@ impl PlannedBootstrap {
             voter_ports,
             credentials: Some(request.seed().credentials.clone()),
             has_access_control_entries: !request.seed().acls.is_empty(),
+            metadata_level: Some(request.features().metadata_version().feature_level()),
         }
     }
+}
+
+fn metadata_level(records: &[MetadataRecord]) -> Option<i16> {
+    records.iter().find_map(|record| match record {
+        MetadataRecord::FeatureLevel(set) if set.name == Feature::MetadataVersion.name() => {
+            Some(set.level)
+        }
+        _ => None,
+    })
 }
 
 /// The known facts about a node's cluster. The default is a first start after an unknown format.
@@ -52,6 +65,8 @@ pub struct ClusterFacts<'a> {
     pub(super) migration: Option<MigrationState>,
     /// True if the metadata log has ever had a metadata record. An election alone writes none.
     pub(super) is_bootstrapped: bool,
+    /// The level of `metadata.version` in the bootstrap records, if it is known.
+    pub(super) bootstrap_level: Option<i16>,
     pub(super) has_other_voters: bool,
     pub(super) has_other_brokers: bool,
     pub(super) has_access_control_entries: bool,
@@ -78,6 +93,7 @@ impl<'a> ClusterFacts<'a> {
             has_run,
             migration: migration::state(start),
             is_bootstrapped,
+            bootstrap_level: bootstrap_records.and_then(metadata_level),
             has_other_voters: start.voters.len() > 1,
             has_other_brokers: metadata.is_some_and(|metadata| metadata.brokers.len() > 1),
             has_access_control_entries: if has_run {
@@ -119,6 +135,7 @@ impl<'a> ClusterFacts<'a> {
             has_run: false,
             migration: None,
             is_bootstrapped: false,
+            bootstrap_level: bootstrap.metadata_level,
             has_other_voters: voters.len() > 1,
             has_other_brokers: false,
             has_access_control_entries: bootstrap.has_access_control_entries,

@@ -27,6 +27,13 @@ pub enum Suspicion {
         /// Reported instead of `problem` if an ACL may grant the node access.
         note: ConfigProblem,
     },
+    /// No controller of a dynamic quorum is a super user, so several initial voters elect no leader.
+    NoElection {
+        place: Place,
+        problem: ConfigProblem,
+        /// Reported instead of `problem` unless a new cluster is known to have several voters.
+        note: ConfigProblem,
+    },
     /// A voter listens on a different port than the voter list at `other` gives for it.
     VoterPort {
         place: Place,
@@ -53,13 +60,19 @@ pub struct EnabledMigration {
     /// The problem if the cluster is new. `None` for a dedicated controller, whose first start is
     /// the regular beginning of a migration.
     pub in_new_cluster: Option<ConfigProblem>,
+    /// The lowest `metadata.version` level with which this Kafka begins a migration.
+    pub lowest_level: i16,
+    /// The problem if a new cluster has a lower level.
+    pub below_lowest_level: ConfigProblem,
     /// The problem if the cluster was created without a migration.
     pub in_kraft_cluster: ConfigProblem,
 }
 
 impl EnabledMigration {
     fn check(self, history: &ClusterFacts<'_>) -> Option<ConfigFinding> {
+        let is_too_old = (history.bootstrap_level).is_some_and(|level| level < self.lowest_level);
         let problem = match history.migration {
+            None if !history.is_bootstrapped && is_too_old => self.below_lowest_level,
             None if !history.is_bootstrapped => self.in_new_cluster?,
             Some(MigrationState::None) => self.in_kraft_cluster,
             // The disk rules report a waiting cluster, because the setting makes no difference to
@@ -143,6 +156,17 @@ impl Suspicion {
                 problem,
                 note,
             } => Some(locked_out(&place, problem, note, history)),
+            Self::NoElection {
+                place,
+                problem,
+                note,
+            } => {
+                let is_certain = history.has_other_voters && !history.has_run;
+                Some(ConfigFinding::new(
+                    &place,
+                    if is_certain { problem } else { note },
+                ))
+            }
             Self::VoterPort {
                 place,
                 problem,

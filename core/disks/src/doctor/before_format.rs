@@ -63,10 +63,14 @@ fn warning(entry: &Entry, format: PlannedFormat<'_>, on_plan: &[Note]) -> Option
         let is_new = !format.config_findings.iter().any(|earlier| {
             earlier.is_format_warning() && earlier.original_problem() == finding.original_problem()
         });
-        // Only the node's environment, which the format cannot see, decides whether these work.
+        // Only the node's environment or the other nodes, which the format cannot see, decide whether
+        // these work.
         let may_fail = matches!(
             finding.code(),
-            Code::LoginNotSeen | Code::ListenerUnusable | Code::StoreNotSeen
+            Code::LoginNotSeen
+                | Code::ListenerUnusable
+                | Code::StoreNotSeen
+                | Code::SuperUserMissing
         );
         // More brokers may follow. Until then, consumer groups do not work.
         let lacks_brokers = finding.code() == Code::TooFewBrokers

@@ -41,6 +41,14 @@ impl MetadataVersion {
     /// The first version with SCRAM credentials in the metadata log: 3.5-IV2.
     pub const SCRAM: Self = Self::at_most(11);
 
+    /// 3.4-IV0, the first version that supports a migration from `ZooKeeper` (KIP-866).
+    #[doc(hidden)]
+    pub const MIGRATION: Self = Self::at_most(8);
+
+    /// 3.6-IV1, the first version with metadata transactions (KIP-868).
+    #[doc(hidden)]
+    pub const TRANSACTIONS: Self = Self::at_most(13);
+
     /// Returns the highest known version whose level is at most `level`, or else the lowest one.
     pub(super) const fn at_most(level: i16) -> Self {
         let mut rows = TABLE;

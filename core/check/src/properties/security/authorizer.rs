@@ -88,6 +88,13 @@ fn is_malformed(super_users: &str) -> bool {
         .any(|user| !user.is_empty() && !user.contains(':'))
 }
 
+/// Returns whether an item is several principals with commas between them. Kafka reads it as one name,
+/// which no node has. The commas of an X.500 name are not followed by `User:`.
+fn is_joined_by_comma(item: &str) -> bool {
+    let mut later_parts = item.split(',').skip(1);
+    later_parts.any(|part| trim(part).starts_with("User:"))
+}
+
 /// Checks that a controller is a super user on `listener`, with which it connects to the quorum.
 pub(super) fn check(
     listener: &ListenerSettings<'_>,
@@ -109,6 +116,7 @@ pub(super) fn check(
     if !node.roles.is_controller {
         return Ok(());
     }
+    let lists_nobody = super_users.iter().all(|user| is_joined_by_comma(user));
     let principal = principal(listener)?;
     let (is_super_user, description) = match &principal {
         Principal::Anonymous => (super_users.contains(&ANONYMOUS), ANONYMOUS),
@@ -119,7 +127,7 @@ pub(super) fn check(
                 "the user of its login entry",
             )
         }
-        Principal::Unknown if super_users.is_empty() => (false, "its principal"),
+        Principal::Unknown if lists_nobody => (false, "its principal"),
         Principal::Unknown => {
             findings.mark_unchecked("whether the nodes are among super.users");
             return Ok(());
@@ -127,7 +135,7 @@ pub(super) fn check(
     };
     let allows_everyone =
         text(file, ALLOW_EVERYONE)?.is_some_and(|flag| flag.eq_ignore_ascii_case("true"));
-    let affects_every_node = super_users.is_empty() || matches!(principal, Principal::Anonymous);
+    let affects_every_node = lists_nobody || matches!(principal, Principal::Anonymous);
     if is_super_user {
         return Ok(());
     }
@@ -142,6 +150,11 @@ pub(super) fn check(
             place: file.places.for_key(key),
             problem: locked_out(&describe(effect)),
             note: describe(effect),
+        }),
+        LockoutRisk::DependsOnVoters => findings.suspicions.push(Suspicion::NoElection {
+            place: file.places.for_key(key),
+            problem: locked_out(&describe(NO_ELECTION)),
+            note: describe(NO_ELECTION),
         }),
         LockoutRisk::DependsOnPeers(effect) => findings.add(file.finding(key, describe(effect))),
         LockoutRisk::None => {}
@@ -169,6 +182,8 @@ fn principal(listener: &ListenerSettings<'_>) -> Result<Principal, UnknownValue>
 /// The risk at a cluster's first start for a controller that is not a super user.
 enum LockoutRisk {
     LockedOut(StaticText),
+    /// Only the format shows whether the quorum starts with several voters.
+    DependsOnVoters,
     /// Other nodes may have other principals.
     DependsOnPeers(StaticText),
     None,
@@ -194,6 +209,8 @@ fn lockout_risk(
         LockoutRisk::LockedOut(NO_ELECTION)
     } else if refuses_own_broker && (affects_every_node || !has_peers) {
         LockoutRisk::LockedOut(NO_BROKER)
+    } else if has_peers && affects_every_node {
+        LockoutRisk::DependsOnVoters
     } else if has_peers {
         LockoutRisk::DependsOnPeers(NO_ELECTION)
     } else if allows_everyone {

@@ -86,6 +86,9 @@ pub struct NodeBehavior {
     pub cleaner_dies_on_duplicate: bool,
     /// `min.insync.replicas` is capped at the number of replicas (`Partition.effectiveMinIsr`).
     pub lowers_min_isr: bool,
+    /// A migration from `ZooKeeper` needs metadata transactions (3.6-IV1), and not only 3.4-IV0
+    /// (`ActivationRecordsGenerator`).
+    pub migration_needs_transactions: Patches,
     /// The host of an ACL may be an address range (KIP-1276).
     pub matches_address_ranges: bool,
 }
