@@ -82,7 +82,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       initContainers:
         - name: format
-          image: krabka-format:0.9.0
+          image: krabka-format:0.10.0
           # `kubectl describe pod` then shows why a format was refused.
           terminationMessagePolicy: FallbackToLogsOnError
           args:
@@ -125,7 +125,7 @@ spec:
         # data. `kubectl logs POD -c doctor` then has the remedy. `--ignore CODE` accepts a loss.
         # newer-format passes the files and records of a Kafka that is newer than this image knows.
         # - name: doctor
-        #   image: krabka-format:0.9.0
+        #   image: krabka-format:0.10.0
         #   terminationMessagePolicy: FallbackToLogsOnError
         #   args: [doctor, "--roles=broker,controller", --ignore=newer-format, /data/node]
         #   securityContext:

@@ -92,7 +92,7 @@ spec:
       initContainers:
         - name: format
           # Only this image is for crun. With the one named -wasm, the pod starts after a refusal.
-          image: krabka-format-init:0.9.0
+          image: krabka-format-init:0.10.0
           # `kubectl describe pod` then shows why a format was refused.
           terminationMessagePolicy: FallbackToLogsOnError
           args:
