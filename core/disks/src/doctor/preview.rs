@@ -175,6 +175,14 @@ fn read_only<T>(operation: Operation) -> Result<T, Fault> {
 }
 
 impl Directory for PlannedDirectory {
+    fn is_restricted(&self, name: &str) -> bool {
+        match self.real_if_unchanged(name) {
+            Some(real) => real.is_restricted(name),
+            // A plan creates an empty metadata log only to restrict it.
+            None => self.changes.metadata_log.is_some(),
+        }
+    }
+
     fn identity(&self) -> Result<Identity, Fault> {
         let made_up = Identity {
             device: self.device,

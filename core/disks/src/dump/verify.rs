@@ -249,7 +249,11 @@ impl Scan<'_> {
         };
         let mut tally = Tally::default();
         let mut counts = self.verify_files(path, opened.as_ref(), &entries, &mut tally);
-        check_log(path, &entries, &mut tally);
+        // A format for SCRAM leaves the metadata log empty. The checks of the log directory can tell.
+        let is_empty = entries.files.is_empty() && !entries.has_auxiliary_files();
+        if entry.name != METADATA_PARTITION || !is_empty {
+            check_log(path, &entries, &mut tally);
+        }
         let damaged_partitions = tally.error_count().min(1);
         self.emit_directory_verdict(path, &counts, tally, entries.left_out);
         counts.damaged_partitions = damaged_partitions;

@@ -92,6 +92,10 @@ pub struct BootstrapFile {
 
 /// The bootstrap files of a log directory.
 #[derive(Debug)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "each is a separate observation"
+)]
 pub struct BootstrapFiles {
     pub log: Result<MetadataLogState, UnreadReason>,
     pub zero_checkpoint: Result<BootstrapFile, UnreadReason>,
@@ -106,6 +110,8 @@ pub struct BootstrapFiles {
     has_no_snapshot: bool,
     /// True if a node has started on the metadata log, but has never received a record.
     pub(crate) has_empty_log: bool,
+    /// True if `__cluster_metadata-0` is empty, and has the mode that a format for SCRAM gives it.
+    is_empty_and_private: bool,
 }
 
 impl BootstrapFiles {
@@ -118,6 +124,7 @@ impl BootstrapFiles {
         has_unread_manifest: false,
         has_no_snapshot: false,
         has_empty_log: false,
+        is_empty_and_private: false,
     };
 
     pub(super) fn read(directory: &dyn Directory, depth: Depth) -> Self {
@@ -137,6 +144,8 @@ impl BootstrapFiles {
         bootstrap.log = entries
             .map(classify_metadata_log)
             .map_err(UnreadReason::from);
+        bootstrap.is_empty_and_private = bootstrap.log == Ok(MetadataLogState::Empty)
+            && directory.is_restricted(METADATA_PARTITION);
         if depth >= Depth::Seed {
             bootstrap.krabka_records = BootstrapFile::read(directory, BOOTSTRAP_RECORDS, depth);
             bootstrap.kafka_checkpoint =
@@ -199,13 +208,16 @@ impl BootstrapFiles {
         )
     }
 
-    /// Returns whether an empty `__cluster_metadata-0` may be what a format for SCRAM has left. For
-    /// Kafka, the configuration can ask for that, so no file shows it.
+    /// Returns whether an empty `__cluster_metadata-0` may be what a format for SCRAM has left. If only
+    /// the configuration has asked for it, only its mode shows that.
     pub(crate) fn may_have_private_log(&self) -> bool {
         let is_credential = |record| matches!(record, &MetadataRecord::ScramCredential(_));
-        let is_explained = match &self.krabka_records {
-            Ok(file) => file.records.iter().any(is_credential),
-            Err(UnreadReason::Missing) => self.kafka_checkpoint.is_ok(),
+        let is_unread = matches!(self.krabka_records, Err(UnreadReason::NotRead));
+        let is_explained = match self.records() {
+            Ok(records) => self.is_empty_and_private || records.iter().any(is_credential),
+            Err(UnreadReason::Missing) => {
+                is_unread || self.has_unread_manifest || self.manifest.is_ok()
+            }
             Err(_) => true,
         };
         self.log == Ok(MetadataLogState::Empty) && is_explained

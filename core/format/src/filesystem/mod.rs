@@ -395,6 +395,13 @@ pub trait Directory: core::fmt::Debug {
         Ok(())
     }
 
+    /// Returns whether all who may enter the directory `name` may also write it, as after
+    /// [`restrict_directory`](Self::restrict_directory). Returns false if that is not known.
+    #[doc(hidden)]
+    fn is_restricted(&self, _name: &str) -> bool {
+        false
+    }
+
     /// Reads the permissions of the entry `name`, or of this directory for `.`. Returns `None` if the
     /// platform hides them.
     ///

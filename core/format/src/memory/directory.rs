@@ -102,6 +102,22 @@ impl Directory for MemoryDirectory {
         })
     }
 
+    fn restrict_directory(&self, name: &str) -> Result<(), Fault> {
+        self.perform(Operation::Create, |tree| {
+            let inode = tree.subdirectory(self.inode, name)?;
+            tree.directory_mut(inode)?.is_restricted = true;
+            Ok(())
+        })
+    }
+
+    fn is_restricted(&self, name: &str) -> bool {
+        let found = self.perform(Operation::Inspect, |tree| {
+            let inode = tree.subdirectory(self.inode, name)?;
+            Ok(tree.directory(inode)?.is_restricted)
+        });
+        found == Ok(true)
+    }
+
     fn create_file(&self, name: &str, bytes: &[u8], readers: Readers) -> Result<(), Fault> {
         let file = Node::File {
             bytes: bytes.into(),

@@ -43,8 +43,9 @@ pub struct MemoryFilesystem {
 pub struct MemoryEntry {
     /// The absolute path.
     pub path: String,
-    /// The permission bits to give the entry on a disk: `0o755` for a directory, `0o600` for a new
-    /// file with credentials, and `0o644` for any other new file.
+    /// The permission bits to give the entry on a disk: `0o700` for a directory that will hold
+    /// credentials, `0o755` for any other, `0o600` for a new file with credentials, and `0o644` for any
+    /// other new file.
     #[debug("{mode:#o}")]
     pub mode: u32,
     /// The bytes of a file, or `None` for a directory. `Debug` omits them.
@@ -93,7 +94,7 @@ impl MemoryFilesystem {
                 if let Node::Directory(inode) = node {
                     unvisited.push((path.clone(), *inode));
                 }
-                entries.push(MemoryEntry::new(path, node));
+                entries.push(MemoryEntry::new(path, node, &tree));
             }
         }
         entries.sort_by(|left, right| left.path.cmp(&right.path));
@@ -131,11 +132,14 @@ impl MemoryFilesystem {
 }
 
 impl MemoryEntry {
-    fn new(path: String, node: &Node) -> Self {
+    fn new(path: String, node: &Node, tree: &Tree) -> Self {
         match node {
-            Node::Directory(_) => Self {
+            Node::Directory(inode) => Self {
                 path,
-                mode: 0o755,
+                mode: match tree.directory(*inode) {
+                    Ok(directory) if directory.is_restricted => 0o700,
+                    _ => 0o755,
+                },
                 bytes: None,
             },
             Node::File { bytes, mode } => Self {

@@ -27,6 +27,7 @@ pub(super) struct DirectoryNode {
     pub(super) parent: Inode,
     pub(super) entries: BTreeMap<String, Node>,
     pub(super) is_locked: bool,
+    pub(super) is_restricted: bool,
 }
 
 #[derive(Clone, derive_more::Debug)]

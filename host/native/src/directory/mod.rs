@@ -25,7 +25,7 @@ use crate::room::{access_to, room};
 use system_calls::{move_exclusively, sync_directory};
 
 #[doc(hidden)]
-pub use crate::permissions::entry_permissions;
+pub use crate::permissions::{entry_permissions, is_restricted};
 pub use creator::EntryCreator;
 pub use system_calls::{open_for_sync, rename_exclusively, sync_to_disk};
 
@@ -249,6 +249,10 @@ impl Directory for NativeDirectory {
         let creator = self.creator.borrow();
         let restricted = creator.restrict_directory(&self.directory, name);
         restricted.map_err(to_fault(Operation::Create))
+    }
+
+    fn is_restricted(&self, name: &str) -> bool {
+        is_restricted(&self.directory, name)
     }
 
     fn permissions(&self, name: &str) -> Result<Option<EntryPermissions>, Fault> {

@@ -48,6 +48,15 @@ pub fn entry_permissions(directory: &Dir, name: &str) -> io::Result<EntryPermiss
     })
 }
 
+/// Returns whether the mode of the directory `name` gives the group and all others either every
+/// permission or none.
+pub fn is_restricted(directory: &Dir, name: &str) -> bool {
+    directory.symlink_metadata(name).is_ok_and(|status| {
+        let mut classes = [status.mode() >> 3, status.mode()].into_iter();
+        classes.all(|bits| matches!(bits & 0o7, 0 | 0o7))
+    })
+}
+
 fn read_acl(directory: &Dir, name: &str) -> Option<Acl> {
     let entry = open_for_reading(directory, name).ok()?;
     Acl::read(&entry, ACCESS_ATTRIBUTE).ok().flatten()

@@ -16,8 +16,8 @@ use crate::ambient::path_owners::PathOwners;
 use crate::ambient::process::{real_owner, umask};
 use crate::room::{access_to, room};
 use acl::{ACCESS_ATTRIBUTE, Acl, DEFAULT_ATTRIBUTE, ENTER, READ, WRITE};
-pub use entry::entry_permissions;
 pub(crate) use entry::refuses_mode_change;
+pub use entry::{entry_permissions, is_restricted};
 
 const ROOT: u32 = 0;
 const SET_GROUP_ID: u32 = 0o2000;

@@ -300,6 +300,11 @@ impl Directory for GuestDirectory {
         Ok(())
     }
 
+    fn is_restricted(&self, name: &str) -> bool {
+        let ask = || self.ask_host(name, "is-restricted", Operation::Inspect);
+        host_sets_modes() && ask().is_ok_and(|answer| answer == "true")
+    }
+
     fn permissions(&self, name: &str) -> Result<Option<EntryPermissions>, Fault> {
         let answer = self.ask_host(name, "permissions", Operation::Inspect)?;
         Ok(EntryPermissions::decode(&answer))

@@ -196,15 +196,15 @@ impl NewDirectory<'_> {
             .then(|| modes_unchangeable(self.location.path(), process_user))
     }
 
-    fn check_credentials(&self) -> Option<Note> {
+    fn check_credentials(&self) -> impl Iterator<Item = Note> {
         let path = self.location.path();
         let of_log = self.entries.private_log.map(|log| log.other_users);
-        let readers = self.entries.credential_readers().into_iter().chain(of_log);
-        match readers.reduce(Users::union)? {
-            Users::Everybody => Some(credentials_exposed(path)),
-            Users::Root if self.file_owner() == Users::Root => Some(credentials_root_only(path)),
-            Users::Root | Users::One(_) | Users::Several => None,
-        }
+        let readers = [self.entries.credential_readers(), of_log];
+        let is_exposed = readers.contains(&Some(Users::Everybody));
+        let is_root_only = readers.contains(&Some(Users::Root)) && self.file_owner() == Users::Root;
+        let exposed = is_exposed.then(|| credentials_exposed(path));
+        let root_only = is_root_only.then(|| credentials_root_only(path));
+        exposed.into_iter().chain(root_only)
     }
 
     fn check_other_owner(&self) -> Option<Note> {
@@ -279,7 +279,7 @@ impl<'a> Outcomes<'a> {
         if self.check_common_user().is_none() {
             notes.extend(new().find_map(NewDirectory::check_other_owner));
         }
-        notes.extend(new().filter_map(NewDirectory::check_credentials));
+        notes.extend(new().flat_map(NewDirectory::check_credentials));
         notes.extend(new().filter_map(NewDirectory::describe_new_owner));
         notes
     }

@@ -178,6 +178,10 @@ impl<'a> Run<'a> {
         platform: &mut dyn Platform,
     ) -> Result<Plan, FormatError> {
         self.request.require_clock(survey, self.options, platform)?;
+        // Without its mode, an empty metadata log would protect nothing, and look like a lost one.
+        if !platform.filesystem().sets_modes() {
+            self.request.to_mut().uses_scram = false;
+        }
         let credentials = self.request.seed().credentials.len();
         let metadata = survey.directories.first();
         if credentials > 0 && metadata.is_some_and(SurveyedDirectory::is_new) {

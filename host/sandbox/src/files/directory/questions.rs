@@ -6,7 +6,7 @@
 use krabka_format_formatter::filesystem::Readers;
 use krabka_format_formatter::layout::METADATA_PARTITION;
 use krabka_format_formatter::meta_properties::TEMPORARY_FILE_NAME;
-use krabka_format_native::directory::entry_permissions;
+use krabka_format_native::directory::{entry_permissions, is_restricted};
 use wasi_common::{Error, ErrorExt};
 
 use super::GuestDirectory;
@@ -30,6 +30,10 @@ impl GuestDirectory {
                 let restricted = self.creator.restrict_directory(&self.directory, name);
                 restricted.map_err(error)?;
                 Ok("restricted".to_owned())
+            }
+            Some((name @ METADATA_PARTITION, "is-restricted")) => {
+                self.require(name, Operation::Inspect)?;
+                Ok(is_restricted(&self.directory, name).to_string())
             }
             Some((name, "try-owner")) => {
                 self.require_change(name, Operation::CreateDirectory)?;
