@@ -6,7 +6,7 @@
 
 use super::plan::PlannedDirectory;
 use crate::filesystem::{
-    Directory, EntryPermissions, FsError, Owner, Readers, Users, Volume, join,
+    Directory, EntryPermissions, ErrorKind, FsError, Owner, Readers, Users, Volume, join,
 };
 use crate::layout::{DirectoryKind, Layout, TRIAL_FILE};
 
@@ -106,9 +106,9 @@ impl NewEntries {
         directory: &dyn Directory,
         layout: Layout,
     ) -> Result<(), FsError> {
-        let try_file = |readers| {
-            let tried = directory.try_file(readers);
-            tried.map_err(|fault| fault.at(join(&planned.path, TRIAL_FILE)))
+        let try_file = |readers| match directory.try_file(readers) {
+            Err(fault) if is_left_to_staging(&fault.kind) => Ok(None),
+            tried => tried.map_err(|fault| fault.at(join(&planned.path, TRIAL_FILE))),
         };
         if self.log_directory.is_some() {
             let real = directory.permissions(ITSELF);
@@ -124,8 +124,10 @@ impl NewEntries {
         // Kafka makes each snapshot of the metadata log read-only, and drops it if that fails.
         let has_snapshots = layout == Layout::Kafka && planned.kind != DirectoryKind::Data;
         self.refuses_mode_change = has_snapshots && file.refuses_mode_change;
-        if self.with_credentials.is_some() {
-            self.with_credentials = try_file(Readers::Owner)?.map(|file| file.permissions);
+        if self.with_credentials.is_some()
+            && let Some(file) = try_file(Readers::Owner)?
+        {
+            self.with_credentials = Some(file.permissions);
         }
         // No directory is tried: after a power cut, ext4 with `fast_commit` can lose one that follows a
         // removed one. A new log directory shows what its subdirectory gets.
@@ -170,4 +172,16 @@ fn credential_readers(writers: Users, owner: Owner, volume: &Volume) -> Users {
         Users::Everybody => volume.new_file_readers,
         Users::Root | Users::One(_) | Users::Several => writers,
     }
+}
+
+/// Returns whether a run goes on after this failure of a trial. The first real entry then fails in the
+/// same way, as a dry run predicts, unless the removal of leftovers has made room for it (INV-2).
+const fn is_left_to_staging(kind: &ErrorKind) -> bool {
+    matches!(
+        kind,
+        ErrorKind::NoSpace
+            | ErrorKind::QuotaExceeded
+            | ErrorKind::ReadOnly
+            | ErrorKind::PermissionDenied
+    )
 }

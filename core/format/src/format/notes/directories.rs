@@ -12,8 +12,8 @@ use crate::format::options::RunOptions;
 use crate::format::request::Request;
 use crate::ids::NodeId;
 use crate::layout::{Layout, REMOTE_INDEX_CACHE};
-use crate::log_directories::{AllowedParents, KeptContent, Survey, SurveyedDirectory};
-use crate::meta_properties::MetaProperties;
+use crate::log_directories::{AllowedParents, KeptContent, State, Survey, SurveyedDirectory};
+use crate::meta_properties::{MetaProperties, TEMPORARY_FILE_NAME};
 use crate::partition_name::PartitionName;
 use crate::shown::Shown;
 
@@ -95,7 +95,14 @@ fn check_new_disks_of_used_node(
         return Vec::new();
     };
     let directories = survey.directories.iter().enumerate();
-    let new = directories.filter(|(_, directory)| directory.is_new());
+    // An interrupted run may itself have published the used directory, after it had staged the others.
+    // That must not refuse the rerun (INV-2).
+    let is_staged = |directory: &SurveyedDirectory| {
+        survey.unfinished_publication().is_some()
+            && matches!(&directory.state, State::Interrupted(leftovers)
+                if leftovers.files.iter().any(|name| name == TEMPORARY_FILE_NAME))
+    };
+    let new = directories.filter(|(_, directory)| directory.is_new() && !is_staged(directory));
     new.map(|(index, directory)| {
         // krabka's specification formats the rest of a mixed set, and its broker would adopt the
         // directory anyway. A sole voter's metadata log directory has refusals of its own.

@@ -176,7 +176,7 @@ fn check_lost_log(
     survey: &Survey,
     node: &NodeFacts,
 ) -> Option<Note> {
-    let used = Shown(directories::used_directory(node)?);
+    let used = directories::used_directory(node);
     let keeps_log = survey.directories.iter().any(|directory| {
         directory.holds_metadata_log || directory.kept == Some(KeptContent::MetadataLog)
     });
@@ -186,8 +186,10 @@ fn check_lost_log(
     }
     if !request.is_sole_voter() {
         let has_vote = request.listed_voter().is_some() && !request.is_known_broker();
-        return has_vote.then(|| voter_without_log(request.node_id.get()));
+        let has_run = used.is_some() || node.has_partitions();
+        return (has_vote && has_run).then(|| voter_without_log(request.node_id.get()));
     }
+    let used = Shown(used?);
     // With partitions, `note_on_orphans` says more.
     (!node.has_partitions()).then(|| {
         sole_voter_without_log(&format!(
@@ -249,7 +251,7 @@ fn check_values(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Note> {
     if request.has_dropped_voters && plan.formats_metadata() {
         notes.push(Note::FoundingOver);
     }
-    notes.extend(cluster_id::check_stored_spelling(request, survey, plan));
+    notes.extend(cluster_id::check_stored_spelling(survey, plan));
     notes.extend(cluster_id::check_generated(request, plan));
     if survey.formatted().next().is_none() {
         notes.extend(cluster_id::note_on_sample_id(request));
