@@ -143,8 +143,7 @@ impl Checked {
         }
         let note_to_finding = |line, note: Note| {
             let code = match note.code() {
-                // A run accepts voters with the same address, as Kafka does. But other nodes can
-                // reach only one of them.
+                // Other nodes can reach only one of these voters.
                 Code::VotersSameAddress => Code::VoterAddressRepeated,
                 code => code,
             };
@@ -164,7 +163,10 @@ impl Checked {
             let options = node.options.iter();
             let argument_notes = options.flat_map(|options| options.argument_notes.clone());
             for note in argument_notes.chain(notes_on_request(&node.request)) {
-                let refusal = node.refusal(&note);
+                // Voters with one address are an error of their own, also with `--ignore`.
+                let is_strict = node.options.as_ref().is_some_and(|options| options.strict);
+                let has_own_error = note.code() == Code::VotersSameAddress && !is_strict;
+                let refusal = node.refusal(&note).filter(|_| !has_own_error);
                 findings.push(refusal.unwrap_or_else(|| note_to_finding(node.line, note)));
             }
             if let Some(options) = &node.options {

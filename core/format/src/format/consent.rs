@@ -84,8 +84,11 @@ impl RunOptions {
 pub fn how_to_accept(codes: &[Code], node_id: NodeId) -> String {
     let (disks, others): (Vec<Code>, Vec<Code>) =
         codes.iter().partition(|code| is_about_disk(**code));
-    let names: Vec<&str> = others.iter().map(|code| code.name()).collect();
-    let names = names.join(",");
+    let list = |codes: &[Code]| {
+        let names: Vec<&str> = codes.iter().map(|code| code.name()).collect();
+        names.join(",")
+    };
+    let names = list(&others);
     let for_others = (!others.is_empty()).then(|| {
         format!(
             " Fix the warnings, or accept them with --ignore {names} or with the variable \
@@ -95,7 +98,8 @@ pub fn how_to_accept(codes: &[Code], node_id: NodeId) -> String {
     let for_disks = (!disks.is_empty()).then(|| {
         format!(
             " Check the mounts. If the disk is new, or replaces one that is lost for good, pass \
-             --replaced-nodes {node_id}."
+             --replaced-nodes {node_id}, or set {IGNORE_VARIABLE}={} for one start.",
+            list(&disks)
         )
     });
     for_others.into_iter().chain(for_disks).collect()

@@ -142,15 +142,8 @@ pub(super) fn check_is_uuid(request: &Request) -> Option<Note> {
 }
 
 /// Returns a note if the run adds directories in which the id has another spelling than in the
-/// formatted ones. krabka compares the decoded ids.
-pub(super) fn check_stored_spelling(
-    request: &Request,
-    survey: &Survey,
-    plan: &Plan,
-) -> Option<Note> {
-    if request.feature_settings.krabka.is_some() {
-        return None;
-    }
+/// formatted ones.
+pub(super) fn check_stored_spelling(survey: &Survey, plan: &Plan) -> Option<Note> {
     let (_, first) = survey.formatted().next()?;
     let found = first.cluster_id_text();
     let differs = !plan.directories.is_empty() && found != plan.cluster_id_text;
