@@ -9,7 +9,7 @@ use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
 /// Each archive in `tests/data/released`, with the number of formats in its `runs.tsv`.
-const ARCHIVES: [(&str, usize); 9] = [
+const ARCHIVES: [(&str, usize); 10] = [
     ("directories", 13),
     ("838b5b4f", 8),
     ("e6c78285", 8),
@@ -19,6 +19,7 @@ const ARCHIVES: [(&str, usize); 9] = [
     ("37354a14", 12),
     ("ccbd76de", 13),
     ("7e4ab0f9", 13),
+    ("be153bcb", 13),
 ];
 
 pub(crate) fn cases(mut suite: Suite) -> Suite {
@@ -57,7 +58,9 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
 }
 
 fn assert_partition_repairs(context: &Context, state: &str, results: &[&str]) {
-    for release in ["e69b76dc", "bb833c8b", "37354a14", "ccbd76de", "7e4ab0f9"] {
+    for release in [
+        "e69b76dc", "bb833c8b", "37354a14", "ccbd76de", "7e4ab0f9", "be153bcb",
+    ] {
         assert_partition_repair(context, release, state, results);
         shell("rm -rf ./*", context.dir());
     }

@@ -5,7 +5,9 @@ use krabka_format_tests::storage::KafkaHome;
 
 use crate::Cluster;
 
-const RELEASES: [&str; 5] = ["e69b76dc", "bb833c8b", "37354a14", "ccbd76de", "7e4ab0f9"];
+const RELEASES: [&str; 6] = [
+    "e69b76dc", "bb833c8b", "37354a14", "ccbd76de", "7e4ab0f9", "be153bcb",
+];
 
 /// Unpacks the kit and the nodes in the given state, and the finished restore as `expected`.
 fn released_cluster(release: &str, state: &str) -> Cluster {

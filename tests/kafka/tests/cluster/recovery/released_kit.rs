@@ -52,6 +52,7 @@ fn released_kits_are_applied_verified_and_finished() {
     finish_kit_of("37354a14", "--release-all");
     finish_kit_of("ccbd76de", "--release-all");
     finish_kit_of("7e4ab0f9", "--release-all");
+    finish_kit_of("be153bcb", "--release-all");
 }
 
 fn finish_kit_of(release: &str, script_flags: &str) {
