@@ -6,6 +6,7 @@
 )]
 
 mod advice;
+mod command_tables;
 mod control_records;
 mod decisions;
 mod found_until;
@@ -13,7 +14,6 @@ mod kafka_disks;
 mod kafka_layout;
 mod kafka_version;
 mod krabka_version;
-mod other_machines;
 mod owners;
 mod parallel;
 mod pasted_text;
@@ -45,7 +45,7 @@ fn main() -> ExitCode {
         .group("kafka_layout", &Form::THIRD_PARTY, kafka_layout::cases)
         .group("kafka_version", &Form::THIRD_PARTY, kafka_version::cases)
         .group("krabka_version", &Form::THIRD_PARTY, krabka_version::cases)
-        .group("other_machines", &[], other_machines::cases)
+        .group("command_tables", &[], command_tables::cases)
         .group("owners", &[], owners::cases)
         .group("parallel", &Form::THIRD_PARTY, parallel::cases)
         .group("pasted_text", &Form::THIRD_PARTY, pasted_text::cases)
