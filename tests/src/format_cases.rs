@@ -301,14 +301,7 @@ impl Cluster {
             format!("kafka-storage {}", self.kafka_arguments(member)),
             format!("--kafka-version {}", self.case.kafka),
         ];
-        if is_strict {
-            words.push("--strict".into());
-            // The manual's way to say that a new disk is intended.
-            words.extend(
-                self.has_added_disk
-                    .then(|| format!("--replaced-nodes {}", member.id)),
-            );
-        }
+        words.extend(is_strict.then(|| "--strict".into()));
         words.join(" ")
     }
 

@@ -1,5 +1,5 @@
 //! Checks two rows of the table in docs/reference/files.md: how Kafka 4.3.1 and 4.4.0 start from
-//! the default layout. Each starts with `--initial-controllers`, and as a static quorum. `doctor`
+//! the files of `--krabka-version`. Each starts with `--initial-controllers`, and as a static quorum. `doctor`
 //! has to report what they lose, before and after the start.
 
 use std::path::Path;
@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 
 const CLUSTER_ID: &str = "--cluster-id=5L6g3nShT-eMCtK--X86sw";
 const DIRECTORY_ID: &str = "Rida5LSZTc6cU44xMaLsmQ";
+const FOR_KRABKA: &str = "--krabka-version=1.0";
 const SCRAM: &str = "--add-scram=SCRAM-SHA-256=[name=alice,salt=\"c2FsdA==\",password=secret]";
 
 /// The metadata log begins with the same records as after Kafka's own formatter, in the same order.
@@ -23,7 +24,7 @@ fn kafka_4_4_0_reads_a_zero_checkpoint_like_its_own() {
         "--initial-controllers=1@{}:{DIRECTORY_ID}",
         ours.settings.controller_address()
     );
-    ours.format(&[&voter, SCRAM]);
+    ours.format(&[FOR_KRABKA, &voter, SCRAM]);
     let our_records = ours.first_records();
     assert_eq!(our_records[0]["type"], "BEGIN_TRANSACTION_RECORD");
 
@@ -69,7 +70,7 @@ fn kafka_4_3_1_reads_only_the_voters_of_a_zero_checkpoint() {
         "--initial-controllers=1@{}:{DIRECTORY_ID}",
         case.settings.controller_address()
     );
-    case.format(&[&voter, SCRAM]);
+    case.format(&[FOR_KRABKA, &voter, SCRAM]);
     assert_eq!(case.features(), [("metadata.version".to_owned(), 30)]);
     let text = dump::text(case.release, case.context.dir(), &case.log());
     assert!(
@@ -79,7 +80,7 @@ fn kafka_4_3_1_reads_only_the_voters_of_a_zero_checkpoint() {
     assert!(!text.contains("USER_SCRAM_CREDENTIAL_RECORD"), "{text}");
 }
 
-/// For a static quorum, the default layout has neither a `bootstrap.checkpoint`
+/// For a static quorum, a format for krabka writes neither a `bootstrap.checkpoint`
 /// nor a zero checkpoint. So Kafka starts with its own defaults.
 #[test]
 fn a_static_quorum_starts_from_the_defaults_of_kafka() {
@@ -88,7 +89,7 @@ fn a_static_quorum_starts_from_the_defaults_of_kafka() {
         let voters = format!("1@{}", case.settings.controller_address());
         case.settings.set("controller.quorum.voters", &voters);
         case.settings.unset("controller.quorum.bootstrap.servers");
-        case.format(&[SCRAM]);
+        case.format(&[FOR_KRABKA, SCRAM]);
         assert_eq!(
             case.features(),
             [("metadata.version".to_owned(), level)],
@@ -98,6 +99,23 @@ fn a_static_quorum_starts_from_the_defaults_of_kafka() {
         assert!(!text.contains("USER_SCRAM_CREDENTIAL_RECORD"), "{text}");
         let loss = case.reported_loss(false).expect("doctor reports it");
         assert!(loss.contains("the user alice, group.version=1"), "{loss}");
+    }
+}
+
+/// If no broker is named, Kafka gets the levels and the user from `bootstrap.checkpoint`, once.
+#[test]
+fn a_static_quorum_gets_what_a_format_without_a_version_was_given() {
+    for release in [Release::V4_3_1, Release::V4_4_0] {
+        let mut case = Case::new(release);
+        let voters = format!("1@{}", case.settings.controller_address());
+        case.settings.set("controller.quorum.voters", &voters);
+        case.settings.unset("controller.quorum.bootstrap.servers");
+        case.format(&[SCRAM]);
+        assert_eq!(case.reported_loss(true), None, "{release}");
+        assert_eq!(case.features()[0], ("metadata.version".to_owned(), 27));
+        let text = dump::text(release, case.context.dir(), &case.log());
+        assert_eq!(text.matches("USER_SCRAM_CREDENTIAL_RECORD").count(), 1);
+        assert_eq!(case.reported_loss(false), None, "{release}");
     }
 }
 
@@ -222,7 +240,7 @@ impl Case {
 
     fn format_standalone(&self, release_version: &str) {
         let line = format!(
-            "{CLUSTER_ID} --node-id=1 -r {release_version} {SCRAM} --log-dir={} --standalone \
+            "{CLUSTER_ID} {FOR_KRABKA} --node-id=1 -r {release_version} {SCRAM} --log-dir={} --standalone \
              --controller-listener={}",
             self.context.path("data"),
             self.settings.controller_address()

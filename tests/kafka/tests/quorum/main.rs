@@ -17,4 +17,5 @@ mod seeds;
 mod shared_volumes;
 mod standalone;
 mod three_controllers;
+mod unmounted_disks;
 mod used_disks;

@@ -8,21 +8,29 @@ use serde_json::{Value, json};
 
 use super::login;
 
-const RELEASE: Release = Release::V4_4_0;
-
 /// A password that Kafka's own grammar cannot express.
 const PASSWORD: &str = r#"a, b] "c" = d"#;
 
+#[test]
+fn kafka_4_4_0_enforces_what_a_format_without_a_version_has_seeded() {
+    assert_seed_is_enforced(Release::V4_4_0);
+}
+
+/// This release reads the records only from `bootstrap.checkpoint`.
+#[test]
+fn kafka_4_3_1_enforces_what_a_format_without_a_version_has_seeded() {
+    assert_seed_is_enforced(Release::V4_3_1);
+}
+
 /// The node requires a login from everybody. Without a seeded credential, nobody could log in to
 /// create the first credential, and the broker itself could not log in.
-#[test]
-fn seeded_users_can_log_in_and_seeded_entries_are_enforced() {
+fn assert_seed_is_enforced(release: Release) {
     let context = Context::new(Form::Native);
     let settings = secure_settings(&context);
     format(&context, &settings);
-    let node = Node::start(RELEASE, &settings).ready_with_retries();
+    let node = Node::start(release, &settings).ready_with_retries();
 
-    let mut client = Client::start(RELEASE, context.dir());
+    let mut client = Client::start(release, context.dir());
     let admin = login::client(&settings, "SCRAM-SHA-512", "admin", "admin-secret");
     for topic in ["orders", "ledger"] {
         let topic = json!({"topic": topic, "partitions": 1});
@@ -60,7 +68,7 @@ fn seeded_users_can_log_in_and_seeded_entries_are_enforced() {
     let mut users: Vec<String> = serde_json::from_value(users).unwrap();
     users.sort();
     assert_eq!(users, ["admin", "alice"]);
-    assert_listed(&context, &settings, &admin);
+    assert_listed(release, &context, &settings, &admin);
     node.stop();
 }
 
@@ -97,7 +105,7 @@ fn format(context: &Context, settings: &Settings) {
 }
 
 /// Asserts that `kafka-acls --list` shows the seeded entries, and nothing else.
-fn assert_listed(context: &Context, settings: &Settings, admin: &Value) {
+fn assert_listed(release: Release, context: &Context, settings: &Settings, admin: &Value) {
     let lines = |(key, value): (&String, &Value)| format!("{key}={}\n", value.as_str().unwrap());
     let config: Vec<String> = admin.as_object().unwrap().iter().map(lines).collect();
     context.write("admin.properties", config.concat());
@@ -110,7 +118,7 @@ fn assert_listed(context: &Context, settings: &Settings, admin: &Value) {
         &config,
         "--list",
     ];
-    let listed = tool::succeed(RELEASE, context.dir(), tool::ACLS, &arguments);
+    let listed = tool::succeed(release, context.dir(), tool::ACLS, &arguments);
     let mut lines: Vec<&str> = listed.lines().map(str::trim).collect();
     lines.retain(|line| !line.is_empty());
     lines.sort_unstable();

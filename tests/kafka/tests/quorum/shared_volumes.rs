@@ -1,4 +1,5 @@
-//! Starts nodes with a SCRAM user on volumes that the node's user does not own (INV-16).
+//! Starts nodes with a SCRAM user on volumes that the node's user does not own (INV-16), and looks
+//! who can read the keys afterwards (INV-17).
 
 use krabka_format_kafka_tests::cluster::Settings;
 use krabka_format_tests::forms::{Form, require_root};
@@ -9,7 +10,8 @@ use krabka_format_tests::volumes::{AclEntry, User, install_program};
 
 use crate::login;
 
-/// Creates `volume` with a script, formats `log_directory`, and logs in.
+/// Creates `volume` with a script, formats `log_directory`, and logs in. Another user can
+/// then read the metadata log only if it can write the log directory.
 fn assert_node_works(volume: &str, log_directory: &str, formatter: User, node: User) {
     if require_root("the test acts as other users").is_err() {
         return report_missing("root");
@@ -18,7 +20,6 @@ fn assert_node_works(volume: &str, log_directory: &str, formatter: User, node: U
     install_program(context.dir());
     let mut settings = Settings::combined(1, context.dir());
     settings.log_directories(&[&context.path(log_directory)]);
-    // A static quorum needs no subdirectory, which root's umask would close to the node's user.
     let voter = format!("1@{}", settings.controller_address());
     settings.set("controller.quorum.voters", &voter);
     settings.unset("controller.quorum.bootstrap.servers");
@@ -34,6 +35,23 @@ fn assert_node_works(volume: &str, log_directory: &str, formatter: User, node: U
     let output = formatter.run(&format!("umask 022; {format}"), context.dir());
     assert!(output.status.success(), "{output:?}");
     login::assert_admin_logs_in(&settings, node, context.dir());
+
+    let read_keys = format!(
+        "grep -q admin {log_directory}/__cluster_metadata-0/{:020}.log",
+        0
+    );
+    assert!(node.succeeds(&read_keys, context.dir()));
+    let stranger = User::alone(3000);
+    assert_eq!(
+        stranger.succeeds(&read_keys, context.dir()),
+        stranger.succeeds(&format!("test -w {log_directory}"), context.dir())
+    );
+}
+
+#[test]
+fn the_keys_stay_private_on_a_volume_that_everybody_can_read() {
+    let volume = "install -d -o 1000 -g 1000 -m 755 volume";
+    assert_node_works(volume, "volume/data", User::ROOT, User::alone(1000));
 }
 
 #[test]

@@ -1,4 +1,5 @@
-//! Tests that `--strict` refuses exactly the formats whose real cluster fails (INV-14).
+//! Tests that `--strict` refuses exactly the formats whose real cluster fails (INV-14), and that
+//! the default refuses no cluster that works (INV-17).
 //!
 //! The cases cover all pairs of roles, quorum flags, voters, SASL settings, disk states and Kafka
 //! versions. A cluster works if it has one leader, accepts the login, and has kept its records.
@@ -8,6 +9,7 @@ use std::collections::BTreeMap;
 use std::env;
 use std::time::{Duration, Instant};
 
+use krabka_format_core::Code;
 use krabka_format_kafka_tests::cluster::{Client, Host, Phase, ports, tool, until};
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::format_cases::{Case, Cluster, HOST, LOGIN, Member, Quorum, Roles, Sasl};
@@ -149,12 +151,14 @@ impl Runner {
         let mut cluster = Cluster::new(case, ports::free);
         let mut earlier_failure = None;
         let mut passes_strict = true;
+        let mut passes_default = true;
         let mut passes_kafkas_tool = true;
         if case.disks.have_history() {
             // A restart is never refused, so a mistake of the first format counts there.
             passes_kafkas_tool = self.passes_kafkas_tool(&cluster);
-            passes_strict = format_all(&cluster, true);
-            if !format_all(&cluster, false) {
+            passes_strict = format_all(&cluster, Mode::Strict);
+            passes_default = format_all(&cluster, Mode::Default);
+            if !format_all(&cluster, Mode::Forced) {
                 return Err(NothingToStart { passes_kafkas_tool });
             }
             earlier_failure = self.first_run(&cluster).err();
@@ -164,8 +168,9 @@ impl Runner {
         cluster.write_flag_file();
         let passes_check = cluster.home.bash("krabka-format check cluster.nodes").exit == 0;
         passes_kafkas_tool &= self.passes_kafkas_tool(&cluster);
-        passes_strict &= format_all(&cluster, true);
-        if !format_all(&cluster, false) {
+        passes_strict &= format_all(&cluster, Mode::Strict);
+        passes_default &= format_all(&cluster, Mode::Default);
+        if !format_all(&cluster, Mode::Forced) {
             return Err(NothingToStart { passes_kafkas_tool });
         }
         let failure = earlier_failure.or_else(|| self.verify(&cluster).err());
@@ -178,6 +183,7 @@ impl Runner {
         Ok(Row {
             case,
             passes_strict,
+            passes_default,
             passes_kafkas_tool,
             passes_check,
             failure,
@@ -197,12 +203,23 @@ fn brokers(cluster: &Cluster) -> impl Iterator<Item = &Member> {
     cluster.members.iter().filter(|member| member.is_broker)
 }
 
+/// How much a format refuses. Each mode formats the nodes that the one before it has refused.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Mode {
+    Strict,
+    Default,
+    /// Accepts every warning, so that real nodes can judge a refusal.
+    Forced,
+}
+
 /// Formats each node, and returns whether all commands have succeeded.
-fn format_all(cluster: &Cluster, is_strict: bool) -> bool {
+fn format_all(cluster: &Cluster, mode: Mode) -> bool {
+    let accepted = Code::ALL.iter().filter(|_| mode == Mode::Forced);
+    let accepted: Vec<&str> = accepted.map(|code| code.name()).collect();
     let run = |member| {
-        cluster
-            .home
-            .bash(&cluster.format_command(member, is_strict))
+        let command = cluster.format_command(member, mode == Mode::Strict);
+        let variable = format!("KRABKA_FORMAT_IGNORE={}", accepted.join(","));
+        cluster.home.bash(&format!("{variable} {command}"))
     };
     cluster
         .members
@@ -213,15 +230,20 @@ fn format_all(cluster: &Cluster, is_strict: bool) -> bool {
         == 0
 }
 
-/// A case whose format is refused even without `--strict`.
+/// A case whose format is invalid, so that no consent helps.
 struct NothingToStart {
     passes_kafkas_tool: bool,
 }
 
 #[derive(Debug)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "each is the answer of one judge"
+)]
 struct Row {
     case: Case,
     passes_strict: bool,
+    passes_default: bool,
     passes_kafkas_tool: bool,
     /// Whether `check` accepts the commands of all nodes together.
     passes_check: bool,
@@ -256,7 +278,7 @@ impl Row {
     }
 
     fn is_refused_wrongly(&self) -> bool {
-        !self.passes_strict && self.failure.is_none()
+        !(self.passes_strict && self.passes_default) && self.failure.is_none()
     }
 }
 
@@ -267,7 +289,7 @@ fn print_kafkas_refusals(rows: &[Row], not_started: &[NothingToStart]) {
     let others = not_started.iter().filter(|case| !case.passes_kafkas_tool);
     println!(
         "Kafka's tool refuses {failing} of the clusters that fail, {working} of those that work, \
-         and {} of the {} that are refused without --strict",
+         and {} of the {} that are invalid",
         others.count(),
         not_started.len()
     );
@@ -293,15 +315,15 @@ fn strict_refuses_the_formats_whose_cluster_fails_and_no_others() {
                 Ok(row) => row,
                 Err(refused) => {
                     let passes = refused.passes_kafkas_tool;
-                    println!("{name}: refused without --strict too, Kafka's tool passes {passes}");
+                    println!("{name}: invalid, Kafka's tool passes {passes}");
                     not_started.push(refused);
                     continue;
                 }
             };
             let result = row.failure.as_deref().unwrap_or("works");
             println!(
-                "{name}: strict passes {}, check passes {}, {result}",
-                row.passes_strict, row.passes_check
+                "{name}: strict passes {}, default passes {}, check passes {}, {result}",
+                row.passes_strict, row.passes_default, row.passes_check
             );
             rows.push(row);
         }
@@ -315,6 +337,9 @@ fn strict_refuses_the_formats_whose_cluster_fails_and_no_others() {
         refused.len(),
         rows.len() - failing
     );
+    let by_default = rows.iter().filter(|row| !row.passes_default);
+    let caught = by_default.filter(|row| row.failure.is_some()).count();
+    println!("The default refuses {caught} of the {failing} clusters that fail");
     print_kafkas_refusals(&rows, &not_started);
     let mut wrong = refused;
     wrong.extend(missed.into_iter().filter(|row| !row.needs_other_nodes()));
