@@ -4,7 +4,7 @@
 //! docs/internals/invariants.md defines the invariants (INV-n).
 
 use krabka_format_cli::Invocation;
-use krabka_format_core::format::Request;
+use krabka_format_core::format::{Request, Seed};
 
 use super::run::arguments;
 use super::script::FuzzInput;
@@ -88,10 +88,18 @@ fn request(command: &[&str]) -> Option<Request> {
     if code != 0 {
         return None;
     }
-    match Invocation::parse(&inputs(command)) {
-        Ok(Invocation::Format(invocation)) => invocation.settings.check().ok(),
-        _ => None,
+    let Ok(Invocation::Format(invocation)) = Invocation::parse(&inputs(command)) else {
+        return None;
+    };
+    let mut seed = Seed::default();
+    for argument in command {
+        match argument.split_once('=') {
+            Some(("--add-scram", text)) => seed.credentials.push(text.parse().ok()?),
+            Some(("--add-acl", text)) => seed.acls.push(text.parse().ok()?),
+            _ => {}
+        }
     }
+    invocation.settings.check().ok()?.with_seed(seed).ok()
 }
 
 /// Advances both runs to their end. Each bit of `order` picks the run that takes the next step. The

@@ -95,7 +95,7 @@ pub(super) fn arguments(input: &mut FuzzInput) -> Vec<String> {
         "",
         "--ignore-formatted",
         "--dry-run",
-        "--add-scram=SCRAM-SHA-256=[name=a,saltedpassword=YQ==,salt=YQ==]",
+        "--add-scram=SCRAM-SHA-256=[name=a,saltedpassword=YQ==,salt=YQ==] --ignore=credential-unusable",
         "--add-acl=principal=User:a,host=*,operation=All,permission=Allow,resource=Topic:t",
         "--release-version=3.3",
         "--directory-id=ERITFBUWFxgZGhscHR4fIA",

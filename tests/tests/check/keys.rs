@@ -117,7 +117,8 @@ fn check_notes_conflict_markers_and_repeated_keys() {
     };
     assert_eq!(lines_of("conflict-markers"), [7]);
     assert_eq!(lines_of("repeated-key"), [10, 15, 17]);
-    let format = home.bash(FORMAT);
+    home.bash(FORMAT).assert_output(1, "refused as unsafe");
+    let format = home.bash(&format!("{FORMAT} --ignore conflict-markers"));
     format.assert_output(
         0,
         "Warning: server.properties:7: the file has merge conflict markers",

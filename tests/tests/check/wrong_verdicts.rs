@@ -98,7 +98,7 @@ fn a_static_quorum_has_lost_the_seed_of_krabka_whatever_its_snapshots_hide() {
     golden::unpack("used-disks/up39.tar.gz", home.path());
     home.bash(
         "krabka-format --log-dir new --node-id 1 -r 3.9 -S 'SCRAM-SHA-512=[name=zoe,password=z]'
-         rm m/bootstrap.checkpoint; cp new/bootstrap.* m
+         rm m/bootstrap.checkpoint; cp new/bootstrap.json new/bootstrap.records.bin m
          krabka-format doctor --kafka-version 3.9.1 m d1 d2",
     )
     .assert_output(3, "was bootstrapped without the user zoe");

@@ -230,6 +230,7 @@ impl Disk {
             let cluster = text(&first["clusterId"]);
             let node = &first["nodeId"];
             let flags = format!("--kafka-layout -r4.3 --cluster-id={cluster} --node-id={node}");
+            let flags = format!("{flags} --replaced-nodes={node}");
             let rerun = self.run_json(&format!("-g --dry-run --json {flags} --log-dir {all}"));
             let refusal = text(&rerun["error"]["code"]);
             if !refusal.is_empty() && !codes(&info["problems"]).contains(refusal) {

@@ -69,8 +69,9 @@ fn advice_warns_of_a_new_cluster_beside_partitions(context: &Context) {
         ("--node-id=1 -N", &[]),
     ] {
         let context = context_in_state(context, "metadata-disk-replaced");
-        let line = format!("{RERUN} {flags}");
         let expected = [&["new-directory"], expected].concat();
+        run_line(&context, &format!("{RERUN} {flags}")).assert_code(3);
+        let line = format!("{RERUN} {flags} --ignore {}", expected.join(","));
         assert_eq!(codes(run_line(&context, &line).assert_code(0)), expected);
         if flags == STANDALONE {
             // The danger lasts until the node starts.

@@ -83,7 +83,8 @@ fn formats_as_a_joining_node_after_the_deadline(context: &Context) {
         ] {
             let directory = format!("{mode}{number}");
             let flags = format!("{layout} {flags} {}", past());
-            assert_eq!(format(context, &directory, &flags), ["founding-over"]);
+            let replaced = format!("{flags} --replaced-nodes=1");
+            assert_eq!(format(context, &directory, &replaced), ["founding-over"]);
             assert_same_records(context, &directory, &joiner);
             let written = context.meta_properties(&context.path(&directory));
             assert_ne!(written["directory.id"], VOTER_ID);
@@ -101,6 +102,7 @@ fn refuses_an_empty_volume_unless_its_node_is_replaced(context: &Context) {
     );
     let before = context.tree();
     for flags in [
+        format!("{late} --log-dir=@/d"),
         format!("{late} --log-dir=@/d --replaced-nodes="),
         format!("{late} --log-dir=@/d --replaced-nodes=$(REPLACED) --kafka-layout"),
         format!("{late} --log-dir=@/d --replaced-nodes=2,11 --dry-run"),
@@ -127,7 +129,6 @@ fn refuses_an_invalid_or_ineffective_deadline(context: &Context) {
     for (flags, message) in [
         (past(), "needs a dynamic quorum"),
         ("-N --found-until=2020-01-01T00:00".into(), "with its zone"),
-        ("-N --replaced-nodes=1".into(), "--found-until"),
         (
             format!("-N {} --replaced-nodes=kafka-1", past()),
             "node ids",

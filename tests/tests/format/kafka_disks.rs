@@ -59,9 +59,10 @@ fn reports_an_unmigrated_zookeeper_directory(context: &Context) {
     let info = "info @/d1 @/d2 @/d3";
     run_line(context, &format!("-g --node-id=1 {directories}")).assert_code(3);
     assert_eq!(
-        codes(run_line(context, &rerun).assert_code(0)),
-        ["new-directory"]
+        codes(run_line(context, &rerun).assert_code(3)),
+        ["new-directory", "unsafe-format"]
     );
+    run_line(context, &format!("{rerun} --replaced-nodes=1")).assert_code(0);
     run_line(context, info)
         .assert_code(0)
         .assert_stdout_contains("{broker.id=1, cluster.id=gTBb85_WRXu6oQgq-brTQw, ");

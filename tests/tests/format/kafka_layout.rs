@@ -143,8 +143,8 @@ fn names_kafka_layout_only_if_it_may_help(context: &Context) {
     context.write("file/bootstrap.checkpoint", "hello");
     context.create("link");
     std::os::unix::fs::symlink("nowhere", context.dir().join("link/bootstrap.checkpoint")).unwrap();
-    let may_help = "If an interrupted format for Kafka left this file, pass --kafka-version to \
-                    finish it. Otherwise, check the path, or move the file aside.";
+    let may_help = "If an interrupted format left this file, run that command again, or pass \
+                    --kafka-version.";
     let cannot_help = "it holds bootstrap.checkpoint, which krabka-format did not write.";
     for (name, flags, advice) in [
         ("file", &[][..], may_help),

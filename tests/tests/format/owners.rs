@@ -52,13 +52,13 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
         "no_password_goes_to_a_planted_directory",
         no_password_goes_to_a_planted_directory,
     );
-    let name = "the_library_sets_owners_only_on_request";
+    let name = "the_library_sets_owners_by_default";
     suite.case_requiring(
         &root,
         &[Form::Native],
         "a library",
         name,
-        the_library_sets_owners_only_on_request,
+        the_library_sets_owners_by_default,
     )
 }
 
@@ -283,13 +283,13 @@ fn warns_of_a_locked_out_node(context: &Context) {
     assert_no_warning(context, &format!("{KAFKA} --log-dir @/of-root,@/of-user"));
 }
 
-fn the_library_sets_owners_only_on_request(context: &Context) {
+fn the_library_sets_owners_by_default(context: &Context) {
     create_volume(context, "volume", "1000:1000", "755");
-    let mut inheriting = RunOptions::default();
-    inheriting.inherit_owner = true;
+    let mut as_root = RunOptions::default();
+    as_root.inherit_owner = false;
     for (name, options, expected) in [
-        ("volume/default", RunOptions::default(), ROOT),
-        ("volume/inherited", inheriting, "1000:1000"),
+        ("volume/default", RunOptions::default(), "1000:1000"),
+        ("volume/of-root", as_root, ROOT),
     ] {
         let settings = Settings::new([context.path(name)], NodeId::new(1).unwrap());
         krabka_format::format(&settings.check().unwrap(), &options).unwrap();

@@ -309,7 +309,18 @@ fn specified_modes(context: &Context) {
             fs::metadata(context.path(&format!("{directory}/bootstrap.checkpoint"))).unwrap();
         assert_eq!((file.mode() & 0o777, file.gid()), (mode, group), "{volume}");
         let is_noted = has_code(&output, "credentials-exposed");
-        assert_eq!(is_noted, mode == 0o644, "{volume}: {output:?}");
+        let log = context.path(&format!("{directory}/__cluster_metadata-0"));
+        let is_log_open = fs::metadata(log).unwrap().mode() & 0o7 != 0;
+        assert_eq!(
+            is_log_open,
+            volume.ends_with("777") && directory == "v",
+            "{volume}"
+        );
+        assert_eq!(
+            is_noted,
+            mode == 0o644 || is_log_open,
+            "{volume}: {output:?}"
+        );
         let is_for_root = mode == 0o600 && file.uid() == 0;
         let is_noted = has_code(&output, "credentials-root-only");
         assert_eq!(is_noted, is_for_root, "{volume}: {output:?}");

@@ -105,28 +105,37 @@ fn warnings(run: &Run) -> Vec<String> {
     in_json
 }
 
-/// Asserts that `--strict` refuses a command line without writing, that `--ignore` accepts it, that
-/// a plain run only warns, and that `--strict` then lets the node restart.
+/// Asserts that `--strict` refuses a command line without writing, that a plain run does so exactly
+/// for an unsafe warning, that `--ignore` and its variable accept it, and that `--strict` then lets
+/// the node restart.
 #[track_caller]
 pub(crate) fn assert_warns(context: &Context, line: &str, code: &str) {
     let run = |flags: &str| run_line(context, &format!("{line} --json {flags}"));
     let before = context.tree();
-    let new_disk = "Check the mounts. If the disk is new, pass --replaced-nodes 1";
-    let advice = match code.strip_prefix("new-directory") {
-        None => format!("--ignore {code}"),
-        Some("") => format!("nothing was written. {new_disk}"),
-        Some(others) => format!("--ignore {}. {new_disk}", others.trim_start_matches(',')),
-    };
     for flags in ["--strict", "--strict --dry-run"] {
         let refusal = run(flags);
         refusal
             .assert_code(3)
-            .assert_stderr_contains(&format!("{advice}. [strict-refusal]"));
+            .assert_stderr_contains("[strict-refusal]");
+        for one in code.split(',') {
+            refusal.assert_stderr_contains(&format!("KRABKA_FORMAT_IGNORE={one}"));
+        }
         assert_eq!(warnings(&refusal).join(","), code, "{refusal}");
     }
-    run(&format!("--strict --dry-run --ignore {code}")).assert_code(0);
+    let accepted = run(&format!("--strict --dry-run --ignore {code}"));
+    if accepted.assert_code(0).stdout.contains("\"refusal\":true") {
+        run("")
+            .assert_code(3)
+            .assert_stderr_contains("[unsafe-format]");
+    } else {
+        run("--dry-run").assert_code(0);
+    }
     context.assert_unchanged(&before);
-    assert_eq!(warnings(run("").assert_code(0)).join(","), code);
+    let by_variable = invocation(context, &format!("{line} --json --strict"))
+        .variable("KRABKA_VERSION", "")
+        .variable("KRABKA_FORMAT_IGNORE", code)
+        .run();
+    assert_eq!(warnings(by_variable.assert_code(0)).join(","), code);
     run("--strict")
         .assert_code(0)
         .assert_stdout_contains("\"result\":\"unchanged\"");
@@ -299,7 +308,7 @@ fn each_warning_must_be_ignored_by_its_code(context: &Context) {
     };
     run("--ignore formatted-for")
         .assert_code(3)
-        .assert_stderr_contains("--ignore unexpanded-variable.");
+        .assert_stderr_contains("--ignore unexpanded-variable or");
     run("--ignore formated-for").assert_code(2);
     run("--ignore already-formatted").assert_code(2);
     run("--ignore formatted-for,unexpanded-variable").assert_code(0);
@@ -321,6 +330,8 @@ fn warnings_are_predicted_by_check(context: &Context) {
         ("--log-dir /d --strict --ignore formatted-for", 0),
         ("--log-dir /d --strict --kafka-version 4.3.1", 0),
         ("--log-dir '/$(DATA)' --strict --kafka-version 4.3.1", 3),
+        ("--log-dir '/$(DATA)'", 3),
+        ("--log-dir '/$(DATA)' --ignore unexpanded-variable", 0),
         (
             "--log-dir /d --strict --kafka-version 4.3.1 \
              -I 1@c1:9093:MvDxzVmcRsaTz33bUuRU6A,2@c2:9093:hV1n8sJ2R0eK4pL6tC9zXg",
@@ -335,10 +346,12 @@ fn warnings_are_predicted_by_check(context: &Context) {
         context.write("nodes", format!("--node-id 1 {flags}\n"));
         let run = run_line(context, "check --json @/nodes");
         run.assert_code(exit_code);
-        assert_eq!(
-            run.stdout.contains("strict-refusal"),
-            exit_code == 3,
-            "{run}"
-        );
+        let is_strict = flags.contains("--strict");
+        let refusal = if is_strict {
+            "strict-refusal"
+        } else {
+            "unsafe-format"
+        };
+        assert_eq!(run.stdout.contains(refusal), exit_code == 3, "{run}");
     }
 }

@@ -65,10 +65,11 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     })
 }
 
+/// The format has no SCRAM user, with which an empty metadata log would be no sign of damage.
 fn assert_commands_agree(context: &Context, layout: &str, damage: &str, code: &str) {
     let flags = format!(
         "{layout} -gs --controller-listener=h:1 --node-id=1 -t {CLUSTER} \
-         -S SCRAM-SHA-256=[name=ops,password=example]"
+         --add-acl principal=User:ops,host=*,operation=All,permission=Allow,resource=Topic:t"
     );
     let rerun = format!("{flags} --log-dir=@/a,@/b");
     run_line(context, &rerun).assert_code(0);
@@ -109,6 +110,6 @@ fn assert_commands_agree(context: &Context, layout: &str, damage: &str, code: &s
         shell("cp -r new/boot* new/__* a", context.dir());
         run_line(context, "info @/a @/b")
             .assert_code(0)
-            .assert_stdout_contains("SCRAM credential: ops");
+            .assert_stdout_contains("Access control entries: 1");
     }
 }

@@ -395,9 +395,8 @@ fn names_the_metadata_log_to_be_removed(context: &Context) {
 
 /// If the data directory comes first, a node starts without the requested features and users.
 fn detects_a_data_directory_that_comes_first(context: &Context) {
-    let credential = "--add-scram=SCRAM-SHA-256=[name=alice,password=x]";
-    format(context, &["a", "b"], &[credential]);
-    let kafka = ["--kafka-layout", "-r=4.1", credential];
+    format(context, &["a", "b"], &[]);
+    let kafka = ["--kafka-layout", "-r=4.1"];
     format(context, &["c", "d"], &kafka);
     for [metadata, data] in [["a", "b"], ["c", "d"]] {
         info(context, &[metadata, data], &[]).assert_code(0);

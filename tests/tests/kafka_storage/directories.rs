@@ -14,7 +14,7 @@ fn formats_around_foreign_files_and_changes_none() {
     ] {
         let home = node(&[STATIC]);
         home.write(&format!("d1/{entry}"), "");
-        let output = home.bash(FORMAT);
+        let output = home.bash(&format!("{FORMAT} --ignore metadata-log-missing"));
         output.assert_output(0, "Formatting metadata directory d1");
         let name = entry.split(['/', '-']).next().unwrap();
         let warns = |line: &str| {

@@ -177,7 +177,7 @@ fn strict_refuses_an_empty_metadata_log_beside_unformatted_partitions() {
         home.bash("mkdir -p d1/orders-0; touch d1/orders-0/00000000000000000000.log")
             .assert_output(0, "");
         let output = home.bash(&format!("{FORMAT} --strict {flags}"));
-        let is_warned = output.stderr.contains("--ignore metadata-log-missing");
+        let is_warned = output.stderr.contains("metadata-log-missing or with");
         assert_eq!(is_warned, is_refused, "{output:#?}");
         assert_eq!(output.exit, i64::from(is_refused), "{output:#?}");
     }

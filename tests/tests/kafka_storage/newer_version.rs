@@ -38,14 +38,14 @@ const COMMANDS: &str = "\
 0|already formatted|kafka-storage format $K $T -c server.properties -g -s
 0|[newer-format]|krabka-format $NEW -N
 0|[newer-format]|krabka-format $NEW -I 2@c2:9093:hV1n8sJ2R0eK4pL6tC9zXg
-0|[newer-format]|krabka-format $NEW $FOUNDER --found-until $PAST
+0|[newer-format]|krabka-format $NEW $FOUNDER --found-until $PAST --replaced-nodes 1
 5|--release-version NEWEST|krabka-format $NEW $FOUNDER
 5|--release-version NEWEST|krabka-format $NEW
 5|--release-version NEWEST|krabka-format $NEW $FOUNDER -g
 5|--release-version NEWEST|krabka-format $NEW $FOUNDER --found-until $FUTURE
 0|Formatted 1|krabka-format $NEW $FOUNDER $R
 0|[newer-format]|kafka-storage format $DROP_IN -N
-0|[newer-format]|kafka-storage format $DROP_IN -s --found-until $PAST
+0|[newer-format]|kafka-storage format $DROP_IN -s --found-until $PAST --replaced-nodes 1
 0|[newer-format]|kafka-storage format $K $T --strict -c broker.properties
 1|--release-version NEWEST|kafka-storage format $DROP_IN -s
 1|--release-version NEWEST|kafka-storage format $DROP_IN -s -g

@@ -5,7 +5,7 @@ use krabka_format_tests::combined_node::{COMBINED, DYNAMIC, FORMAT, STATIC, node
 use krabka_format_tests::storage::KafkaHome;
 
 #[test]
-fn misreads_a_path_as_kafka_does_and_adds_a_note() {
+fn misreads_a_path_as_kafka_does_only_with_consent() {
     for (line, directory, note) in [
         ("log.dirs=\"data\"", "\"data\"", "quotation marks"),
         ("log.dirs=data # fast", "data # fast", "a trailing comment"),
@@ -13,7 +13,11 @@ fn misreads_a_path_as_kafka_does_and_adds_a_note() {
         ("log.dirs=dé", "dÃ©", "ISO-8859-1"),
     ] {
         let home = node(&[STATIC, line]);
-        home.bash(FORMAT)
+        // A name in another encoding may be what the node has always used.
+        let exit = i64::from(note != "ISO-8859-1");
+        home.bash(&format!("{FORMAT} --dry-run"))
+            .assert_output(exit, note);
+        home.bash(&format!("{FORMAT} --ignore value-as-typed,pasted-text"))
             .assert_output(0, note)
             .assert_output(0, "server.properties:7:");
         assert!(

@@ -44,6 +44,8 @@ fn records_no_voters_after_the_bootstrap_deadline() {
     home.bash(&format!("{format} -c static"))
         .assert_output(1, "needs a dynamic quorum");
     home.bash(&format!("{format} -c dynamic -s"))
+        .assert_output(1, "lacks node 1");
+    home.bash(&format!("{format} -c dynamic -s --replaced-nodes 1"))
         .assert_output(0, "has passed");
     assert!(!home.path().join("d/__cluster_metadata-0").exists());
 }

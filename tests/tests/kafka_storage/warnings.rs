@@ -7,25 +7,31 @@ use krabka_format_tests::tree::Tree;
 
 const USER: &str = "-S 'SCRAM-SHA-256=[name=alice,password=example]'";
 
-/// Asserts that `--strict` refuses a format without writing, that `--ignore` accepts it, that a plain
-/// run only warns, and that `--strict` then lets the node restart.
+/// Asserts that `--strict` refuses a format without writing, that a plain run does so exactly for an
+/// unsafe warning, that `--ignore` accepts it, and that `--strict` then lets the node restart.
 #[track_caller]
 fn assert_warning(home: &KafkaHome, flags: &str, codes: &str) {
     let code = codes.split(',').next().unwrap();
     let run = |extra: &str| home.bash(&format!("{FORMAT} -g --codes {flags} {extra}"));
     let before = Tree::capture(home.path());
-    let new_disk = "Check the mounts. If the disk is new, pass --replaced-nodes 1";
-    let advice = match codes.strip_prefix("new-directory") {
-        None => format!("--ignore {codes}"),
-        Some("") => format!("nothing was written. {new_disk}"),
-        Some(others) => format!("--ignore {}. {new_disk}", others.trim_start_matches(',')),
-    };
     for extra in ["--strict", "--strict --dry-run"] {
-        run(extra).assert_output(1, &format!("{advice}. [strict-refusal]"));
+        run(extra)
+            .assert_output(1, &format!("KRABKA_FORMAT_IGNORE={codes}"))
+            .assert_output(1, "[strict-refusal]");
     }
-    run(&format!("--strict --ignore {codes} --dry-run")).assert_output(0, "Warning: ");
+    let accepted = run(&format!("--strict --ignore {codes} --dry-run --json"));
+    if accepted
+        .assert_output(0, "Warning: ")
+        .stdout
+        .contains("\"refusal\":true")
+    {
+        run("").assert_output(1, "[unsafe-format]");
+    } else {
+        run("--dry-run").assert_output(0, "Warning: ");
+    }
     assert_eq!(before.differences(&Tree::capture(home.path())), "");
-    let report = run("--json").assert_output(0, &format!("[{code}]")).json();
+    let report = run(&format!("--json --ignore {codes}"));
+    let report = report.assert_output(0, &format!("[{code}]")).json();
     let notes = report["notes"].as_array().unwrap().iter();
     let matching: Vec<_> = notes.filter(|note| note["code"] == code).collect();
     assert!(
@@ -90,7 +96,7 @@ fn warns_about_a_path_above_the_data() {
     home.bash(&format!("{FORMAT} --override log.dirs=d1/kafka"))
         .assert_output(0, "Formatting");
     home.bash(&format!("{FORMAT} --dry-run"))
-        .assert_output(0, "in d1/kafka.");
+        .assert_output(1, "in d1/kafka.");
     assert_warning(&home, "", "log-directory-below,foreign-name");
 }
 
@@ -128,16 +134,25 @@ fn keeps_the_spelling_of_a_hyphenated_cluster_id() {
 }
 
 #[test]
-fn warns_about_a_new_directory_also_if_a_refusal_is_waived() {
+fn refuses_only_a_missing_disk_also_if_a_refusal_is_waived() {
     for waived in ["", "--kafka-version 4.99 --feature mirror.version=1"] {
         let home = KafkaHome::with_version("4.3.1");
         unpack("node-states/base.tar.gz", home.path());
-        let flags = format!("-t gTBb85_WRXu6oQgq-brTQw -s --override log.dirs=d1,d2,d3 {waived}");
-        home.bash(&format!(
-            "{FORMAT} {flags} -g --strict --replaced-nodes 1 --dry-run"
-        ))
-        .assert_output(0, "d3");
-        assert_warning(&home, &flags, "new-directory");
+        let format = |directories: &str, flags: &str| {
+            home.bash(&format!(
+                "{FORMAT} -t gTBb85_WRXu6oQgq-brTQw -s -g --dry-run {waived} \
+                 --override log.dirs={directories} {flags}"
+            ))
+        };
+        format("d1,d3", "").assert_output(1, "pass --replaced-nodes 1");
+        format("d1,d3", "--replaced-nodes 1").assert_output(0, "d3");
+        // The log of a newer Kafka is not read, so an added disk needs consent too.
+        let consent = if waived.is_empty() {
+            ""
+        } else {
+            "--replaced-nodes 1"
+        };
+        format("d1,d2,d3", &format!("--strict {consent}")).assert_output(0, "d3");
     }
 }
 

@@ -45,6 +45,7 @@ fn only_the_owner_may_read_a_file_with_credentials() {
     let expected = [
         ("/a", 0o755),
         ("/a/b", 0o755),
+        ("/a/b/__cluster_metadata-0", 0o700),
         ("/a/b/bootstrap.checkpoint", 0o600),
         ("/a/b/meta.properties", 0o644),
     ];

@@ -198,7 +198,8 @@ fn generated_ids(tree: &Tree) -> Vec<Uuid> {
 fn assert_same_outcome(case: Case) -> bool {
     let context = Context::new(Form::Native);
     let flags = case.flags.clone();
-    let program = context.invocation(&flags).at(SECONDS).run();
+    let program = context.invocation(&flags).variable("KRABKA_VERSION", "");
+    let program = program.at(SECONDS).run();
     let tree = context.tree();
     let disk = match case.format(generated_ids(&tree)) {
         Ok(disk) => disk,

@@ -196,7 +196,7 @@ mod tests {
     fn refuses_a_line_that_is_not_utf_8() {
         for (text, line) in [
             (&b"\xff"[..], 1),
-            (b"#\n#\xe9\n", 2),
+            (b"#\xe9\n\xe9\n", 2),
             (b"\n\nSCRAM-SHA-256=[name=a,password=p\xe9]", 3),
         ] {
             let error = parse_scram_file(text).unwrap_err();

@@ -48,6 +48,7 @@ fn each_name_in_a_log_directory_has_its_own_operations() {
         ),
         ("bootstrap.records.bin", &leftover),
         ("bootstrap.json", &leftover),
+        ("bootstrap.checkpoint", &leftover),
         (
             "__cluster_metadata-0",
             &[Inspect, Enter, CreateDirectory, RemoveDirectory],
@@ -64,7 +65,7 @@ fn each_name_in_a_log_directory_has_its_own_operations() {
     assert_eq!(allowed(&partition, "."), [List, Sync]);
     assert_eq!(allowed(&partition, checkpoint), leftover);
     assert_eq!(partition.names.len(), 2);
-    assert_eq!(grant.names.len(), 7);
+    assert_eq!(grant.names.len(), 8);
     assert_eq!(grant.seal(), Some("meta.properties"));
     assert_eq!(partition.seal(), None);
 }

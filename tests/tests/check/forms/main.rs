@@ -298,7 +298,8 @@ fn accepts_credentials_and_acls_in_any_order(context: &Context) {
     ] {
         let line = |node, seeds: [&String; 2]| {
             let [one, other] = seeds;
-            format!("--node-id {node} --log-dir /d -t {CLUSTER} {one} {other}")
+            let consent = "--ignore credentials-ignored";
+            format!("--node-id {node} --log-dir /d -t {CLUSTER} {consent} {one} {other}")
         };
         let run = check(context, &[line(1, one), line(2, other)]);
         let mismatch = (2, "seeds-mismatch".to_owned());

@@ -239,7 +239,10 @@ pub(crate) const ROWS: &[Row] = &[
     row("working_directory", 0, empty, &["--log-dir", "."]).preopening("."),
     row("working_directory_slash", 0, empty, &["--log-dir", "./"]).preopening("."),
     row("name_of_255_bytes", 0, empty, &["--log-dir", "~/{255}"]),
-    row("names_to_be_shown_escaped", 0, empty, &["--log-dir", "~/a\u{1b}[31mb\n,~/é 漢"]),
+    row("names_to_be_shown_escaped", 0, empty, &[
+        "--log-dir", "~/a\u{1b}[31mb\n,~/é 漢", "--ignore", "pasted-text",
+    ]),
+    row("unsafe_path", 3, empty, &["--log-dir", "~/${DATA}"]),
     row("kept_old_marker", 0, |fs| { fs.file("d/meta.properties.json", "{}"); }, &["--log-dir", "~/d"]),
     row("respelled_cluster_id", 0, empty, &[
         "--log-dir", "~/d", "--cluster-id", "01020304-0506-0708-090a-0b0c0d0e0f10",

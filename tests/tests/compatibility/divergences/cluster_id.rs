@@ -203,11 +203,7 @@ fn assert_formats(context: &Context, name: &str, given: &str, written: &str) {
 }
 
 fn respelling_note(given: &str) -> String {
-    format!(
-        "Note: cluster id {given} is written as {ID}. Kafka compares cluster ids as text: format \
-         all Kafka nodes with {ID}. This node will not join nodes that kafka-storage formatted \
-         with the given text."
-    )
+    format!("Note: cluster id {given} is written as {ID}.")
 }
 
 fn cluster_id_form_in_other_spellings_is_normalised(context: &Context) {

@@ -139,7 +139,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             let voters = voters.trim_start_matches(" ,");
             assert_succeeds_with_stderr(
                 context,
-                &["--log-dir", "d", "--node-id", "3", "-t", CLUSTER, "-I", voters],
+                &["--log-dir", "d", "--node-id", "3", "-t", CLUSTER, "-I", voters, "--ignore=voter-without-port"],
                 &[progress_line("dynamic metadata voter directory", "d"), summary_line(1, CLUSTER)],
                 &[
                     "Note: --initial-controllers has voter 3 at localhost. Other machines cannot \

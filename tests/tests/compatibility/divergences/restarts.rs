@@ -54,7 +54,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             "nested_directories_are_accepted_if_already_formatted",
             |context| {
                 format_for_kafka(context, "-r 4.1 --log-dir d").assert_code(0);
-                format_for_kafka(context, "-r 4.1 --log-dir d/m").assert_code(0);
+                let inner = "-r 4.1 --log-dir d/m --ignore inside-log-directory";
+                format_for_kafka(context, inner).assert_code(0);
                 assert_restarts(context, "-r 4.1 --metadata-log-dir d/m --log-dir d");
             },
         )

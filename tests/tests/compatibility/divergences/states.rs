@@ -76,7 +76,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             context.write("d/bootstrap.checkpoint", "");
             let run = context.run(&node_1("d", &[]));
             run.assert_code(3).assert_stderr_contains(
-                "it holds bootstrap.checkpoint. If an interrupted format for Kafka",
+                "it holds bootstrap.checkpoint. If an interrupted format left this file",
             );
         })
         .case("foreign_files_are_refused_and_named", |context| {

@@ -3,6 +3,7 @@
 use std::fs;
 use std::os::unix::fs::symlink;
 
+use krabka_format_formatter::layout::TRIAL_FILE;
 use krabka_format_tests::cases_requiring;
 use krabka_format_tests::forms::{Form, Run, Unavailable};
 use krabka_format_tests::suite::{Context, Suite};
@@ -113,6 +114,7 @@ pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
         &OWN_FORMS,
         reason,
         [
+            slow_finishes_the_job_after_a_fault_in_the_trial,
             slow_finishes_the_job_after_a_fault_at_any_call,
             slow_advises_a_retry_after_an_interrupted_open,
             repeats_an_interrupted_lock,
@@ -273,10 +275,32 @@ fn slow_finishes_the_job_after_a_fault_at_any_call(context: &Context) {
     assert!(failed >= 20, "only {failed} calls failed");
 }
 
+fn slow_finishes_the_job_after_a_fault_in_the_trial(context: &Context) {
+    let complete = fixture::complete_contents();
+    let initial = InitialDisk::Interrupted;
+    let mut failed = 0;
+    for call in ["openat2", "unlinkat"] {
+        initial.create(context);
+        let invocation = fixture::invocation(context);
+        let calls = (1..).zip(strace::calls(context, &invocation, call));
+        for (number, line) in calls.filter(|(_, line)| line.contains(TRIAL_FILE)) {
+            initial.create(context);
+            let run = strace::inject(&invocation, call, "error=EIO", number);
+            failed += usize::from(run.code == 4);
+            assert!(matches!(run.code, 0 | 4), "{line}\n{run}");
+            fixture::assert_consistent(context, &complete, &line);
+            fixture::assert_rerun_finishes(context, &complete, &line);
+        }
+    }
+    assert!(failed >= 4, "only {failed} calls failed");
+}
+
 /// Returns whether a call changes a log directory.
 fn changes_log_directory(call: &str, line: &str) -> bool {
     let is_stream = ["(1,", "(2,"].iter().any(|stream| line.contains(stream));
     match call {
+        // `slow_finishes_the_job_after_a_fault_in_the_trial` has these calls.
+        _ if line.contains(TRIAL_FILE) => false,
         "openat2" => line.contains("O_CREAT"),
         "write" | "writev" => !is_stream,
         _ => true,

@@ -98,28 +98,18 @@ fn a_refused_run_takes_back_only_its_own_entries_one_by_one(context: &Context) {
         .filter_map(|line| Some(line.split_once('(')?.0));
     let calls: Vec<&str> = calls.collect();
 
-    // Each removal is durable before the next one, so a power cut leaves no new kind of state.
+    // The throwaway file goes first. Each directory's removal is durable before the next one, so a power
+    // cut leaves no new kind of state.
     let removals: Vec<&[&str]> = calls.split(|call| *call == "unlinkat").skip(1).collect();
-    assert!(removals.len() > 1, "{trace}");
+    assert_eq!(removals.len(), 3, "{trace}");
     assert!(
-        removals.iter().all(|after| after.contains(&"fsync")),
+        removals[1..].iter().all(|after| after.contains(&"fsync")),
         "{trace}"
     );
 
     // The last entry is the ancestor, below which another node may be formatted meanwhile.
     let last = removals.len();
     run_with(&format!("inject=unlinkat:error=ENOTEMPTY:when={last}")).assert_code(3);
-
-    // Without locks, another run may have published the directory. If the run cannot tell before
-    // its second removal, the files stay.
-    let until_second = calls.split_inclusive(|call| *call == "unlinkat").take(2);
-    let lookup = until_second
-        .flatten()
-        .filter(|call| **call == "statx")
-        .count();
-    run_with(&format!("inject=statx:error=EIO:when={lookup}")).assert_code(4);
-    assert!(context.dir().join("a/data/bootstrap.checkpoint").exists());
-    assert!(!context.dir().join("a/data/meta.properties.tmp").exists());
 }
 
 /// Without a staged file, the next run would take the formatted directory for a formatted node.

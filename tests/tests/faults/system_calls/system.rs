@@ -42,7 +42,8 @@ const SKIPPED_CALLS: [&str; 23] = [
 ];
 
 /// The beginnings of the messages if a failed call ends a run.
-const REASONS: [&str; 4] = [
+const REASONS: [&str; 5] = [
+    "cannot create ",
     "no random bytes: ",
     "stopped: ",
     "stopped in the sandbox: ",
@@ -140,6 +141,8 @@ fn writes_and_syncs_each_file_once(context: &Context) {
         "fsync",
         "mkdirat d",
         "fsync",
+        "create .krabka-format-trial.tmp",
+        "unlinkat .krabka-format-trial.tmp",
         "create bootstrap.records.bin",
         "write",
         "fsync",

@@ -42,7 +42,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         )
         // Kafka trims only ASCII whitespace.
         .case("non_ascii_whitespace_is_part_of_a_name", |context| {
-            let run = run(context, &["a\u{3000}"], &[]);
+            let run = run(context, &["a\u{3000}"], &["--ignore=pasted-text"]);
             assert_formats(context, &run, &["a\u{3000}"]);
         })
         .case("an_empty_log_dir_exits_2", |context| {

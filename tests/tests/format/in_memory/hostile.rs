@@ -73,7 +73,11 @@ fn escapes_names() {
         assert!(line.contains(shown), "{line}");
     }
     let mut platform = SimulatedPlatform::new(&disk);
-    platform.run(&["--node-id=1", "--log-dir=/new\n\u{1b}c"]);
+    platform.run(&[
+        "--node-id=1",
+        "--log-dir=/new\n\u{1b}c",
+        "--ignore=pasted-text,list-as-one-value",
+    ]);
     assert_eq!(
         platform.stdout[0],
         "Formatting metadata directory /new\\n\\u{1b}c with metadata.version 4.3-IV0."

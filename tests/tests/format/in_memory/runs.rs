@@ -85,7 +85,14 @@ pub(crate) fn all_with_kafka_storage() -> Vec<Run> {
                 .directory("/d1/lost+found")
                 .file("/d2/orders-0/0.log", "data")
         },
-        &["--log-dir=/d1,/d2", "--kafka-layout", "-r4.1", "-I", VOTERS],
+        &[
+            "--log-dir=/d1,/d2",
+            "--kafka-layout",
+            "-r4.1",
+            "-I",
+            VOTERS,
+            "--ignore=replaced-voter",
+        ],
         &["/d1", "/d2"],
     );
     let after_kafka = Run {

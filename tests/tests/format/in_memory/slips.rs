@@ -225,9 +225,14 @@ fn a_clock_that_is_behind_refuses_only_a_run_that_depends_on_it() {
         (VOTER, "2026-06-01", 4),
         ("-N --replaced-nodes 2", "2026-06-01", 4),
         ("-N --replaced-nodes 1", "2026-06-01", 0),
-        ("-N", "2026-06-01", 0),
+        ("-N", "2026-06-01", 4),
         // Even that clock has passed this deadline.
-        (VOTER, "2020-01-01", 0),
+        (
+            "-s --controller-listener c1:9093 --replaced-nodes 1",
+            "2020-01-01",
+            0,
+        ),
+        (VOTER, "2020-01-01", 3),
     ] {
         let disk = SimulatedFilesystem::new();
         let flags = format!("{flags} --found-until {deadline}T00:00:00Z");

@@ -61,7 +61,12 @@ fn hashes_every_password_of_a_file_like_python(context: &Context) {
     context.write("users", lines.join("\n"));
     format(
         context,
-        &["--add-scram-file", &context.path("users"), DYNAMIC[0]],
+        &[
+            "--add-scram-file",
+            &context.path("users"),
+            DYNAMIC[0],
+            "--ignore=pasted-text",
+        ],
     );
     for records in [krabka_records(context), kafka_records(context)] {
         let written = credentials(records);

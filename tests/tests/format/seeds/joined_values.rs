@@ -88,7 +88,13 @@ fn joined_voters_and_features_are_refused(context: &Context) {
 
 /// Returns the notes of a dry run that have this code.
 fn notes(context: &Context, arguments: &[&str], code: &str) -> Vec<String> {
-    let run = format(context, &[arguments, &["--dry-run", "--codes"]].concat());
+    let flags = [
+        "--dry-run",
+        "--codes",
+        "--ignore",
+        "key-repeated,list-as-one-value,pasted-text",
+    ];
+    let run = format(context, &[arguments, &flags].concat());
     assert!(!run.stderr.contains("hunter"), "{run}");
     let lines = run.stderr.lines().filter(|line| line.contains(code));
     lines.map(str::to_owned).collect()

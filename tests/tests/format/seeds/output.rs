@@ -56,7 +56,10 @@ fn uses_the_singular_for_one_seed(context: &Context) {
 
 fn control_characters_of_a_principal_are_shown_escaped(context: &Context) {
     let acl = ACL.replace("admin", "a\u{1b}[2Jb\nc");
-    let run = format(context, &["--add-acl", &acl]);
+    let run = format(
+        context,
+        &["--add-acl", &acl, "--ignore=list-as-one-value,pasted-text"],
+    );
     run.assert_stdout_contains("\nSeeded 1 access control entry: User:a");
     assert!(!run.stdout.contains('\u{1b}'), "{run}");
     assert_eq!(run.stdout.lines().count(), 3, "{run}");

@@ -194,7 +194,8 @@ fn no_secret_of_a_refused_value_is_shown(context: &Context) {
 
 fn no_secret_of_a_good_command_line_is_shown(context: &Context) {
     for arguments in VALID_LINES {
-        assert_secret_hidden(context, arguments, 0);
+        let consent = ["--ignore=credential-unusable,credentials-ignored"];
+        assert_secret_hidden(context, &[&consent, arguments].concat(), 0);
     }
 }
 

@@ -61,7 +61,13 @@ fn the_same_command_is_repeated_without_a_note(context: &Context) {
 
 fn only_the_last_credential_of_a_user_is_compared(context: &Context) {
     let other = "-SSCRAM-SHA-256=[name=alice,password=other]";
-    let start = || run(context, &["d"], &[other, ALICE, "-g"]);
+    let start = || {
+        run(
+            context,
+            &["d"],
+            &[other, ALICE, "-g", "--ignore=credentials-ignored"],
+        )
+    };
     assert_notes(start().assert_code(0), &[&["only the last one"]]);
     assert_notes(start().assert_code(0), &[]);
     let expected: &[&str] = &["other passwords", "alice (SCRAM-SHA-256)"];
@@ -208,7 +214,8 @@ fn names_the_voter_that_differs_in_a_long_list(context: &Context) {
             .collect();
         format!("-I{}", voters.join(","))
     };
-    run(context, &["d"], &["-t", CLUSTER, &list("h7")]).assert_code(0);
+    let consent = "--ignore=voters-same-directory-id";
+    run(context, &["d"], &["-t", CLUSTER, &list("h7"), consent]).assert_code(0);
     let run = run(context, &["d"], &["-g", &list("other")]);
     run.assert_code(0);
     let voters = [

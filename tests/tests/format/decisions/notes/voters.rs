@@ -53,7 +53,12 @@ fn voters_that_never_form_a_quorum_are_noted(context: &Context) {
     .enumerate()
     {
         let name = format!("d{number}");
-        let run = run(context, &[&name], &["-t", CLUSTER, &voters_flag(voters)]);
+        let consent = "--ignore=voters-same-directory-id,voters-same-address";
+        let run = run(
+            context,
+            &[&name],
+            &["-t", CLUSTER, &voters_flag(voters), consent],
+        );
         assert_notes(run.assert_code(0), &[parts]);
     }
 }
