@@ -29,6 +29,8 @@ KRABKA_LAYOUT = [
     *SEEDS,
 ]
 KAFKA_LAYOUT = [*KRABKA_LAYOUT, f"--kafka-version={KAFKA_VERSION}"]
+# Its private __cluster_metadata-0 stays empty, so no file's sync makes that durable.
+STATIC_QUORUM = [word for word in KAFKA_LAYOUT if word != "--standalone"]
 DROP_IN_ARGUMENTS = [*STORAGE_ARGUMENTS, f"--kafka-version={KAFKA_VERSION}"]
 
 PREOPENS = [FIRST_DISK, DATA_DIRECTORY]

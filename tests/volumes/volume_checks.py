@@ -79,15 +79,13 @@ class Case:
         return node
 
     def interruptions(self) -> list[Interruption]:
-        while_staging = [FAILURE]
-        if not self.volume.has_log_directories:
-            while_staging.append(EARLY_KILL)
+        early = [] if self.volume.has_log_directories else [EARLY_KILL]
         if not self.refusal:
-            return [*while_staging, KILL_WHILE_PUBLISHING]
+            return [FAILURE, *early, KILL_WHILE_PUBLISHING]
         by_stage = {
             Stage.NOTHING_WRITTEN: [],
             Stage.FIRST_DIRECTORY: [KILL_WHILE_TAKING_BACK],
-            Stage.ALL_STAGED: [*while_staging, KILL_WHILE_TAKING_BACK],
+            Stage.TRIAL_FILE: [*early, KILL_WHILE_TAKING_BACK],
         }
         return by_stage[self.refusal.stage]
 

@@ -95,7 +95,7 @@ class Stage(Enum):
 
     NOTHING_WRITTEN = auto()
     FIRST_DIRECTORY = auto()
-    ALL_STAGED = auto()
+    TRIAL_FILE = auto()
 
 
 @dataclass(frozen=True)
@@ -151,7 +151,7 @@ VOLUMES = [
         Nfs("4.1", "root_squash"),
         "1000:1000",
         "777",
-        {ROOT: Refusal("owner-mismatch", Stage.ALL_STAGED, KafkasNode.ROOTS)},
+        {ROOT: Refusal("owner-mismatch", Stage.TRIAL_FILE, KafkasNode.ROOTS)},
         has_log_directories=True,
     ),
     # This is the one refusal of a node that would work: a client cannot tell this
@@ -177,7 +177,7 @@ VOLUMES = [
         "777",
         {
             USER: Refusal(
-                "modes-unchangeable", Stage.ALL_STAGED, KafkasNode.NONE, "uid="
+                "modes-unchangeable", Stage.TRIAL_FILE, KafkasNode.NONE, "uid="
             )
         },
     ),
