@@ -65,6 +65,7 @@ extern crate std;
 #[doc(hidden)]
 pub mod append;
 pub mod boot;
+mod btree;
 mod code;
 #[cfg(feature = "conformance")]
 pub mod conformance;

@@ -43,7 +43,7 @@ pub fn id_conflicts<'a>(
     node_id: NodeId,
 ) -> Vec<EnsembleError> {
     // Java compares strings by UTF-16 units.
-    formatted.sort_by(|(a, _), (b, _)| a.encode_utf16().cmp(b.encode_utf16()));
+    formatted.sort_unstable_by(|(a, _), (b, _)| a.encode_utf16().cmp(b.encode_utf16()));
     let mut errors = Vec::new();
     let mut seen: BTreeMap<DirectoryId, &str> = BTreeMap::new();
     for (path, properties) in formatted {

@@ -16,6 +16,7 @@ use super::remark::Remark;
 use super::request::{Quorum, Request};
 use super::restore_report::Restored;
 use crate::Code;
+use crate::btree;
 use crate::exit_code::ExitCode;
 use crate::features::{Feature, MetadataVersion};
 use crate::filesystem::{Durability, Owner, Readers};
@@ -323,17 +324,15 @@ impl Report {
             let written = features
                 .krabka_order()
                 .chain(has_checkpoint.then_some(kraft_version));
-            self.features = written
-                .map(|(feature, level)| (feature.name().to_owned(), level))
-                .collect();
+            self.features =
+                btree::collect(written.map(|(feature, level)| (feature.name().to_owned(), level)));
         }
         self.voters = plan.voters.iter().flatten().cloned().collect();
         self.seeded = Seeded::from_plan(plan);
         // There may be thousands of directories, so they are looked up in a map.
         let directories = self.directories.iter_mut();
-        let mut by_path: BTreeMap<String, &mut DirectoryReport> = directories
-            .map(|directory| (directory.path.clone(), directory))
-            .collect();
+        let mut by_path: BTreeMap<String, &mut DirectoryReport> =
+            btree::collect(directories.map(|directory| (directory.path.clone(), directory)));
         for planned in &plan.directories {
             if let Some(directory) = by_path.get_mut(&planned.path) {
                 directory.directory_id = Some(planned.directory_id);
@@ -363,9 +362,8 @@ impl Report {
     /// Adds the state of the log directories after a failed run.
     pub(super) fn add_state_after_failure(&mut self, survey: &Survey) {
         let found = survey.directories.iter();
-        let by_path: BTreeMap<&str, &State> = found
-            .map(|directory| (directory.path.as_str(), &directory.state))
-            .collect();
+        let by_path: BTreeMap<&str, &State> =
+            btree::collect(found.map(|directory| (directory.path.as_str(), &directory.state)));
         for directory in &mut self.directories {
             directory.after = match by_path.get(directory.path.as_str()) {
                 Some(state) => DirectoryState::of(state),

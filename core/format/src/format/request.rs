@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 use super::caller_records;
 use super::deferred::{Deferred, NeededFor};
 use super::error::FormatError;
+use crate::btree;
 use crate::features::{
     self, Feature, FeatureError, FeatureSettings, FinalizedFeatures, KafkaRelease,
     KafkaVersionError, MetadataVersion, QuorumKind, TargetKafka,
@@ -490,9 +491,7 @@ impl Seed {
     #[doc(hidden)]
     pub fn counting_credentials(&self) -> BTreeMap<(&str, ScramMechanism), &ScramSpecification> {
         let credentials = self.credentials.iter();
-        credentials
-            .map(|credential| (credential.whose(), credential))
-            .collect()
+        btree::collect(credentials.map(|credential| (credential.whose(), credential)))
     }
 
     /// Returns whether the seed has credentials, either as specifications or as records. If

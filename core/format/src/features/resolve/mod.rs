@@ -15,6 +15,7 @@ use super::finalized::FinalizedFeatures;
 use super::krabka_release::KrabkaRelease;
 use super::metadata_version::MetadataVersion;
 use super::releases::KafkaRelease;
+use crate::btree;
 
 /// The requested features: the values of `--release-version`, `--feature` and
 /// `--unstable-feature-versions-enable`.
@@ -51,7 +52,7 @@ impl FeatureSettings {
         let named = self.features.iter();
         let by_release = self.release.iter().map(|_| Feature::MetadataVersion);
         let named = named.filter_map(|(name, _)| Feature::from_name(name));
-        named.chain(by_release).collect()
+        btree::collect(named.chain(by_release))
     }
 }
 

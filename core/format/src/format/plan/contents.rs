@@ -128,9 +128,11 @@ fn cluster_id_text(id: ClusterId, request: &Request, survey: &Survey) -> String 
 
 /// Publishes the directories, the metadata log directory last, since no node starts without
 /// it.
-fn publish(steps: &mut Steps, mut staged: Vec<(DirectoryKind, Place)>) {
-    staged.sort_by_key(|(kind, _)| *kind != DirectoryKind::Data);
-    for (_, place) in staged {
+fn publish(steps: &mut Steps, staged: Vec<(DirectoryKind, Place)>) {
+    let (data, metadata): (Vec<_>, Vec<_>) = staged
+        .into_iter()
+        .partition(|(kind, _)| *kind == DirectoryKind::Data);
+    for (_, place) in data.into_iter().chain(metadata) {
         steps.publish(
             place,
             meta_properties::TEMPORARY_FILE_NAME,

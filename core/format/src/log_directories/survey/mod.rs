@@ -733,8 +733,8 @@ pub(crate) fn state_from_entries(
             _ => foreign.push(entry),
         }
     }
-    foreign.sort();
-    leftovers.files.sort();
+    foreign.sort_unstable();
+    leftovers.files.sort_unstable();
     Ok(if !foreign.is_empty() {
         State::Foreign {
             entries: foreign,

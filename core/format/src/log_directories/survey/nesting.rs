@@ -185,7 +185,7 @@ fn outer_by_path(lexical_paths: &[Option<LexicalPath<'_>>]) -> BTreeMap<Position
         .zip(0..)
         .filter_map(|(path, position)| Some((path.as_ref()?, position)))
         .collect();
-    sorted.sort();
+    sorted.sort_unstable();
     let mut found = BTreeMap::new();
     // The paths with which the current path begins, the shortest first.
     let mut stack: Vec<Prefix> = Vec::new();

@@ -45,7 +45,7 @@ impl Survey {
         entries.retain(|entry| {
             entry.kind == EntryKind::Directory && !self.leads_to_log_directory(parent, entry)
         });
-        entries.sort();
+        entries.sort_unstable();
         let names: Vec<String> = entries.into_iter().map(|entry| entry.name).collect();
         let log_directory = names.iter().find(|name| is_log_directory(handle, name));
         Some(Subdirectories {

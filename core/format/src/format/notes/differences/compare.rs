@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use super::Difference;
 pub(in crate::format::notes) use super::seed::Passwords;
 use super::seed::compare_seed;
+use crate::btree;
 use crate::diagnostics::other_product;
 use crate::diagnostics::{DirectoryFacts, NodeFacts};
 use crate::features::Feature;
@@ -187,8 +188,8 @@ fn compare_bootstrap_files(
 fn compare_voters(asked: Option<&[Voter]>, found: &[Voter]) -> Option<Difference> {
     let asked = asked?;
     let key = |voter: &Voter| (voter.node_id, voter.directory_id, voter.endpoint.address());
-    let found_keys: BTreeSet<_> = found.iter().map(key).collect();
-    let asked_keys: BTreeSet<_> = asked.iter().map(key).collect();
+    let found_keys: BTreeSet<_> = btree::collect(found.iter().map(key));
+    let asked_keys: BTreeSet<_> = btree::collect(asked.iter().map(key));
     if found_keys == asked_keys {
         let name = |voters: &[Voter]| voters.first().map(|voter| voter.endpoint.listener.clone());
         let found = name(found)?;

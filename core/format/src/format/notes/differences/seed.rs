@@ -6,6 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Difference;
+use crate::btree;
 use crate::format::caller_records;
 use crate::format::request::Seed;
 use crate::ids::Uuid;
@@ -34,7 +35,7 @@ pub(super) fn compare_seed(
     // Kafka's encoding lack some of krabka's fields, so derive those first.
     let mut stored = stored.to_vec();
     caller_records::fill_missing_fields(&mut stored).ok();
-    let stored: BTreeSet<Vec<u8>> = stored.iter().filter_map(encode).collect();
+    let stored: BTreeSet<Vec<u8>> = btree::collect(stored.iter().filter_map(encode));
     let is_missing = |record: &MetadataRecord| match encode(record) {
         Some(bytes) => !stored.contains(&bytes),
         None => true,
