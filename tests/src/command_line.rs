@@ -2,6 +2,8 @@
 
 use std::process::Command;
 
+use krabka_format_core::Code;
+
 use crate::forms::{Invocation, Run, binary};
 use crate::suite::Context;
 
@@ -78,4 +80,10 @@ pub fn documented_output<'a>(document: &'a str, command: &str) -> Vec<&'a str> {
         .collect();
     assert!(lines.len() > 3, "{command}");
     lines
+}
+
+/// Returns a value of `KRABKA_FORMAT_IGNORE` with which no warning refuses a format.
+pub fn all_codes() -> String {
+    let names: Vec<&str> = Code::ALL.iter().map(|code| code.name()).collect();
+    names.join(",")
 }

@@ -9,6 +9,7 @@ use std::{env, fs};
 use serde_json::Value;
 use tempfile::TempDir;
 
+use crate::command_line::all_codes;
 use crate::environment::{has_panicked, temporary_directory, without_note_for_root};
 use crate::forms::binary;
 
@@ -98,6 +99,17 @@ impl KafkaHome {
     /// Runs the program with these arguments.
     pub fn run(&self, arguments: &[String]) -> ScriptOutput {
         self.output(Command::new(self.path().join("bin/kafka-storage")).args(arguments))
+    }
+
+    /// Runs the program with consent to every warning, for a comparison with Kafka's tool.
+    pub fn run_with_consent(&self, arguments: &[String]) -> ScriptOutput {
+        let mut command = Command::new("env");
+        command.arg(format!("KRABKA_FORMAT_IGNORE={}", all_codes()));
+        self.output(
+            command
+                .arg(self.path().join("bin/kafka-storage"))
+                .args(arguments),
+        )
     }
 
     fn output(&self, command: &mut Command) -> ScriptOutput {

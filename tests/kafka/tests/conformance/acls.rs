@@ -120,9 +120,11 @@ impl Entry {
         );
         let mut platform = SimulatedPlatform::new(&SimulatedFilesystem::new());
         let exit_code = platform.run(&line.split(' ').collect::<Vec<_>>());
-        assert_eq!(exit_code, 0, "{line}: {:?}", platform.stderr);
         let mut lines = platform.stderr.iter();
-        lines.any(|line| line.starts_with("Warning: "))
+        let has_warning = lines.any(|line| line.starts_with("Warning: "));
+        let expected = if has_warning { 3 } else { 0 };
+        assert_eq!(exit_code, expected, "{line}: {:?}", platform.stderr);
+        has_warning
     }
 }
 

@@ -11,6 +11,7 @@ use krabka_format_core::records::krabka::read_records_file;
 use krabka_format_kafka_tests::node::Node;
 use krabka_format_kafka_tests::oracle::{JavaException, ToolRun, ask, run_tool};
 use krabka_format_kafka_tests::release::Release;
+use krabka_format_tests::command_line::all_codes;
 use krabka_format_tests::forms::{Form, Invocation, Run};
 use krabka_format_tests::tree::Tree;
 use serde_json::json;
@@ -94,7 +95,9 @@ impl Fixture {
     }
 
     pub(crate) fn run_ours_at(&self, form: Form, node: &Node, seconds: i64) -> Run {
-        let invocation = Invocation::new(form, &self.root);
+        // Listed: Kafka has no refusals for warnings. The comparison is about everything else.
+        let invocation =
+            Invocation::new(form, &self.root).variable("KRABKA_FORMAT_IGNORE", all_codes());
         invocation.arguments(node.arguments()).at(seconds).run()
     }
 

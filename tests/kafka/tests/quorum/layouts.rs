@@ -234,7 +234,9 @@ impl Case {
         let data = format!("--log-dir={}", self.context.path("data"));
         let common = [CLUSTER_ID, "--node-id=1", "--release-version=4.1", &data];
         self.context
-            .run(&[&common, arguments].concat())
+            .invocation(&[&common, arguments].concat())
+            .variable("KRABKA_VERSION", "")
+            .run()
             .assert_code(0);
     }
 

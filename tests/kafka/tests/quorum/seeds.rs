@@ -91,7 +91,7 @@ fn format(context: &Context, settings: &Settings) {
         )
     };
     context
-        .run(&[
+        .invocation(&[
             "--node-id=1",
             "--standalone",
             &format!("--log-dir={}", context.path("data")),
@@ -101,6 +101,8 @@ fn format(context: &Context, settings: &Settings) {
             &entry("All", "Allow", "Topic:ord:Prefixed"),
             &entry("Read", "Deny", "Topic:orders"),
         ])
+        .variable("KRABKA_VERSION", "")
+        .run()
         .assert_code(0);
 }
 

@@ -115,7 +115,7 @@ fn a_new_cluster_makes_old_partitions_stray_as_the_note_says() {
     let mut fixture = Fixture::new(Form::Native);
     node_state("metadata-disk-replaced", fixture.context.dir());
     fixture
-        .format(&["d1", "d2"], &[])
+        .format(&["d1", "d2"], &["--ignore=new-cluster-beside-partitions"])
         .assert_stderr_contains("[new-cluster-beside-partitions]");
     fixture.start().stop();
     let tree = fixture.context.tree();

@@ -59,7 +59,7 @@ const NO_LEADER: &str = "unable to register with the controller quorum";
 const MISMATCH: &str = "format-mismatch";
 const FOR_KAFKA: &str = "--kafka-layout --release-version=4.3";
 
-const CASES: [Case; 18] = [
+const CASES: [Case; 19] = [
     starts(false, ["$ID", "$ID"], "", ""),
     starts(true, ["$ID", "$ID"], "", ""),
     fails(
@@ -94,10 +94,17 @@ const CASES: [Case; 18] = [
         NO_LEADER,
     ),
     starts(true, [FOR_KAFKA, "--quiet"], "format-differs", ""),
-    // The nodes take their own release in place of the one that was asked for.
+    // If no broker is named, the nodes get the release from `bootstrap.checkpoint`.
     starts(
         true,
         [FOR_KAFKA, "--release-version=4.1"],
+        "format-differs",
+        "metadata.version 4.1-IV1",
+    ),
+    // The nodes take their own release in place of the one that was asked for.
+    starts(
+        true,
+        [FOR_KAFKA, "--krabka-version=1.0 --release-version=4.1"],
         MISMATCH,
         "metadata.version 4.3-IV0",
     ),

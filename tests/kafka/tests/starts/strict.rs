@@ -9,9 +9,9 @@ use std::collections::BTreeMap;
 use std::env;
 use std::time::{Duration, Instant};
 
-use krabka_format_core::Code;
 use krabka_format_kafka_tests::cluster::{Client, Host, Phase, ports, tool, until};
 use krabka_format_kafka_tests::release::Release;
+use krabka_format_tests::command_line::all_codes;
 use krabka_format_tests::format_cases::{Case, Cluster, HOST, LOGIN, Member, Quorum, Roles, Sasl};
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -214,12 +214,15 @@ enum Mode {
 
 /// Formats each node, and returns whether all commands have succeeded.
 fn format_all(cluster: &Cluster, mode: Mode) -> bool {
-    let accepted = Code::ALL.iter().filter(|_| mode == Mode::Forced);
-    let accepted: Vec<&str> = accepted.map(|code| code.name()).collect();
+    let accepted = match mode {
+        Mode::Strict | Mode::Default => String::new(),
+        Mode::Forced => all_codes(),
+    };
     let run = |member| {
         let command = cluster.format_command(member, mode == Mode::Strict);
-        let variable = format!("KRABKA_FORMAT_IGNORE={}", accepted.join(","));
-        cluster.home.bash(&format!("{variable} {command}"))
+        cluster
+            .home
+            .bash(&format!("KRABKA_FORMAT_IGNORE={accepted} {command}"))
     };
     cluster
         .members

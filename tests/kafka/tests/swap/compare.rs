@@ -77,7 +77,7 @@ fn run_case(
     let ids = home
         .bash("grep -rE '^(cluster.id|node.id|version)=' node --include meta.properties | sort");
     let metadata = home.bash(
-        r#"for d in $(ls -d node/*/__cluster_metadata-0 2>/dev/null); do
+        r#"for d in $(find node/*/__cluster_metadata-0 -maxdepth 0 ! -empty 2>/dev/null); do
              exec krabka-format info --json "${d%/*}"
            done; echo {}"#,
     );
@@ -112,7 +112,8 @@ fn compare(case: &Case, release: Release) -> Result<usize, String> {
     let home = KafkaHome::with_version(release.version());
     let (expected, kafka_ids, mut kafka_metadata) =
         run_case(case, &home, |arguments| run_kafka_tool(release, arguments));
-    let (found, ids, mut metadata) = run_case(case, &home, |arguments| home.run(arguments));
+    let (found, ids, mut metadata) =
+        run_case(case, &home, |arguments| home.run_with_consent(arguments));
     for (kafka, ours) in expected.iter().zip(&found) {
         // argparse4j wraps its messages, and fills the lines with blanks.
         let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");

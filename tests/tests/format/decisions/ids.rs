@@ -56,8 +56,8 @@ fn given_id_cases(suite: Suite) -> Suite {
                 for extra in [&[][..], &["--dry-run"]] {
                     let extra = [&["-t", spelling, "--ignore-formatted"], extra].concat();
                     // The advice is for Kafka, so the run must not name krabka.
-                    let node = ["--node-id=1", "--log-dir", &context.path("d")];
-                    let invocation = context.invocation(&[&node[..], &extra].concat());
+                    let flags = ["--node-id=1", "--log-dir", &context.path("d")];
+                    let invocation = context.invocation(&[&flags[..], &extra].concat());
                     let run = invocation.variable("KRABKA_VERSION", "").run();
                     run.assert_code(0);
                     let mut notes: Vec<&str> = run.stderr.lines().collect();
