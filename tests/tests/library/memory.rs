@@ -27,6 +27,26 @@ pub(crate) fn kafka_node(path: &str) -> Settings {
 }
 
 #[test]
+fn the_default_options_refuse_an_unsafe_format_until_its_code_is_ignored() {
+    let admin = ScramSpecification::new(ScramMechanism::Sha256, "admin", "${PASSWORD}").unwrap();
+    let seed = Seed::default().with_credential(admin);
+    let request = kafka_node("d").check().unwrap().with_seed(seed).unwrap();
+    let disk = MemoryFilesystem::new();
+    let mut options = RunOptions::default();
+    let refused = run(&request, &options, &mut platform(&disk), &mut |_| {}).unwrap_err();
+    assert_eq!(refused.error.code(), Code::UnsafeFormat);
+    assert!(
+        refused.to_string().contains("unexpanded variable"),
+        "{refused}"
+    );
+    assert_eq!(disk.entries(), []);
+
+    options.ignored.push(Code::UnexpandedVariable);
+    run(&request, &options, &mut platform(&disk), &mut |_| {}).unwrap();
+    assert_eq!(disk.files().len(), 2);
+}
+
+#[test]
 fn only_the_owner_may_read_a_file_with_credentials() {
     let alice = ScramSpecification::new(ScramMechanism::Sha256, "alice", "secret").unwrap();
     let seed = Seed::default().with_credential(alice);
