@@ -151,7 +151,8 @@ VOLUMES = [
         Nfs("4.1", "root_squash"),
         "1000:1000",
         "777",
-        {ROOT: Refusal("owner-mismatch", Stage.TRIAL_FILE, KafkasNode.ROOTS)},
+        # With a credential, the metadata log is open to all writers of its directory.
+        {},
         has_log_directories=True,
     ),
     # This is the one refusal of a node that would work: a client cannot tell this

@@ -138,7 +138,7 @@ impl Filesystem for PreopenedFilesystem {
     }
 
     fn sets_modes(&self) -> bool {
-        super::owners::host_sets_modes()
+        owners::host_sets_modes()
     }
 }
 
