@@ -13,9 +13,9 @@ use crate::startup::Startup;
 /// What the disks show about the replicas that a node should have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum ReplicaEvidence {
-    /// Each replica in the metadata log was looked for.
+    /// Each replica in the metadata log was looked for. A node that is only a controller has none.
     Compared,
-    /// The node is only a controller, or has no metadata records on its disks.
+    /// The node has no metadata records on its disks.
     None,
     /// The metadata log or a directory could not be read.
     Unread,
@@ -26,9 +26,10 @@ impl ReplicaEvidence {
         let has_no_records = |log: &LoadedLog| {
             !log.has_had_metadata_records() && !log.access_problems.has_unread_files()
         };
-        if !start.is_broker || start.log.is_none_or(has_no_records) {
+        if start.log.is_none_or(has_no_records) {
             Self::None
-        } else if start.can_find_missing_replicas() && start.image().is_some() {
+        } else if !start.is_broker || (start.can_find_missing_replicas() && start.image().is_some())
+        {
             Self::Compared
         } else {
             Self::Unread
