@@ -37,10 +37,19 @@ pub(crate) fn available() -> Result<(), Unavailable> {
 /// Returns the calls of one kind that a run makes, as `strace` prints them.
 pub(crate) fn calls(context: &Context, invocation: &Invocation, call: &str) -> Vec<String> {
     let log = context.path("trace");
-    let filter = format!("trace={call}");
+    let filter = format!("trace={call},prctl");
     let run = invocation
         .clone()
-        .under(["strace", "-f", "-o", &log, "-e", &filter])
+        .under([
+            "strace",
+            "-f",
+            "-o",
+            &log,
+            "-e",
+            &filter,
+            "-e",
+            STAY_DUMPABLE,
+        ])
         .run();
     run.assert_code(0);
     let text = fs::read_to_string(&log).expect("strace wrote its log");
