@@ -130,17 +130,23 @@ impl EntryCreator {
     /// file: with `NFSv4` ACLs, it can discard inherited entries.
     #[doc(hidden)]
     pub fn try_file(&self, directory: &Dir, readers: Readers) -> io::Result<TrialFile> {
-        remove_trial_file(directory)?;
-        let tried = self
-            .create_file(directory, TRIAL_FILE, readers)
-            .and_then(|file| {
-                Ok(TrialFile {
-                    permissions: entry_permissions(directory, TRIAL_FILE)?,
-                    refuses_mode_change: refuses_mode_change(&file)?,
-                })
-            });
-        // The file is closed by now, or NFS would keep it under another name.
-        let removed = remove_trial_file(directory);
+        let create = || self.create_file(directory, TRIAL_FILE, readers);
+        let created = create().or_else(|error| match error.kind() {
+            io::ErrorKind::AlreadyExists => remove_trial_file(directory).and_then(|()| create()),
+            _ => Err(error),
+        });
+        let tried = created.and_then(|file| {
+            Ok(TrialFile {
+                permissions: entry_permissions(directory, TRIAL_FILE)?,
+                refuses_mode_change: refuses_mode_change(&file)?,
+            })
+        });
+        // The file is closed by now, or NFS would keep it under another name. After a failure, it may
+        // not be this run's.
+        let removed = match &tried {
+            Ok(_) => unless_gone(directory.remove_file(TRIAL_FILE)),
+            Err(_) => remove_trial_file(directory),
+        };
         tried.and_then(|trial| removed.map(|()| trial))
     }
 
@@ -233,6 +239,11 @@ fn remove_trial_file(directory: &Dir) -> io::Result<()> {
             Err(Errno::EXIST.into())
         }
     });
+    unless_gone(removed)
+}
+
+/// Without locks, a concurrent run may have removed the file first.
+fn unless_gone(removed: io::Result<()>) -> io::Result<()> {
     match removed {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
         removed => removed,
