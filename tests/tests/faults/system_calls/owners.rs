@@ -3,6 +3,7 @@
 
 use std::process::Command;
 
+use krabka_format_formatter::layout::TRIAL_FILE;
 use krabka_format_tests::command_line::{CLUSTER, invocation};
 use krabka_format_tests::forms::{Form, Invocation, Unavailable, require_root};
 use krabka_format_tests::golden::shell;
@@ -112,15 +113,17 @@ fn disturb_each_call(context: &Context, format: &Invocation, error_code: i32) {
 
     for call in CALLS {
         reset();
-        let calls = strace::calls(context, format, call).len();
-        assert!(calls >= 1, "no call of {call}");
-        for number in 1..=calls {
+        let calls = strace::calls_with_paths(context, format, call);
+        assert!(!calls.is_empty(), "no call of {call}");
+        for (number, line) in (1..).zip(&calls) {
             for fault in FAULTS {
                 reset();
                 let label = format!("{fault} at {call} {number}");
                 let disturbed = strace::inject(format, call, fault, number);
                 // The first two are trials, one for each log directory, whose error ends no run.
-                let is_trial = call == "fchown" && number <= 2;
+                // Nor does a lack of space for the throwaway file, since the real files decide that.
+                let is_trial = call == "fchown" && number <= 2
+                    || fault == "error=ENOSPC" && line.contains(TRIAL_FILE);
                 let code = if fault == "signal=KILL" {
                     128 + 9
                 } else {

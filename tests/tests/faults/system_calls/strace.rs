@@ -36,6 +36,24 @@ pub(crate) fn available() -> Result<(), Unavailable> {
 
 /// Returns the calls of one kind that a run makes, as `strace` prints them.
 pub(crate) fn calls(context: &Context, invocation: &Invocation, call: &str) -> Vec<String> {
+    traced_calls(context, invocation, call, "--decode-fds=none")
+}
+
+/// Does what [`calls`] does, and shows the path of each file descriptor.
+pub(crate) fn calls_with_paths(
+    context: &Context,
+    invocation: &Invocation,
+    call: &str,
+) -> Vec<String> {
+    traced_calls(context, invocation, call, "--decode-fds=path")
+}
+
+fn traced_calls(
+    context: &Context,
+    invocation: &Invocation,
+    call: &str,
+    option: &str,
+) -> Vec<String> {
     let log = context.path("trace");
     let filter = format!("trace={call},prctl");
     let run = invocation
@@ -43,6 +61,7 @@ pub(crate) fn calls(context: &Context, invocation: &Invocation, call: &str) -> V
         .under([
             "strace",
             "-f",
+            option,
             "-o",
             &log,
             "-e",
