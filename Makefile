@@ -4,7 +4,7 @@
 .PHONY: test-tools test-remaining test-programs test-kafka test-krabka test-nodes test-platforms test-volumes advisories
 .PHONY: test-power-cuts rehearsal-programs test-packages
 .PHONY: init-container npm image deb wheel
-.PHONY: dist check-dist check-release wasm bench size fuzz mutants reference troubleshooting
+.PHONY: dist check-dist check-release wasm bench size fuzz mutants reference
 
 CARGO ?= cargo
 # The latest release.
@@ -170,8 +170,6 @@ check-dist:
 
 check-release:
 	packaging/check-release $(PART)
-
-troubleshooting: reference
 
 reference:
 	@$(WASM_TARGET)

@@ -29,13 +29,11 @@ pub mod config {
     pub use krabka_format_check::compose::{check_compose_file, is_compose_file};
     pub use krabka_format_check::properties::{
         Chosen, Dialect, Directories, Disks, Entry, FormatCommand, FormatFlags, JAVA_OPTIONS,
-        Kafka, NodeConfig, QuorumFlag, Reading, Refusal, RefusedLine, Review, ServerProperties,
-        Sources, Storage, StoredIds, Surroundings, ValueNote, parse_version,
+        Kafka, NodeConfig, QuorumFlag, Refusal, Review, ServerProperties, Sources, Storage,
+        StoredIds, Surroundings, parse_version,
     };
 
     pub mod environment {
-        #[expect(deprecated, reason = "it keeps its released path")]
-        pub use krabka_format_check::deprecated::translate;
         pub use krabka_format_check::image_table::Image;
         pub use krabka_format_check::images::{Container, Translation, Variable};
     }
@@ -229,7 +227,7 @@ pub mod records {
             };
             #[doc(hidden)]
             pub use krabka_format_formatter::records::kafka::batch::{
-                BatchHeader, Reader, UNCHECKED_LENGTH, int, write_part, write_signed,
+                BatchHeader, UNCHECKED_LENGTH, int, write_part,
             };
         }
 
@@ -272,8 +270,6 @@ pub mod records {
         /// is decoded from the bytes of a record. It can be encoded again, or printed as the JSON
         /// of `kafka-dump-log --cluster-metadata-decoder`.
         pub mod schema {
-            #[expect(deprecated, reason = "it keeps its released path")]
-            pub use krabka_format_formatter::records::kafka::schema::METADATA_TYPES;
             pub use krabka_format_formatter::records::kafka::schema::{
                 ControlType, METADATA_TYPE_NAMES, Message, PayloadError, Struct, Value,
                 decode_control, decode_metadata,

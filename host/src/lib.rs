@@ -58,7 +58,6 @@
     clippy::unwrap_used
 )]
 
-mod deprecated;
 mod diagnostics;
 mod library;
 mod platform;
@@ -100,7 +99,4 @@ pub use diagnostics::{CheckError, CheckOptions, check, doctor, doctor_log, quoru
 pub use krabka_format_cli::{Line, Stream, SystemEntropy};
 pub use krabka_format_native::NativeFilesystem;
 pub use library::{Outcome, format, format_on, run_from_args, run_from_args_with_records};
-pub use stored::{OpenFile, StoredFile};
-
-#[expect(deprecated, reason = "callers get the warning")]
-pub use deprecated::{InputFiles, LegacyPlatform, ThisProcess, core, run_request, run_request_on};
+pub use stored::StoredFile;

@@ -10,35 +10,6 @@ use krabka_format_core::format::Platform as _;
 use krabka_format_core::meta_properties::{Comparison, MetaProperties, ReadError, StoreError};
 use krabka_format_native::NativeFilesystem;
 
-/// A file of a log directory that can be read through the path of this directory.
-pub trait OpenFile: Sized {
-    /// The reason why the file cannot be read.
-    type Error;
-
-    /// Reads the file from the log directory `path`.
-    ///
-    /// # Errors
-    /// The reason why the file cannot be read.
-    fn open(path: impl AsRef<Path>) -> Result<Self, Self::Error>;
-}
-
-/// ```
-/// use krabka_format::{MetaProperties, OpenFile as _, run_from_args};
-///
-/// let directory = tempfile::tempdir()?;
-/// let path = directory.path().to_str().ok_or("it is not UTF-8")?;
-/// run_from_args(["krabka-format", "--node-id", "1", "--log-dir", path]);
-/// assert_eq!(MetaProperties::open(directory.path())?.node_id(), 1);
-/// # Ok::<(), Box<dyn std::error::Error>>(())
-/// ```
-impl OpenFile for MetaProperties {
-    type Error = ReadError;
-
-    fn open(path: impl AsRef<Path>) -> Result<Self, ReadError> {
-        Self::read(directory(path.as_ref()).map_err(ReadError::File)?.as_ref())
-    }
-}
-
 /// Loads, compares and stores the [`MetaProperties`] of a log directory. The trait is sealed.
 /// [`boot`](crate::boot) does all three for a starting broker.
 ///

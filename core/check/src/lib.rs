@@ -51,8 +51,6 @@ mod container;
 #[doc(hidden)]
 pub mod deployment;
 #[doc(hidden)]
-pub mod deprecated;
-#[doc(hidden)]
 pub mod discovery;
 #[doc(hidden)]
 pub mod image_table;

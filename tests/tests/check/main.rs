@@ -25,7 +25,6 @@ mod output;
 mod passwords;
 mod properties;
 mod real_compose;
-mod released;
 mod reported_problems;
 mod repository;
 mod repository_cases;

@@ -17,9 +17,7 @@ use std::panic::catch_unwind;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
-use krabka_format_check::discovery::Selector;
 use krabka_format_check::registry::{all_rules, code_named, rule_explanation};
-use krabka_format_core::Code;
 use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::storage::KafkaHome;
@@ -175,16 +173,4 @@ fn each_rule_is_explained_in_words_and_not_only_in_placeholders() {
         unexplained.is_empty(),
         "add `meaning` or `advice` to {unexplained:#?}"
     );
-}
-
-/// Users write these names into `--ignore` and comments. The table comes from the released versions
-/// of `docs/reference/rules.md`.
-#[test]
-fn each_released_rule_keeps_its_name_and_code() {
-    let table = golden::text("released/rules.tsv");
-    for row in table.lines().skip(1) {
-        let (rule, code) = row.split_once('\t').unwrap();
-        assert_eq!(code_named(rule).map(Code::name), Ok(code), "{rule}");
-        assert!(Selector::parse(rule).is_some(), "{rule}");
-    }
 }

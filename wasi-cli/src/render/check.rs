@@ -22,7 +22,7 @@ const MAX_CLUSTER_LINES: usize = 3;
 pub(crate) struct CheckLayout {
     /// True for `--verbose`: each note and each cluster gets its own line.
     pub(crate) is_verbose: bool,
-    /// True for `--codes`. Scripts compare the lines, so by default a line names no rule.
+    /// True for `--codes`. Rule names are long, so by default a line names none.
     pub(crate) names_rules: bool,
     /// True if a terminal shows notes with their source lines. Errors always have them.
     pub(crate) quotes_notes: bool,
@@ -265,8 +265,7 @@ fn totals(checked: &Checked) -> String {
         sentences.push(format!("{files} not checked: {}{more}.", Shown(first)));
     }
     if error_count == 0 && checked.has_looked() {
-        // A single file of flags has no cluster verdict, and scripts compare its last line.
-        if note_count > 0 && !checked.clusters.is_empty() {
+        if note_count > 0 {
             sentences.push(format!("{note_total}."));
         }
         if checked.unread_files > 0 {

@@ -185,6 +185,6 @@ fn apply_ignores(
             .ignored
             .iter()
             .chain(comments.for_line(finding.line));
-        selectors.any(|selector| selector.selects_finding(finding))
+        selectors.any(|selector| selector.selects(finding.code, finding.rule.as_deref()))
     });
 }

@@ -42,7 +42,7 @@ pub struct Request {
     pub program: Program,
 }
 
-/// The program that runs the check. Their defaults differ, and existing scripts rely on both.
+/// The program that runs the check. Their defaults differ.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Program {

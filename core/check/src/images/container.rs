@@ -14,8 +14,6 @@ use crate::properties::providers::Sources;
 pub struct Variable {
     /// Where the variable was set.
     pub place: Place,
-    /// The line number of `place`. Deprecated since 0.3.0: use `place`.
-    pub line: usize,
     /// The name.
     pub name: String,
     /// The value, if it can be resolved before the node runs.
@@ -26,13 +24,7 @@ pub struct Variable {
 impl Variable {
     /// Creates a variable.
     pub const fn at(place: Place, name: String, value: Option<Zeroizing<String>>) -> Self {
-        let line = place.number();
-        Self {
-            place,
-            line,
-            name,
-            value,
-        }
+        Self { place, name, value }
     }
 }
 
@@ -42,8 +34,6 @@ impl Variable {
 pub struct Container<'a> {
     /// The place for findings that concern no variable, such as those about an image default.
     pub place: &'a Place,
-    /// The line number of `place`. Deprecated since 0.3.0: use `place`.
-    pub line: usize,
     /// The variables. The last one with a given name wins.
     pub variables: &'a [Variable],
     /// False if more variables may come from a source that was not read.
@@ -64,7 +54,6 @@ impl<'a> Container<'a> {
     pub const fn at(place: &'a Place, variables: &'a [Variable]) -> Self {
         Self {
             place,
-            line: place.number(),
             variables,
             has_all_variables: true,
             mounts: &[],

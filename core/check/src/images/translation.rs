@@ -8,7 +8,6 @@ use zeroize::Zeroizing;
 
 use super::container::Variable;
 use crate::properties::entry::Entry;
-use crate::properties::line_findings::RefusedLine;
 
 /// The configuration that an image's start script generates from the environment variables.
 #[derive(derive_more::Debug, Default)]
@@ -21,10 +20,6 @@ pub struct Translation {
     pub script_faults: Vec<ConfigFinding>,
     /// The notes on values that the script changes by accident.
     pub script_notes: Vec<ConfigFinding>,
-    /// Deprecated since 0.3.0: use `script_faults`. Only `translate` fills it.
-    pub refusals: Vec<RefusedLine>,
-    /// Deprecated since 0.3.0: use `script_notes`. Only `translate` fills it.
-    pub notes: Vec<RefusedLine>,
     /// The cluster id with which the script formats: a variable or the image's default, if any.
     pub cluster_id: Option<Variable>,
     /// True if the script would format an empty volume with a random cluster id.

@@ -14,8 +14,6 @@ use super::refusal::Refusal;
 pub struct Entry {
     /// Where the key was set.
     pub place: Place,
-    /// The line number of `place`. Deprecated since 0.3.0: use `place`.
-    pub line: usize,
     /// The key.
     pub key: String,
     /// The value, if it can be resolved before the node runs.
@@ -40,12 +38,6 @@ impl Entry {
 
     /// Creates an entry.
     pub const fn at(place: Place, key: String, value: Option<Zeroizing<String>>) -> Self {
-        let line = place.number();
-        Self {
-            place,
-            line,
-            key,
-            value,
-        }
+        Self { place, key, value }
     }
 }

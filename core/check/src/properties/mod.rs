@@ -22,7 +22,6 @@ pub(crate) mod identity;
 pub(crate) mod initial_controllers;
 pub(crate) mod internal_topics;
 pub(crate) mod keys;
-pub(crate) mod line_findings;
 pub(crate) mod listeners;
 pub(crate) mod migration;
 pub(crate) mod node;
@@ -49,10 +48,7 @@ mod windows_path;
 pub use dialect::Dialect;
 pub use entry::Entry;
 pub use format::{Chosen, Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
-pub use line_findings::{RefusedLine, ValueNote};
 pub use node::NodeConfig;
-/// The name of [`ParsedConfig`] before 0.3.0.
-pub use parsed::ParsedConfig as Reading;
 pub use parsed::{Directories, ParsedConfig};
 pub use providers::Sources;
 pub use refusal::Refusal;

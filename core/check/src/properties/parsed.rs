@@ -7,7 +7,6 @@ use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::format::Remark;
 
 use super::dialect::Dialect;
-use super::line_findings::{self, RefusedLine};
 use super::node::NodeConfig;
 use super::refusal::Refusal;
 use super::server_properties::ServerProperties;
@@ -24,8 +23,6 @@ pub struct ParsedConfig {
     pub storage: Option<Storage>,
     /// The notes on values that a format does not need, but that Kafka refuses.
     pub value_notes: Vec<ConfigFinding>,
-    /// `value_notes` with line numbers. Deprecated since 0.3.0: use `value_notes`.
-    pub refused_values: Vec<RefusedLine>,
     dialect: Dialect,
 }
 
@@ -46,7 +43,6 @@ impl ParsedConfig {
         let value_notes = config.as_ref().map(|config| values::notes(file, config));
         let value_notes = value_notes.unwrap_or_default();
         Self {
-            refused_values: line_findings::to_refused_lines(&value_notes, &[]),
             value_notes,
             config,
             storage: Storage::read_leniently(file),

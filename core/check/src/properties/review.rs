@@ -12,7 +12,6 @@ use krabka_format_formatter::format::RunOptions;
 
 use super::dialect::Dialect;
 use super::findings::{NeededFiles, NodeFindings};
-use super::line_findings::{self, RefusedLine};
 use super::node::NodeConfig;
 use super::partial::{ComparableConfig, NodeView, PartialConfig};
 use super::server_properties::ServerProperties;
@@ -55,8 +54,6 @@ pub struct Review {
     pub(crate) partial_config: Option<ComparableConfig>,
     /// The errors and notes, which are distinguished by their codes.
     pub findings: Vec<ConfigFinding>,
-    /// The findings with line numbers. Deprecated since 0.3.0: use `findings`.
-    pub found: Vec<RefusedLine>,
     /// The findings that depend on the node's disks or on its format command.
     pub(crate) suspicions: Vec<Suspicion>,
     /// Descriptions of what was not checked and may still stop the node.
@@ -131,7 +128,6 @@ impl Review {
             partial_config: partial
                 .filter(|_| is_valid)
                 .and_then(|partial| partial.into_comparable(file)),
-            found: line_findings::to_refused_lines(&findings.reported, &findings.suspicions),
             findings: findings.reported,
             suspicions: findings.suspicions,
             not_checked: findings.not_checked,

@@ -187,15 +187,6 @@ pub(crate) struct Places {
 }
 
 impl Places {
-    /// Adds the file path to the places that have only a line number.
-    pub(crate) fn name_file(&mut self, path: &str) {
-        for place in self.by_key.values_mut().chain([&mut self.whole]) {
-            if let Place::Numbered(number) = place {
-                *place = Place::line(path, *number);
-            }
-        }
-    }
-
     pub(crate) fn for_key(&self, key: &str) -> Place {
         match self.by_key.get(key) {
             Some(place) => place.clone().with_key(key),

@@ -115,9 +115,6 @@ pub struct Finding {
     /// The length of the prefix of service names in the message, in bytes.
     #[serde(skip)]
     prefix_length: usize,
-    /// The code of the problem before another rule restated it.
-    #[serde(skip)]
-    pub(crate) original_code: Option<Code>,
     /// True for an error that prevented the remaining rules from running on a node.
     #[serde(skip)]
     pub(crate) blocks_other_rules: bool,
@@ -151,7 +148,6 @@ impl Finding {
             hides_no_node: false,
             quoting: None,
             prefix_length: 0,
-            original_code: None,
             blocks_other_rules: false,
             rule: None,
         }
@@ -176,7 +172,6 @@ impl Finding {
             other: other.map(Box::new),
             hides_no_node: found.is_about_nodeless_file(),
             quoting: Some(found.quoting()),
-            original_code: Some(found.original_problem().code()),
             rule: found.rule().map(|rule| rule.name.into()),
             ..Self::new(line.number, found.code(), found.text()).in_file(&line.path)
         }

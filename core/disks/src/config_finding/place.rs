@@ -25,7 +25,7 @@ pub enum Place {
     },
     /// An `--override`.
     Override,
-    /// A line number without a file, as the API of 0.2.0 supplies it.
+    /// A line of a command that has no file, such as one in a container's start script.
     Numbered(usize),
 }
 

@@ -247,10 +247,8 @@ impl Entry {
 
     /// Returns whether `--ignore` covers this entry. A failure to start cannot be ignored.
     pub(super) fn is_ignored(&self, ignored: &[Code]) -> bool {
-        // Existing scripts ignore the records of a newer Kafka with the broader `files-not-read`.
-        let is_included = self.code == Code::NewerFormat && ignored.contains(&Code::FilesNotRead);
         matches!(self.consequence, Effect::Degraded | Effect::Unknown)
-            && (ignored.contains(&self.code) || is_included)
+            && ignored.contains(&self.code)
     }
 
     /// Appends a line to the command, unless the line is already there.

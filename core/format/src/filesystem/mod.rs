@@ -138,10 +138,9 @@ pub struct Identity {
 /// A handle on one directory. Apart from [`open_parent`](Self::open_parent) and
 /// [`sync_parent`](Self::sync_parent), its methods reach nothing outside of the directory.
 ///
-/// Apart from deprecated methods, only [`access`](Self::access), [`copy_file`](Self::copy_file),
-/// [`inherit_owner`](Self::inherit_owner) and [`repairable`](Self::repairable) have defaults: every
-/// implementation has to state what its platform can do. If a platform may lack an operation, the
-/// method has a result that says so, such as [`Lock::Unsupported`] or [`Durability::BestEffort`].
+/// Only the methods about owners, modes and repairs have defaults, which say that the platform lacks
+/// them. For any other operation that a platform may lack, the method has a result that says so,
+/// such as [`Lock::Unsupported`] or [`Durability::BestEffort`].
 pub trait Directory: core::fmt::Debug {
     /// Identifies the directory that this handle is open on (`fstat`).
     ///
@@ -431,31 +430,6 @@ pub trait Directory: core::fmt::Debug {
     #[doc(hidden)]
     fn try_owner(&self, _name: &str) -> Result<Option<EntryPermissions>, Fault> {
         Ok(None)
-    }
-
-    /// The earlier name of [`rename_replacing`](Self::rename_replacing).
-    ///
-    /// # Errors
-    /// The same as `rename_replacing`.
-    #[deprecated(since = "0.1.0", note = "use `rename_replacing`")]
-    fn rename(&self, from: &str, to: &str) -> Result<(), Fault> {
-        self.rename_replacing(from, to)
-    }
-
-    /// The earlier name of [`rename_exclusively`](Self::rename_exclusively).
-    ///
-    /// # Errors
-    /// The same as `rename_exclusively`.
-    #[deprecated(since = "0.1.0", note = "use `rename_exclusively`")]
-    fn publish(&self, from: &str, to: &str) -> Result<(), Fault> {
-        self.rename_exclusively(from, to)
-    }
-
-    /// Returns whether [`file_locked_by`](Self::file_locked_by) finds a
-    /// process.
-    #[deprecated(since = "0.1.0", note = "use `file_locked_by`")]
-    fn is_locked(&self, name: &str) -> bool {
-        self.file_locked_by(name).is_some()
     }
 }
 

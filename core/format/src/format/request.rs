@@ -689,24 +689,6 @@ impl Request {
         Ok(self)
     }
 
-    /// Sets a seed that has only credentials and ACLs.
-    ///
-    /// # Errors
-    /// The same as [`check_scram`](Self::check_scram), if there are credentials.
-    #[doc(hidden)]
-    #[deprecated(since = "0.6.0", note = "use `with_seed`")]
-    pub fn with_users(
-        self,
-        credentials: Vec<ScramSpecification>,
-        acls: Vec<AclSpecification>,
-    ) -> Result<Self, FormatError> {
-        self.with_seed(Seed {
-            records: Vec::new(),
-            credentials,
-            acls,
-        })
-    }
-
     /// Returns the text with which a new node stores a cluster id. krabka's layout uses the
     /// canonical spelling. Kafka's converts only a hyphenated UUID, and nothing for `kafka-storage`
     /// or a restore.

@@ -1,6 +1,6 @@
 //! The progress of a run while it changes the log directories.
 
-use alloc::string::{String, ToString as _};
+use alloc::string::String;
 
 use derive_more::Display;
 
@@ -41,21 +41,9 @@ pub enum Progress {
 }
 
 /// A listener for the progress of a run. Closures implement it.
-///
-/// Rust cannot infer the parameter of such a closure, so write `&mut |_: &Progress| {}`.
-/// [`boot::run`](crate::boot::run), [`Boot::apply`](crate::boot::Boot::apply) and
-/// [`Plan::apply`](crate::format::Plan::apply) take a closure itself, such as `&mut |_| {}`.
 pub trait Journal {
     /// Reports a change that is about to begin.
-    fn begins(&mut self, progress: &Progress) {
-        #[expect(deprecated, reason = "a journal may implement either method")]
-        self.announce(&progress.to_string());
-    }
-
-    /// Receives the text of the change, unless [`begins`](Self::begins) is
-    /// implemented.
-    #[deprecated(since = "0.1.0", note = "implement `begins`")]
-    fn announce(&mut self, _line: &str) {}
+    fn begins(&mut self, progress: &Progress);
 
     /// Returns whether the run must fail after it has written a file with this name. Only tests
     /// need this, so the default is false.

@@ -271,18 +271,6 @@ impl Directory for NativeDirectory {
     }
 }
 
-/// Creates the directory `name` in `directory`.
-#[deprecated(since = "0.8.0", note = "use `EntryCreator::create_directory`")]
-pub fn create_directory(directory: &Dir, name: &str) -> io::Result<()> {
-    EntryCreator::default().create_directory(directory, name)
-}
-
-/// Creates the file `name` in `directory` and opens it for writing. The file must not exist.
-#[deprecated(since = "0.8.0", note = "use `EntryCreator::create_file`")]
-pub fn create_file(directory: &Dir, name: &str, readers: Readers) -> io::Result<File> {
-    EntryCreator::default().create_file(directory, name, readers)
-}
-
 /// Opens the entry `name` of `directory` for reading, without following a
 /// link and without waiting for the other end of a pipe.
 pub(crate) fn open_for_reading(directory: &Dir, name: &str) -> io::Result<File> {

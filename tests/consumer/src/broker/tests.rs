@@ -3,11 +3,11 @@ use std::fs;
 use std::path::Path;
 
 use krabka_format::boot::BootError;
-use krabka_format::filesystem::{Durability, ErrorKind};
+use krabka_format::filesystem::Durability;
 use krabka_format::log_directories::SurveyError;
-use krabka_format::meta_properties::{FILE_NAME, MetaPropertiesError, ReadError};
+use krabka_format::meta_properties::{FILE_NAME, MetaPropertiesError};
 use krabka_format::{
-    ClusterId, DirectoryId, ExitCode, MetaProperties, NodeId, OpenFile as _, Uuid, run_from_args,
+    ClusterId, DirectoryId, ExitCode, MetaProperties, NodeId, StoredFile as _, Uuid, run_from_args,
 };
 use tempfile::TempDir;
 
@@ -52,19 +52,16 @@ impl Disks {
 }
 
 fn properties(directory: &Path) -> MetaProperties {
-    MetaProperties::open(directory).unwrap()
+    MetaProperties::load(directory).unwrap().unwrap()
 }
 
 #[test]
-fn refuses_missing_or_invalid_meta_properties() {
+fn tells_missing_from_invalid_meta_properties() {
     let directory = TempDir::new().unwrap();
-    match MetaProperties::open(directory.path()).unwrap_err() {
-        ReadError::File(fault) => assert_eq!(fault.kind, ErrorKind::NotFound),
-        other => panic!("{other:?}"),
-    }
+    assert_eq!(MetaProperties::load(directory.path()), Ok(None));
     fs::write(directory.path().join(FILE_NAME), "version=2\n").unwrap();
     assert_eq!(
-        MetaProperties::open(directory.path())
+        MetaProperties::load(directory.path())
             .unwrap_err()
             .to_string(),
         "cannot read meta.properties: Unknown meta.properties version number 2"

@@ -55,7 +55,6 @@ pub(super) fn end(report: &Report) -> Vec<Line> {
             "All of the log directories are already formatted.",
         )];
     }
-    // Programs written for earlier releases match these lines, so they keep the word "seed".
     let mut lines: Vec<Line> = bootstrap_summaries(&report.seeded)
         .map(|bootstrap_summaries| Line::stdout(format!("Seeded {bootstrap_summaries}.")))
         .collect();

@@ -66,12 +66,6 @@ pub enum Stream {
 }
 
 impl Line {
-    /// Creates a line.
-    #[deprecated(since = "0.1.0", note = "only runs create lines")]
-    pub fn new(stream: Stream, text: impl Into<String>) -> Self {
-        Self::on_stream(stream, text)
-    }
-
     fn on_stream(stream: Stream, text: impl Into<String>) -> Self {
         Self {
             stream,

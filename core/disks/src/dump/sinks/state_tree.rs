@@ -137,8 +137,7 @@ impl TreePrinter<'_> {
         self.section("features", &metadata.features, |tree, member| {
             tree.values([member]);
         });
-        // Text omits a quorum without voters, because existing callers compare the text of a
-        // joining node with that of a node in a static quorum.
+        // Text omits a quorum without voters, which would show only a version number.
         if self.is_json && image.kraft_version.is_some() || !image.voters.is_empty() {
             self.object("quorum", false, |tree| {
                 tree.values(image.kraft_version.map(|level| ("kraft.version", level)));

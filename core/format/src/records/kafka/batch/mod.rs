@@ -21,8 +21,6 @@ pub use header::MAGIC;
 pub(crate) use header::PREFIX_LENGTH;
 pub use header::{BatchHeader, HEADER_LENGTH, UNCHECKED_LENGTH};
 pub use record::{Record, int, write_part};
-// Exported for the deprecated batch API of the `krabka-format` crate.
-pub use super::{message::Reader, varint::write_signed};
 
 /// The maximum size of a batch in a metadata log or a snapshot, including its header
 /// (`KafkaRaftClient.MAX_BATCH_SIZE_BYTES`).

@@ -38,8 +38,6 @@ pub use payload::{Frame, later_version};
 pub(crate) use table::Schema;
 
 pub use control_type::ControlType;
-#[expect(deprecated, reason = "it keeps its released path")]
-pub use payload::METADATA_TYPES;
 pub use payload::{METADATA_TYPE_NAMES, PayloadError, decode_control, decode_metadata};
 pub use value::{Struct, Value};
 

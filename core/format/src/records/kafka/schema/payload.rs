@@ -58,43 +58,20 @@ pub enum PayloadError {
         /// The type of the record.
         api_key: i16,
     },
-    /// The record type is not a bootstrap record.
-    #[error("metadata record type {0} is not a bootstrap record")]
-    #[deprecated(
-        since = "0.1.0",
-        note = "only the deprecated `metadata::decode` returns it"
-    )]
-    UnsupportedType(i16),
-    /// The version of the record's schema is not known.
-    #[error("metadata record type {api_key} has no version {version}")]
-    #[deprecated(
-        since = "0.1.0",
-        note = "only the deprecated `metadata::decode` returns it"
-    )]
-    UnsupportedVersion {
-        /// The type of the record.
-        api_key: i16,
-        /// The version.
-        version: i16,
-    },
 }
 
 /// The names of the types of metadata records, in the order of their `apiKey`. A later release may
 /// have more.
-pub const METADATA_TYPE_NAMES: &[&str] = &first_type_names::<{ metadata_records::ALL.len() }>();
-
-/// The names of the types of metadata records that Kafka 4.4 has.
-#[deprecated(since = "0.8.0", note = "use `METADATA_TYPE_NAMES`, which can grow")]
-pub const METADATA_TYPES: [&str; 27] = first_type_names();
+pub const METADATA_TYPE_NAMES: &[&str] = &type_names();
 
 #[expect(
     clippy::indexing_slicing,
     reason = "an index out of range does not compile"
 )]
-const fn first_type_names<const COUNT: usize>() -> [&'static str; COUNT] {
-    let mut names = [""; COUNT];
+const fn type_names() -> [&'static str; metadata_records::ALL.len()] {
+    let mut names = [""; metadata_records::ALL.len()];
     let mut at = 0;
-    while at < COUNT {
+    while at < names.len() {
         names[at] = metadata_records::ALL[at].body.name;
         at = at.saturating_add(1);
     }
