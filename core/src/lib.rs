@@ -99,10 +99,9 @@ pub mod filesystem {
 pub mod format {
     pub use krabka_format_formatter::format::{
         ClusterIdNote, Difference, DirectoryReport, DirectoryState, Event, FailedRun, Failure,
-        FormatError, IdSource, KeptTopic, ListNote, LossCause, Note, PartitionLoss, Plan,
-        PlannedDirectory, PlannedFile, Platform, Quorum, QuorumMode, QuorumSettings, Refusal,
-        RefusedValue, Remark, Report, Request, RestoreError, Restored, RunOptions, RunResult,
-        SCHEMA, Seed, SeedNote, Seeded, SeededCredential, Settings, StrayTopic, UncleanElection,
+        FormatError, IdSource, ListNote, Note, Plan, PlannedDirectory, PlannedFile, Platform,
+        Quorum, QuorumMode, QuorumSettings, Refusal, RefusedValue, Remark, Report, Request,
+        RunOptions, RunResult, SCHEMA, Seed, SeedNote, Seeded, SeededCredential, Settings,
         VoterNote, check_outside, note_on_refusal, notes_on_plan, notes_on_request, plan, run,
     };
 }
@@ -162,7 +161,7 @@ pub mod log_directories {
         BrokerData, DirectoryState, EnclosingLogDirectory, EnsembleError, ForeignDirectory,
         Foresight, Journal, Leftovers, LogRemedy, MisplacedLog, Place, PlaceOrigin, Progress,
         State, Step, StepError, Survey, SurveyError, SurveyedDirectory, Unreadable, Walk, apply,
-        confirm, observe, observe_unmarked, rehearse,
+        confirm, observe, rehearse,
     };
 
     /// Recognises the files of an interrupted run by their first bytes.
@@ -197,8 +196,7 @@ pub mod partition_name {
 /// nothing, and locks nothing.
 pub mod quorum {
     pub use krabka_format_disks::quorum::{
-        Broker, Changed, Circumstances, Description, Recovery, Risk, RiskCause, Row, Step, Voter,
-        describe, describe_in,
+        Broker, Changed, Description, Recovery, Risk, RiskCause, Row, Voter, describe,
     };
 }
 
@@ -302,14 +300,6 @@ pub mod records {
             pub use krabka_format_formatter::records::krabka::record::{decode, encode};
         }
     }
-}
-
-#[doc(hidden)]
-pub mod restore {
-    pub use krabka_format_disks::restore::legacy::{
-        InvalidSurvivor, Reading, Restore, Survivor, check_outside, run,
-    };
-    pub use krabka_format_formatter::log_directories::restoring::{Unfinished, files_to_replace};
 }
 
 /// The bootstrap records that flags can add to the feature levels: SCRAM credentials

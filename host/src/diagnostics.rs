@@ -1,8 +1,7 @@
-//! `check`, `doctor` and `quorum` as library functions. They do not change files, print, or read
+//! `check` and `doctor` as library functions. They do not change files, print, or read
 //! environment variables.
 
 use std::collections::BTreeMap;
-use std::io::Read;
 
 use krabka_format_check::cluster::OutsideName;
 use krabka_format_check::discovery::{Request, Selector};
@@ -10,11 +9,7 @@ use krabka_format_cli::{InputFiles as _, Line, check_silently, examine_node};
 use krabka_format_core::Code;
 use krabka_format_core::check::Checked;
 use krabka_format_core::doctor::{Examination, Question};
-use krabka_format_core::quorum::{Circumstances, Description, describe_in};
 use krabka_format_core::shown::Shown;
-use krabka_format_disks::doctor::examine_log;
-use krabka_format_native::NativeFilesystem;
-use krabka_format_os::OpenStream;
 
 use crate::platform::LibraryPlatform;
 
@@ -190,47 +185,4 @@ pub fn doctor(question: &Question) -> Examination {
         &LibraryPlatform::default(),
         &mut Vec::<Line>::new(),
     )
-}
-
-/// Finds the cause of a failed start in Kafka's server log.
-///
-/// ```
-/// use krabka_format::doctor::Verdict;
-/// use krabka_format::{Code, doctor_log};
-///
-/// let log = "[2026-01-31 12:00:00,000] ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)\n\
-///            java.lang.RuntimeException: No readable meta.properties files found.\n";
-/// let answer = doctor_log(log.as_bytes());
-/// assert_eq!(answer.verdict, Verdict::Fails);
-/// assert_eq!((answer.findings[0].code, answer.findings[0].line), (Code::NotFormatted, Some(2)));
-/// ```
-pub fn doctor_log(log: impl Read) -> Examination {
-    examine_log(&mut OpenStream::new(log))
-}
-
-/// Describes a quorum from the log directories of its stopped nodes, or from their reports.
-///
-/// ```
-/// use krabka_format::quorum::Circumstances;
-/// use krabka_format::{ExitCode, quorum, run_from_args};
-///
-/// let disks = tempfile::tempdir()?;
-/// let paths = ["1", "2"].map(|node| format!("{}/{node}", disks.path().display()));
-/// for (node, path) in ["1", "2"].into_iter().zip(&paths) {
-///     // Each founds a cluster of its own.
-///     let flags = ["--standalone", "--controller-listener", "c:9093"];
-///     run_from_args([&["krabka-format", "--node-id", node, "--log-dir", path], &flags[..]].concat());
-/// }
-/// let circumstances = Circumstances::default();
-/// assert_eq!(quorum([&paths[0]], &circumstances).exit_code, ExitCode::Success);
-/// assert_eq!(quorum(&paths, &circumstances).exit_code, ExitCode::Directory);
-/// # Ok::<(), Box<dyn std::error::Error>>(())
-/// ```
-pub fn quorum<P: Into<String>>(
-    paths: impl IntoIterator<Item = P>,
-    circumstances: &Circumstances,
-) -> Description {
-    let paths: Vec<String> = paths.into_iter().map(Into::into).collect();
-    let open = |path: &str| NativeFilesystem.open_input_file(path);
-    describe_in(circumstances, &paths, &NativeFilesystem, &open)
 }

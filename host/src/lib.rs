@@ -92,10 +92,10 @@ pub use krabka_format_core::{Code, Error, ExitCode, Retry};
 #[doc(inline)]
 pub use krabka_format_core::{
     boot, check, doctor, features, filesystem, ids, log_directories, memory, meta_properties,
-    quorum, records, seed, voters,
+    records, seed, voters,
 };
 
-pub use diagnostics::{CheckError, CheckOptions, check, doctor, doctor_log, quorum};
+pub use diagnostics::{CheckError, CheckOptions, check, doctor};
 pub use krabka_format_cli::{Line, Stream, SystemEntropy};
 pub use krabka_format_native::NativeFilesystem;
 pub use library::{Outcome, format, format_on, run_from_args, run_from_args_with_records};

@@ -110,7 +110,7 @@ pub fn run_from_args<A: Into<OsString>>(arguments: impl IntoIterator<Item = A>) 
 /// contradicts `--feature`, the metadata.version of `--release-version`, or the quorum mode.
 ///
 /// Node ids in the records must be from 0 to 2147483647. In a dynamic quorum or with
-/// `--kafka-layout`, records that name the directories of a partition need metadata.version 3.7-IV2
+/// `--kafka-version`, records that name the directories of a partition need metadata.version 3.7-IV2
 /// or later. If a record cannot be written, the run changes nothing and ends with exit code 4.
 ///
 /// ```

@@ -20,14 +20,14 @@ mod with_guest {
 
     use krabka_format_cli::render::{self, Line, Stream};
     use krabka_format_cli::{
-        Console, Ended, Form, FormatInvocation, Inputs, Invocation, SandboxInputs, Styled, Usage,
+        Console, Ended, Form, Inputs, Invocation, ParsedFormat, SandboxInputs, Styled, Usage,
         prepare_for_sandbox, print_usage, succeed,
     };
     use krabka_format_core::Code;
     use krabka_format_core::filesystem::Fault;
     use krabka_format_core::format::{Report, RunOptions};
     use krabka_format_sandbox as sandbox;
-    use krabka_format_sandbox::{Job, SandboxError, Task};
+    use krabka_format_sandbox::{Job, SandboxError};
 
     use super::Caller;
 
@@ -64,12 +64,12 @@ mod with_guest {
             Invocation::Format(invocation) => run_format(inputs, invocation, caller, form, console),
             Invocation::Dump(dump) => match dump.with_directories(form, console) {
                 Ok(dump) => {
-                    let job = Job::Task(Task::Dump(&dump.invocation));
+                    let job = Job::Dump(&dump.invocation);
                     run_job(Job::WithDirectories(&job, &dump.configured), console)
                 }
                 Err(code) => Ok(code.into()),
             },
-            Invocation::Info(info) => run_job(Job::Task(Task::Look(&info.paths)), console),
+            Invocation::Info(info) => run_job(Job::Look(&info.paths), console),
             Invocation::Doctor(doctor) if doctor.reads_server_logs(form) => {
                 run_job(Job::ReadLogs(&doctor.question.paths), console)
             }
@@ -93,7 +93,7 @@ mod with_guest {
                 Ok(shared) => run_job(Job::Read(&shared), console),
                 Err(code) => Ok(code.into()),
             },
-            _ => run_job(Job::Task(Task::Answer(Vec::new())), console),
+            _ => run_job(Job::Answer, console),
         };
         ended.unwrap_or_else(|error| {
             let text = error.to_string();
@@ -106,7 +106,7 @@ mod with_guest {
 
     fn run_format(
         inputs: &Inputs,
-        invocation: &FormatInvocation,
+        invocation: &ParsedFormat,
         caller: Caller,
         form: &mut dyn Form,
         console: &mut dyn Console,
@@ -116,17 +116,14 @@ mod with_guest {
             Err(ended) => return Ok(*ended),
         };
         let options = &prepared.options;
-        let job = match &invocation.restore {
-            None => Job::Task(Task::Format(&prepared)),
-            Some(restore) => Job::RestoreWith(&prepared, restore),
-        };
+        let job = Job::Format(&prepared);
         // The guest's JSON lacks the host's notes, so the host has to capture it and add
         // them.
         let lacks_notes = invocation.json && !options.notes.is_empty();
         if caller == Caller::Library || lacks_notes {
             format_captured(inputs, invocation, job, options, console)
         } else {
-            sandbox::run_job(inputs, job).map(Ended::from)
+            sandbox::run(inputs, job).map(Ended::from)
         }
     }
 
@@ -164,9 +161,9 @@ mod with_guest {
         console: &mut dyn Console,
     ) -> Result<Ended, SandboxError> {
         if caller == Caller::Program {
-            return sandbox::run_job(inputs, job).map(Ended::from);
+            return sandbox::run(inputs, job).map(Ended::from);
         }
-        let (code, printed) = sandbox::run_job_quietly(inputs, job)?;
+        let (code, printed) = sandbox::run_quietly(inputs, job)?;
         for (stream, bytes) in [
             (Stream::Stdout, printed.stdout),
             (Stream::Stderr, printed.stderr),
@@ -197,7 +194,7 @@ mod with_guest {
     /// whether the report is true.
     fn format_captured(
         inputs: &Inputs,
-        invocation: &FormatInvocation,
+        invocation: &ParsedFormat,
         job: Job<'_>,
         options: &RunOptions,
         console: &mut dyn Console,
@@ -206,7 +203,7 @@ mod with_guest {
         if !invocation.json {
             insert_json_flag(&mut inputs);
         }
-        let finished = sandbox::run_job_quietly(&inputs, job);
+        let finished = sandbox::run_quietly(&inputs, job);
         inputs.wipe();
         let (code, printed) = finished?;
         let Ok(mut report) = Report::from_json(&printed.stdout) else {

@@ -13,7 +13,7 @@ from inputs import CLUSTER_ID, KAFKAS_RERUN, ROOT, ZERO, kafkas_format
 from timing import Bound, call, in_turn, ratio
 
 WASMTIME = f"{ROOT}/target/runtimes/wasmtime/wasmtime"
-FLAGS = ["--kafka-layout", "--release-version=4.3", "--ignore-formatted"]
+FLAGS = ["--kafka-version=4.3.1", "--release-version=4.3", "--ignore-formatted"]
 FLAGS += ["--node-id=1", f"--cluster-id={CLUSTER_ID}"]
 WINCH = ["-Ccache=n", "-Ccompiler=winch"]
 # docs/reference/runtimes.md has these options.

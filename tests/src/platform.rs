@@ -5,7 +5,7 @@ use std::ffi::OsString;
 
 use krabka_format_cli::render::{Line, Stream};
 use krabka_format_cli::{
-    Console, FormatInvocation, InputFiles, Inputs, Invocation, Screen, Stdout, execute, run,
+    Console, InputFiles, Inputs, Invocation, ParsedFormat, Screen, Stdout, Typed, execute, run,
 };
 use krabka_format_core::filesystem::{ErrorKind, Fault, Filesystem, Operation, ReadFile};
 use krabka_format_core::format::Platform;
@@ -184,7 +184,7 @@ impl SimulatedPlatform {
     }
 
     /// Runs a `format` command that was parsed already, and returns the exit code.
-    pub fn execute(&mut self, invocation: &FormatInvocation) -> u8 {
+    pub fn execute(&mut self, invocation: &ParsedFormat) -> u8 {
         let mut lines = Vec::new();
         let invocation = Invocation::Format(Box::new(invocation.clone()));
         let outcome = execute(&invocation, Vec::new(), self, &mut lines);
@@ -222,8 +222,8 @@ impl SimulatedPlatform {
 ///
 /// # Panics
 /// If they are invalid.
-pub fn invocation(arguments: &[&str]) -> FormatInvocation {
-    match Invocation::parse(&inputs(arguments)) {
+pub fn invocation(arguments: &[&str]) -> ParsedFormat {
+    match Typed::parse(&inputs(arguments)).map(|typed| typed.invocation) {
         Ok(Invocation::Format(invocation)) => *invocation,
         Ok(other) => panic!("not a `format` command: {other:?}"),
         Err(usage) => panic!("{}", usage.text),

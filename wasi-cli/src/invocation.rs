@@ -1,34 +1,30 @@
 //! Parses the command line into an [`Invocation`]: one command with its options.
 
+use std::convert::identity;
+
 use clap::error::ErrorKind;
 use clap::parser::ValueSource;
 use clap::{Arg, ArgMatches, Command, FromArgMatches as _, Subcommand};
-use krabka_format_check::registry::RuleExplanation;
 use krabka_format_command::form::Inputs;
 use krabka_format_command::format::{self, GlobalFlags, ParsedFormat};
 use krabka_format_command::names;
 use krabka_format_command::secret_arguments::check_no_credential;
 use krabka_format_command::usage::tips::Program;
 use krabka_format_command::usage::{Usage, overview};
-use krabka_format_formatter::Code;
 
 use crate::commands::check::CheckInvocation;
 use crate::commands::configured::{ConfiguredInvocation, Task};
 use crate::commands::doctor::{DoctorArguments, DoctorInvocation};
 use crate::commands::dump::{DumpArguments, DumpInvocation};
-use crate::commands::explain::{ExplainArguments, Subject};
-use crate::commands::features::{
-    FeatureDependenciesArguments, FeatureQuestion, VersionMappingArguments,
-};
-use crate::commands::format::FormatInvocation;
+use crate::commands::explain::ExplainArguments;
+use crate::commands::features::{FeatureDependenciesArguments, VersionMappingArguments};
 use crate::commands::info::{InfoArguments, InfoInvocation};
 use crate::commands::initial_controllers::InitialControllersInvocation;
-use crate::commands::query::{JsonQuery, Query};
+use crate::commands::query::{Query, QueryInvocation};
 use crate::commands::quorum::QuorumInvocation;
 use crate::commands::random_uuid::RandomUuidArguments;
 use crate::commands::repair::{RepairArguments, RepairInvocation};
 use crate::commands::restore::{RestoreArguments, RestoreInvocation};
-use crate::commands::restore_from;
 use crate::kafka_storage::Delegated;
 use crate::render::with_tiers;
 use crate::terminal::{fitted_to_terminal, is_known_terminal};
@@ -82,7 +78,7 @@ pub fn command() -> Command {
 
 /// Builds the top level of the command line, without the subcommands.
 fn format_command() -> Command {
-    let command = restore_from::with_flags(format::command());
+    let command = format::command();
     if is_known_terminal(&std::io::stdout()) {
         command
     } else {
@@ -95,17 +91,13 @@ fn format_command() -> Command {
 #[non_exhaustive]
 pub enum Invocation {
     /// Format log directories.
-    Format(Box<FormatInvocation>),
+    Format(Box<ParsedFormat>),
     /// Print a metadata log.
     Dump(DumpInvocation),
     /// Print the state of log directories.
     Info(InfoInvocation),
     /// Check the command lines of a cluster.
     Check(CheckInvocation),
-    /// Print this number of new ids.
-    RandomUuid(u16),
-    /// Answer a question about features.
-    Features(FeatureQuestion),
     /// Say whether a node will start.
     Doctor(DoctorInvocation),
     /// Describe a quorum from its disks.
@@ -121,14 +113,8 @@ pub enum Invocation {
     /// Do a step of a restore.
     #[doc(hidden)]
     Restore(RestoreInvocation),
-    /// Explain a code.
-    Explain(Code),
-    /// Explain a rule of `check`.
-    #[doc(hidden)]
-    ExplainRule(RuleExplanation),
-    /// Print ids, features or an explanation as JSON.
-    #[doc(hidden)]
-    JsonQuery(JsonQuery),
+    /// Print ids, features or an explanation.
+    Query(QueryInvocation),
     /// Print a value for `--initial-controllers`.
     #[doc(hidden)]
     InitialControllers(InitialControllersInvocation),
@@ -148,14 +134,6 @@ pub struct Typed {
 }
 
 impl Invocation {
-    /// Parses the command line and the environment.
-    ///
-    /// # Errors
-    /// [`Usage`].
-    pub fn parse(inputs: &Inputs) -> Result<Self, Usage> {
-        Typed::parse(inputs).map(|typed| typed.invocation)
-    }
-
     /// Returns whether errors are also printed as JSON. `dump --json` never does that.
     pub fn refuses_in_json(&self) -> bool {
         match self {
@@ -169,12 +147,8 @@ impl Invocation {
             Self::Delegated(invocation) => invocation.is_json(),
             Self::Configured(invocation) => invocation.json,
             Self::InitialControllers(invocation) => invocation.json,
-            Self::JsonQuery(_) => true,
-            Self::Dump(_)
-            | Self::RandomUuid(_)
-            | Self::Features(_)
-            | Self::Explain(_)
-            | Self::ExplainRule(_) => false,
+            Self::Query(invocation) => invocation.json,
+            Self::Dump(_) => false,
         }
     }
 }
@@ -203,10 +177,10 @@ impl Typed {
         let matches = match matches(inputs) {
             Ok(matches) => matches,
             Err(usage) => {
-                let rerun = format::parse_without_invalid_values(inputs, restore_from::with_flags);
+                let rerun = format::parse_without_invalid_values(inputs);
                 let rerun = rerun.ok_or_else(|| styled(usage))?;
                 let global = rerun.global;
-                let invocation = Invocation::Format(Box::new(FormatInvocation::new(rerun)));
+                let invocation = Invocation::Format(Box::new(rerun));
                 return Ok(Self::new(invocation, global));
             }
         };
@@ -228,17 +202,15 @@ impl Typed {
 /// Every pod start runs a format, and building the subcommands would be a third of its work. If
 /// that first attempt fails, the full parser runs, because help and errors may name subcommands.
 fn matches(inputs: &Inputs) -> Result<ArgMatches, Usage> {
-    let parse_with =
-        |command| format::matches(command, restore_from::with_flags, Program::Full, inputs);
+    let parse_with = |command| format::matches(command, identity, Program::Full, inputs);
     if !format::may_name_another_command(inputs)
         && let Ok(matches) = parse_with(format_command())
     {
         return Ok(matches);
     }
-    let after_verb = |command| fitted_to_terminal(restore_from::with_flags(command));
     format::matches(
         fitted_to_terminal(with_tiers(command())),
-        after_verb,
+        fitted_to_terminal,
         Program::Full,
         inputs,
     )
@@ -246,10 +218,8 @@ fn matches(inputs: &Inputs) -> Result<ArgMatches, Usage> {
 
 fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage> {
     let Some((name, own_matches)) = matches.subcommand() else {
-        let parsed = ParsedFormat::new(matches, restore_from::with_flags, inputs)?;
-        let mut invocation = FormatInvocation::new(parsed);
-        restore_from::apply_flags(&mut invocation, matches, inputs)?;
-        return Ok(Invocation::Format(Box::new(invocation)));
+        let parsed = ParsedFormat::new(matches, inputs)?;
+        return Ok(Invocation::Format(Box::new(parsed)));
     };
     let usage = |error| Usage::from_clap(error, inputs);
     if help_only_commands()
@@ -277,6 +247,7 @@ fn other_invocation(
     let configured = |node, task, json| {
         Invocation::Configured(ConfiguredInvocation::new(inputs, node, task, json).into())
     };
+    let query = |query, json| Invocation::Query(QueryInvocation { query, json });
     Ok(match command {
         OtherCommand::Dump(mut arguments) => {
             arguments
@@ -339,16 +310,6 @@ fn other_invocation(
             query(Query::Features(arguments.question()), arguments.json)
         }
     })
-}
-
-fn query(query: Query, is_json: bool) -> Invocation {
-    match query {
-        _ if is_json => Invocation::JsonQuery(JsonQuery(query)),
-        Query::RandomUuid(count) => Invocation::RandomUuid(count),
-        Query::Features(question) => Invocation::Features(question),
-        Query::Explain(Subject::Code(code)) => Invocation::Explain(code),
-        Query::Explain(Subject::Rule(rule)) => Invocation::ExplainRule(rule),
-    }
 }
 
 /// Describes a flag of `format` that was typed before the subcommand `name`. The flags that all
@@ -416,22 +377,7 @@ mod tests {
             arguments: words.map(Into::into).collect(),
             ..Inputs::default()
         };
-        Invocation::parse(&inputs).unwrap_err().text
-    }
-
-    #[test]
-    fn hidden_flags_are_not_suggested() {
-        for line in [
-            "--kafka-layou",
-            "format --kafka-lay",
-            "--restore",
-            "--surviv",
-            "--earlier",
-        ] {
-            let text = usage_error(line);
-            assert!(text.starts_with("unexpected argument"), "{text}");
-            assert!(!text.contains("tip:"), "{text}");
-        }
+        Typed::parse(&inputs).unwrap_err().text
     }
 
     #[test]
@@ -441,7 +387,6 @@ mod tests {
             ("fromat", "'format'"),
             ("storage format", "'kafka-storage'"),
             ("restore colect kit", "'collect'"),
-            ("quorum --earlier", "'--earlier-restores'"),
             ("restore plan kit --earlier", "'--earlier-restores'"),
         ] {
             let text = usage_error(line);

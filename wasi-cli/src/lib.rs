@@ -31,7 +31,7 @@ pub use commands::doctor::DoctorInvocation;
 pub use commands::doctor::examine_node;
 pub use commands::dump::DumpInvocation;
 pub use commands::features::FeatureQuestion;
-pub use commands::format::{FormatInvocation, prepare, prepare_for_sandbox};
+pub use commands::format::prepare_for_sandbox;
 pub use commands::info::InfoInvocation;
 pub use commands::quorum::QuorumInvocation;
 pub use commands::repair::RepairInvocation;
@@ -41,7 +41,7 @@ pub use invocation::{Invocation, Typed, command};
 pub use krabka_format_command::console::{Console, Stdout, Styled};
 pub use krabka_format_command::exit::{Ended, print_usage};
 pub use krabka_format_command::form::{Form, Inputs};
-pub use krabka_format_command::format::{Prepared, succeed};
+pub use krabka_format_command::format::{ParsedFormat, Prepared, succeed};
 #[doc(hidden)]
 pub use krabka_format_command::init::run_init;
 pub use krabka_format_command::usage::Usage;

@@ -9,10 +9,7 @@ use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::records::MetadataRecord;
 
 use crate::command_line::resolve_path_arguments;
-use crate::commands::{
-    check, doctor, dump, explain, features, info, quorum, random_uuid, repair, restore,
-    restore_from,
-};
+use crate::commands::{check, doctor, dump, info, quorum, repair, restore};
 use crate::invocation::{Invocation, Typed};
 
 /// Runs the program, and returns its exit code.
@@ -35,14 +32,7 @@ pub fn execute(
     console: &mut dyn Console,
 ) -> Ended {
     match invocation {
-        Invocation::Format(invocation) => match &invocation.restore {
-            None => format::run(&invocation.parsed(), records, form, console),
-            Some(log) if records.is_empty() => restore_from::run(invocation, log, form, console),
-            Some(_) => {
-                let usage = Usage::new("--restore-from takes no records from the caller");
-                print_usage(&usage, console).into()
-            }
-        },
+        Invocation::Format(parsed) => format::run(parsed, records, form, console),
         Invocation::Delegated(invocation) if records.is_empty() => {
             invocation.run(form, console).into()
         }
@@ -60,11 +50,7 @@ pub fn execute(
         Invocation::Restore(invocation) => restore::run(invocation, form, console).into(),
         Invocation::Quorum(invocation) => quorum::run(invocation, form, console).into(),
         Invocation::Check(invocation) => check::run(invocation, form, console).into(),
-        Invocation::JsonQuery(query) => query.run(form, console).into(),
-        Invocation::ExplainRule(rule) => explain::run_rule(rule, console).into(),
-        Invocation::Explain(code) => explain::run(*code, console).into(),
-        Invocation::RandomUuid(count) => random_uuid::run(*count, form, console).into(),
+        Invocation::Query(query) => query.run(form, console).into(),
         Invocation::InitialControllers(invocation) => invocation.run(form, console).into(),
-        Invocation::Features(question) => features::run(question, console).into(),
     }
 }

@@ -301,8 +301,7 @@ warning does. `--ignore CODE` accepts it, and `krabka-format explain CODE` says 
 ";
 
 const CONFIG_WARNINGS_HEADER: &str = "
-Any other [finding about the disks](codes.md) is a warning too if the node fails or loses data. So are the losses that
-`--restore-from` reports.
+Any other [finding about the disks](codes.md) is a warning too if the node fails or loses data.
 
 ## kafka-storage format
 

@@ -29,7 +29,6 @@ use std::sync::Arc;
 
 use krabka_format_cli::ThisProcess;
 use krabka_format_cli::{ConfiguredDirectories, DumpInvocation, Inputs, Prepared, SandboxInputs};
-use krabka_format_disks::restore::legacy::Restore;
 use krabka_format_formatter::format::IGNORE_VARIABLE;
 use krabka_format_formatter::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
@@ -74,13 +73,13 @@ pub enum SandboxError {
     AddressSpace,
     /// wasmtime could not be set up.
     #[error("the sandbox can't be set up: {0:#}")]
-    Setup(anyhow::Error),
+    Setup(wasmtime::Error),
     /// The guest exceeded a limit.
     #[error("stopped in the sandbox: {0}")]
     Limit(Limit),
     /// The guest trapped.
     #[error("stopped in the sandbox: {0}")]
-    Trapped(anyhow::Error),
+    Trapped(wasmtime::Error),
     /// The guest ended with a number that is not an exit code of the formatter.
     #[error("stopped in the sandbox: unexpected exit code {0}")]
     ExitCode(i32),
@@ -129,33 +128,20 @@ impl SandboxError {
 }
 
 /// A command for the guest, which determines the access that it gets.
-#[derive(Debug, Clone)]
-pub enum Task<'a> {
+#[derive(Debug, Clone, Copy)]
+pub enum Job<'a> {
     /// `format`: write to the log directories of a request.
     Format(&'a Prepared),
     /// `dump`: read its files and directories.
     Dump(&'a DumpInvocation),
     /// `info`: read the files that a format writes in these log directories.
     Look(&'a [String]),
-    /// A command that needs no files, such as `random-uuid`, with this standard input.
-    Answer(Vec<u8>),
-}
-
-/// A [`Task`] or one of the later commands. `Task` is exhaustive, so new variants would break its
-/// users.
-#[doc(hidden)]
-#[derive(Debug, Clone)]
-pub enum Job<'a> {
-    /// One of the commands in [`Task`].
-    Task(Task<'a>),
+    /// A command that needs no files, such as `random-uuid`.
+    Answer,
     /// `doctor`: read everything in these log directories.
     Examine(&'a [String]),
     /// `quorum`: read these log directories and report files.
     Compare(&'a [String]),
-    /// `--restore-from`: format, and read the metadata log of this source directory.
-    Restore(&'a Prepared, &'a str),
-    /// `--restore-from`: format, and read the source and the survivors' reports.
-    RestoreWith(&'a Prepared, &'a Restore),
     /// A command that reads configurations, such as `check`: read these inputs.
     Read(&'a SandboxInputs),
     /// `doctor`: read these server logs. For `-`, the guest inherits standard input.
@@ -178,13 +164,7 @@ pub struct Printed {
 ///
 /// # Errors
 /// [`SandboxError`], if the guest did not run to its end.
-pub fn run(inputs: &Inputs, task: Task<'_>) -> Result<ExitCode, SandboxError> {
-    run_job(inputs, Job::Task(task))
-}
-
-/// Does what [`run`] does, for any job.
-#[doc(hidden)]
-pub fn run_job(inputs: &Inputs, job: Job<'_>) -> Result<ExitCode, SandboxError> {
+pub fn run(inputs: &Inputs, job: Job<'_>) -> Result<ExitCode, SandboxError> {
     let streams = Streams {
         stdout: Box::new(ProcessStream(io::stdout())),
         stderr: Box::new(ProcessStream(io::stderr())),
@@ -197,13 +177,7 @@ pub fn run_job(inputs: &Inputs, job: Job<'_>) -> Result<ExitCode, SandboxError> 
 ///
 /// # Errors
 /// [`SandboxError`].
-pub fn run_quietly(inputs: &Inputs, task: Task<'_>) -> Result<(ExitCode, Printed), SandboxError> {
-    run_job_quietly(inputs, Job::Task(task))
-}
-
-/// Does what [`run_quietly`] does, for any job.
-#[doc(hidden)]
-pub fn run_job_quietly(inputs: &Inputs, job: Job<'_>) -> Result<(ExitCode, Printed), SandboxError> {
+pub fn run_quietly(inputs: &Inputs, job: Job<'_>) -> Result<(ExitCode, Printed), SandboxError> {
     let stdout = WritePipe::new_in_memory();
     let stderr = WritePipe::new_in_memory();
     let streams = Streams {
@@ -248,7 +222,10 @@ struct GuestResources {
 impl GuestResources {
     fn for_job(job: Job<'_>) -> Self {
         match job {
-            Job::Task(task) => Self::for_task(task),
+            Job::Format(prepared) => Self::for_format(prepared),
+            Job::Dump(dump) => Self::new(handles::open_to_read(&dump.paths, dump.options.form)),
+            Job::Look(paths) => Self::new(handles::open_for_info(paths)),
+            Job::Answer => Self::new(handles::Preopens::default()),
             Job::Examine(paths) => Self::new(handles::open_for_doctor(paths)),
             Job::Compare(paths) => Self::new(handles::open_for_quorum(paths)),
             Job::Read(shared) => Self {
@@ -261,33 +238,11 @@ impl GuestResources {
                 ..Self::new(handles::open_server_logs(paths))
             },
             Job::WithDirectories(job, directories) => {
-                let mut resources = Self::for_job(job.clone());
+                let mut resources = Self::for_job(*job);
                 let value = Zeroizing::new(directories.to_variable());
                 (resources.variables).insert(ConfiguredDirectories::VARIABLE, value);
                 resources
             }
-            Job::Restore(prepared, source) => Self::for_restore(prepared, source, None),
-            Job::RestoreWith(prepared, restore) => {
-                Self::for_restore(prepared, &restore.source, restore.reports.as_deref())
-            }
-        }
-    }
-
-    fn for_restore(prepared: &Prepared, source: &str, reports: Option<&str>) -> Self {
-        let paths = prepared.request.log_directories();
-        let dry_run = prepared.options.dry_run;
-        Self::new(handles::restore::open(paths, source, reports, dry_run)).with_owners(prepared)
-    }
-
-    fn for_task(task: Task<'_>) -> Self {
-        match task {
-            Task::Format(prepared) => Self::for_format(prepared),
-            Task::Dump(dump) => Self::new(handles::open_to_read(&dump.paths, dump.options.form)),
-            Task::Look(paths) => Self::new(handles::open_for_info(paths)),
-            Task::Answer(stdin) => Self {
-                stdin: Some(Zeroizing::new(stdin)),
-                ..Self::new(handles::Preopens::default())
-            },
         }
     }
 
@@ -334,7 +289,7 @@ fn run_with_streams(
     streams: Streams,
 ) -> Result<ExitCode, SandboxError> {
     let guest = guest::load().ok_or(SandboxError::NoGuest)?;
-    let guest = guest.map_err(setup_error)?;
+    let guest = guest.map_err(SandboxError::Setup)?;
     let time = TimeLimit::for_work(Work {
         bytes_to_read: resources.opened.bytes_to_read(),
         credentials: u64::try_from(resources.credentials).unwrap_or(u64::MAX),
@@ -371,7 +326,7 @@ fn services(
     let allowances = Allowances::new(
         opened.max_handles(),
         opened.bytes_to_read(),
-        opened.bytes_to_restore(),
+        opened.bytes_to_hold(),
     );
     let table = Table::new();
     let entropy = Box::new(entropy::entropy());
@@ -396,7 +351,8 @@ fn services(
     if let Some(columns) = krabka_format_cli::terminal_columns() {
         wasi.push_env(krabka_format_cli::HOST_COLUMNS, &columns.to_string())?;
     }
-    add_preopens(&wasi, opened, &allowances).map_err(|error| SandboxError::Setup(error.into()))?;
+    add_preopens(&wasi, opened, &allowances)
+        .map_err(|error| SandboxError::Setup(wasmtime::Error::new(error)))?;
     let [stdout, stderr] = GuestStream::wrap_all([streams.stdout, streams.stderr], &allowances);
     wasi.set_stdout(Box::new(stdout));
     wasi.set_stderr(Box::new(stderr));
@@ -417,8 +373,8 @@ fn add_preopens(
 /// Runs a guest to its end, and returns the number that it ended with.
 fn execute(services: Services, guest: &Module, time: TimeLimit) -> Result<u8, SandboxError> {
     let engine = guest.engine();
-    let mut store = engine::store(engine, services, time).map_err(setup_error)?;
-    let linker = linker(engine).map_err(setup_error)?;
+    let mut store = engine::store(engine, services, time).map_err(SandboxError::Setup)?;
+    let linker = linker(engine).map_err(SandboxError::Setup)?;
     let instance = linker
         .instantiate(&mut store, guest)
         .map_err(instantiation_error)?;
@@ -448,13 +404,8 @@ fn instantiation_error(error: wasmtime::Error) -> SandboxError {
     }
     match error.downcast_ref() {
         Some(&Errno::NOMEM) => SandboxError::AddressSpace,
-        _ => setup_error(error),
+        _ => SandboxError::Setup(error),
     }
-}
-
-/// The released variants of [`SandboxError`] hold anyhow's error, not wasmtime's.
-fn setup_error(error: wasmtime::Error) -> SandboxError {
-    SandboxError::Setup(error.into())
 }
 
 /// Returns the number that the guest ended with, or the error that stopped the guest.
@@ -464,7 +415,7 @@ fn exit_code(error: wasmtime::Error) -> Result<u8, SandboxError> {
     }
     match limit(&error) {
         Some(limit) => Err(SandboxError::Limit(limit)),
-        None => Err(SandboxError::Trapped(error.into())),
+        None => Err(SandboxError::Trapped(error)),
     }
 }
 

@@ -32,14 +32,8 @@ pub(crate) const OUTPUT_LIMIT: u64 = 16 << 20;
 /// these bytes in its memory before it writes the first file.
 pub(crate) const WRITE_LIMIT: u64 = 256 << 20;
 
-/// The additional memory per byte of a restored log. For each partition, the guest holds its
-/// metadata image and its record in the new segment. Also, a growing buffer briefly needs two
-/// allocations, and a snapshot is more compact than a log.
-const MEMORY_PER_RESTORED_BYTE: u64 = 8;
-
-/// The additional bytes that the guest may write for each byte of a log that is restored: the copy,
-/// and the new segment, which has the record of each partition again.
-const WRITTEN_PER_RESTORED_BYTE: u64 = 2;
+/// The additional memory per byte of a file that is read whole. `check` holds several copies of it.
+const MEMORY_PER_HELD_BYTE: u64 = 8;
 
 /// The number of additional bytes that the guest may print for each byte that it has to
 /// read. In a compressed batch, the shortest record takes half a byte. The printed line for
@@ -191,16 +185,14 @@ pub(crate) struct Allowances {
 
 impl Allowances {
     /// Creates the allowances of a run that needs this number of handles at a time, and
-    /// reads and restores these numbers of bytes.
-    pub(crate) fn new(handles: u64, bytes_to_read: u64, bytes_to_restore: u64) -> Arc<Self> {
-        let image = bytes_to_restore.saturating_mul(MEMORY_PER_RESTORED_BYTE);
-        let log = bytes_to_restore.saturating_mul(WRITTEN_PER_RESTORED_BYTE);
-        let written = WRITE_LIMIT.saturating_add(log);
+    /// reads and holds these numbers of bytes.
+    pub(crate) fn new(handles: u64, bytes_to_read: u64, bytes_to_hold: u64) -> Arc<Self> {
+        let held = bytes_to_hold.saturating_mul(MEMORY_PER_HELD_BYTE);
         let output = OUTPUT_LIMIT.saturating_add(bytes_to_read.saturating_mul(OUTPUT_PER_BYTE));
         Arc::new(Self {
-            memory: MEMORY_LIMIT.saturating_add(usize::try_from(image).unwrap_or(usize::MAX)),
+            memory: MEMORY_LIMIT.saturating_add(usize::try_from(held).unwrap_or(usize::MAX)),
             printed: Allowance::new(output, Limit::Output(output)),
-            written: Allowance::new(written, Limit::Written(written)),
+            written: Allowance::new(WRITE_LIMIT, Limit::Written(WRITE_LIMIT)),
             handles: Allowance::new(handles.saturating_add(SPARE_HANDLES), Limit::Handles),
             printing: AtomicU64::new(0),
         })

@@ -13,12 +13,6 @@ const INTRODUCTION: &str = "\
 Every command and flag of `krabka-format` and `kafka-storage`. [Command line](cli.md) has the exit codes and
 environment variables. `krabka-format help COMMAND` also shows examples.";
 
-const HIDDEN: &str = "\
-## Flags hidden from the help
-
-These format flags remain supported for existing scripts. In new scripts, use `--kafka-version` instead of
-`--kafka-layout`, and `krabka-format restore` instead of `--restore-from`.";
-
 const DROP_IN: &str = "\
 ## kafka-storage
 
@@ -121,8 +115,6 @@ pub(crate) fn page() -> String {
             page.add_command(&format!("{name} {}", step.get_name()), step);
         }
     }
-    page.blocks.push(HIDDEN.to_owned());
-    page.add_flags("flags hidden from the help", flags(&root, Arg::is_hide_set));
     page.add_drop_in();
     page.blocks.join("\n\n") + "\n"
 }

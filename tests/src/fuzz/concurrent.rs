@@ -3,7 +3,7 @@
 //!
 //! docs/internals/invariants.md defines the invariants (INV-n).
 
-use krabka_format_cli::Invocation;
+use krabka_format_cli::{Invocation, Typed};
 use krabka_format_core::format::{Request, Seed};
 
 use super::run::arguments;
@@ -88,7 +88,9 @@ fn request(command: &[&str]) -> Option<Request> {
     if code != 0 {
         return None;
     }
-    let Ok(Invocation::Format(invocation)) = Invocation::parse(&inputs(command)) else {
+    let Ok(Invocation::Format(invocation)) =
+        Typed::parse(&inputs(command)).map(|typed| typed.invocation)
+    else {
         return None;
     };
     let mut seed = Seed::default();

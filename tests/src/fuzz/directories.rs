@@ -3,7 +3,7 @@
 
 use std::sync::LazyLock;
 
-use krabka_format_cli::FormatInvocation;
+use krabka_format_cli::ParsedFormat;
 use krabka_format_core::dump::{Form, Options};
 use krabka_format_core::filesystem::Filesystem as _;
 use krabka_format_core::info::Info;
@@ -36,14 +36,14 @@ static NODES: LazyLock<[Node; 4]> = LazyLock::new(|| {
     [
         Node::format(&[]),
         Node::format(&[voters]),
-        Node::format(&["--kafka-layout"]),
-        Node::format(&["--kafka-layout", voters]),
+        Node::format(&["--kafka-version=4.4.0"]),
+        Node::format(&["--kafka-version=4.4.0", voters]),
     ]
 });
 
 /// A command line, and the files that it writes.
 struct Node {
-    command: FormatInvocation,
+    command: ParsedFormat,
     written: Contents,
 }
 

@@ -71,7 +71,7 @@ fn run(disk: &SimulatedFilesystem, arguments: &[&str]) -> u8 {
 pub(super) fn arguments(input: &mut FuzzInput) -> Vec<String> {
     let mut arguments: Vec<String> = vec!["--node-id=1".to_owned()];
     if input.take_if(KAFKA_MARK) {
-        arguments.extend(["--kafka-layout", "--release-version=4.1"].map(str::to_owned));
+        arguments.extend(["--kafka-version=4.4.0", "--release-version=4.1"].map(str::to_owned));
     }
     let sets = [
         "/d1",

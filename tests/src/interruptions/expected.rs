@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_cli::FormatInvocation;
+use krabka_format_cli::ParsedFormat;
 use krabka_format_core::filesystem::join;
 use krabka_format_core::meta_properties::MetaProperties;
 
@@ -24,7 +24,7 @@ pub struct Baseline {
     /// The command line and the initial disk.
     pub run: Run,
     /// The parsed command line.
-    pub invocation: FormatInvocation,
+    pub invocation: ParsedFormat,
     /// The file system operations, in order.
     pub steps: Vec<String>,
     initial: Contents,

@@ -11,7 +11,7 @@ use crate::support::{findings, is_error};
 const SECRET: &str = "Zq7PLANTED9x";
 
 /// The exit code and expected text of each case that `cases.tsv` describes only in prose.
-const EXPECTED_OUTPUTS: [(&str, i64, &str); 16] = [
+const EXPECTED_OUTPUTS: [(&str, i64, &str); 15] = [
     (
         "advice-1-cluster-id",
         0,
@@ -31,7 +31,6 @@ const EXPECTED_OUTPUTS: [(&str, i64, &str); 16] = [
     ("k8s-volume-root-apache", 0, "[lost-and-found]"),
     ("k8s-volume-root-confluent", 0, "[lost-and-found]"),
     ("mount-3-volume-root", 0, "[lost-and-found]"),
-    ("restore-flag", 2, "cannot be used with '--standalone'"),
     ("secret-file", 2, "line 1"),
     ("secret-line", 2, "m.yaml:67"),
     ("secret-ref", 2, "***"),

@@ -13,7 +13,7 @@ services:
   format:
     image: krabka-format:0.4.0
     user: '1000'
-    command: --kafka-layout -r 4.3 --node-id 1 --log-dir /data/node --ignore-formatted -t 7dKq2mXbRz6uN0aLwYc3Tg
+    command: --kafka-version=4.3.1 -r 4.3 --node-id 1 --log-dir /data/node --ignore-formatted -t 7dKq2mXbRz6uN0aLwYc3Tg
     volumes: [data:/data]
   kafka:
     image: apache/kafka:4.3.1

@@ -223,7 +223,7 @@ fn a_bootstrap_acl_may_replace_a_super_user() {
     let home = node(&[STATIC, authorizer]);
     let entry = "principal=User:ANONYMOUS,host=*,operation=All,permission=Allow,resource=Cluster:kafka-cluster";
     home.bash(&format!(
-        "krabka-format --kafka-layout -r 4.3 --log-dir d1 --node-id 1 --add-acl '{entry}'"
+        "krabka-format --kafka-version=4.3.1 -r 4.3 --log-dir d1 --node-id 1 --add-acl '{entry}'"
     ))
     .assert_output(0, "");
     home.bash("kafka-storage doctor --json -c server.properties")

@@ -46,7 +46,7 @@ fn write_compose(context: &Context) {
 }
 
 fn format(context: &Context) {
-    let flags = format!("--kafka-layout -r 4.3 -t {CLUSTER} --node-id 1 --log-dir d1,d2");
+    let flags = format!("--kafka-version=4.4.0 -r 4.3 -t {CLUSTER} --node-id 1 --log-dir d1,d2");
     run(context, &flags).assert_code(0);
 }
 

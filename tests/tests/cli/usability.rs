@@ -34,7 +34,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             reads_a_directory_of_manifests,
             repeats_no_secret_in_its_advice,
             short_help_fits_one_screen,
-            help_hides_legacy_flags,
+            a_removed_flag_names_its_successor,
             takes_a_list_of_directories,
             an_operand_may_equal_the_value_of_a_flag,
             a_tip_names_only_flags_of_its_command,
@@ -65,7 +65,7 @@ pub(crate) fn run(context: &Context, line: &str) -> Run {
 }
 
 fn format(context: &Context, node: u32, directories: &str) {
-    let flags = format!("--kafka-layout -r 4.3 -t {CLUSTER} --node-id {node}");
+    let flags = format!("--kafka-version=4.4.0 -r 4.3 -t {CLUSTER} --node-id {node}");
     run(context, &format!("{flags} --log-dir {directories}")).assert_code(0);
 }
 
@@ -220,17 +220,13 @@ fn short_help_fits_one_screen(context: &Context) {
     run(context, "help nothing").assert_code(2);
 }
 
-fn help_hides_legacy_flags(context: &Context) {
-    let help = run(context, "--help").stdout + &run(context, "format -h").stdout;
-    let flags =
-        "kafka-layout restore-from lost-nodes survivor replaced-logs reports plan earlier-restores";
-    for flag in flags.split(' ').map(|name| format!("--{name}")) {
-        assert!(!help.contains(&flag), "{flag}");
-        let incomplete = run(context, &flag);
-        assert!(
-            !incomplete.assert_code(2).stderr.contains("unexpected"),
-            "{incomplete}"
-        );
+fn a_removed_flag_names_its_successor(context: &Context) {
+    for (flag, successor) in [
+        ("--kafka-layout", "pass --kafka-version"),
+        ("--restore-from old", "krabka-format restore"),
+    ] {
+        let output = run(context, &format!("--log-dir d1 --node-id 1 {flag}"));
+        output.assert_code(2).assert_stderr_contains(successor);
     }
 }
 
@@ -248,11 +244,8 @@ fn takes_a_list_of_directories(context: &Context) {
 fn an_operand_may_equal_the_value_of_a_flag(context: &Context) {
     format(context, 1, "1");
     format(context, 2, "2");
-    let separate = run(context, "quorum 1 2 --lost-brokers 1,2");
-    for line in [
-        "quorum 1,2 --lost-brokers 1,2",
-        "quorum --lost-brokers 1,2 1,2",
-    ] {
+    let separate = run(context, "doctor 1 2 --voters 1,2");
+    for line in ["doctor 1,2 --voters 1,2", "doctor --voters 1,2 1,2"] {
         let listed = run(context, line);
         listed.assert_stdout(&separate.stdout);
         assert_eq!(listed.stderr, separate.stderr, "{line}");
@@ -476,13 +469,8 @@ fn quorum_reads_a_directory_of_reports(context: &Context) {
 }
 
 fn format_lists_all_missing_flags(context: &Context) {
-    let output = run(context, "--kafka-layout --standalone");
-    for flag in [
-        "--log-dir",
-        "--node-id",
-        "--controller-listener",
-        "--kafka-version",
-    ] {
+    let output = run(context, "--standalone");
+    for flag in ["--log-dir", "--node-id", "--controller-listener"] {
         output.assert_code(2).assert_stderr_contains(flag);
     }
     let voter = run(

@@ -13,7 +13,7 @@ const IDS: &str = "--node-id 1 -t 4L6g3nShT-eMCtK--X86sw";
 const NEWER_OR_UNNAMED: [&str; 3] = [
     "--kafka-version 4.99.0",
     "--kafka-version v5.0.0",
-    "--kafka-layout -r 4.3",
+    "--kafka-version=4.4.0 -r 4.3",
 ];
 
 pub(crate) fn cases(suite: Suite) -> Suite {
@@ -54,7 +54,7 @@ fn newer_kafka_features_stop_only_a_first_format(context: &Context) {
         for kafka in [
             "--kafka-version 4.99.0",
             "--kafka-version 4.3.1",
-            "--kafka-layout -f metadata.version=36",
+            "--kafka-version=4.4.0 -f metadata.version=36",
         ] {
             let flags = format!("{IDS} {kafka} -f {feature}");
             let rerun = run_line(context, &format!("{RERUN} {flags}"));
@@ -89,7 +89,11 @@ fn newer_kafka_meta_properties_need_matching_ids(context: &Context) {
     }
     context.assert_unchanged(&before);
     shell("sed -i /cluster.id/d d/meta.properties", context.dir());
-    run_line(context, &format!("{RERUN} {IDS} --kafka-layout -r 4.3")).assert_code(3);
+    run_line(
+        context,
+        &format!("{RERUN} {IDS} --kafka-version=4.4.0 -r 4.3"),
+    )
+    .assert_code(3);
 }
 
 /// Runs the optional `doctor` init container of `deploy/kafka-statefulset.yaml`.

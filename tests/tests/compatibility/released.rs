@@ -125,6 +125,8 @@ fn assert_archive_is_accepted(context: &Context, archive: &str, run_count: usize
     assert_eq!(runs.lines().count(), run_count);
     for row in runs.lines() {
         let (name, line) = row.split_once('\t').expect("two columns");
+        // The changelog's upgrade step for a flag that no longer exists.
+        let line = line.replace("--kafka-layout", "--kafka-version=4.4.0");
         assert_node_is_accepted(context, name, &line.replace(name, &format!("@/{name}")));
     }
 }

@@ -229,7 +229,8 @@ impl Disk {
         if first["state"] == "formatted" {
             let cluster = text(&first["clusterId"]);
             let node = &first["nodeId"];
-            let flags = format!("--kafka-layout -r4.3 --cluster-id={cluster} --node-id={node}");
+            let flags =
+                format!("--kafka-version=4.4.0 -r4.3 --cluster-id={cluster} --node-id={node}");
             let flags = format!("{flags} --replaced-nodes={node}");
             let rerun = self.run_json(&format!("-g --dry-run --json {flags} --log-dir {all}"));
             let refusal = text(&rerun["error"]["code"]);

@@ -86,7 +86,8 @@ fn doctor_keeps_the_log_cleaner_alive(context: &Context) {
 
 /// Kafka 4.3.1 finds no controller to register with, and exits.
 fn a_standalone_voter_without_its_checkpoint_fails(context: &Context) {
-    let flags = "--kafka-layout -r4.3 -s --controller-listener=h:1 --node-id=1 --log-dir=@/a";
+    let flags =
+        "--kafka-version=4.4.0 -r4.3 -s --controller-listener=h:1 --node-id=1 --log-dir=@/a";
     run_line(context, &format!("{flags} -t {CLUSTER}")).assert_code(0);
     shell("rm a/__cluster_metadata-0/*.checkpoint", context.dir());
     assert_eq!(json(context, &["a"])["verdict"], "fails");

@@ -124,7 +124,7 @@ fn doctor_accepts_new_nodes_of_every_kind(context: &Context) {
         .iter()
         .enumerate()
     {
-        for (layout, broker) in [("", "krabka"), ("--kafka-layout -r4.3", "kafka")] {
+        for (layout, broker) in [("", "krabka"), ("--kafka-version=4.4.0 -r4.3", "kafka")] {
             let [a, b] = ["a", "b"].map(|disk| format!("{broker}{number}{disk}"));
             let flags = format!("{layout} {mode} --node-id=1 -t {CLUSTER} --log-dir=@/{a},@/{b}");
             run_line(context, &flags).assert_code(0);

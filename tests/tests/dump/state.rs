@@ -174,7 +174,7 @@ fn the_state_of_a_fresh_directory_has_its_features(context: &Context) {
     assert!(dynamic[1]["alice"].is_object(), "{dynamic:?}");
     assert_eq!(bootstrap_state(&[], "static"), dynamic);
     assert_eq!(
-        bootstrap_state(&["--kafka-layout"], "static-kafka"),
+        bootstrap_state(&["--kafka-version=4.4.0"], "static-kafka"),
         dynamic
     );
     // If a log was read before the bootstrap records, they do not change the
@@ -183,7 +183,7 @@ fn the_state_of_a_fresh_directory_has_its_features(context: &Context) {
     let log = context.path("4.2.0");
     let after = [log.as_str(), "static/bootstrap.records.bin"];
     assert_eq!(state(context, &after), state(context, &[&log]));
-    let kafka = [&quorum[..], &["--kafka-layout"]].concat();
+    let kafka = [&quorum[..], &["--kafka-version=4.4.0"]].concat();
     assert_eq!(bootstrap_state(&kafka, "dynamic-kafka"), dynamic);
 }
 
@@ -193,7 +193,11 @@ fn the_log_replaces_the_bootstrap_records(context: &Context) {
     let log = golden::bytes(&format!("metadata-logs/4.2.0/{SEGMENT}"));
     context.write(SEGMENT, &log);
     let log_state = state(context, &[SEGMENT]);
-    let quorum = ["--kafka-layout", "-s", "--controller-listener=h1:9093"];
+    let quorum = [
+        "--kafka-version=4.4.0",
+        "-s",
+        "--controller-listener=h1:9093",
+    ];
     for (name, flags) in [
         ("dynamic-kafka", &quorum[..]),
         ("dynamic", &quorum[1..]),

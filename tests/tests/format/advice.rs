@@ -6,7 +6,7 @@ use krabka_format_tests::command_line::{codes, run_line};
 use krabka_format_tests::golden::{node_state, shell};
 use krabka_format_tests::suite::{Context, Suite};
 
-const RERUN: &str = "-g --kafka-layout -r4.3 --log-dir=@/d1,@/d2";
+const RERUN: &str = "-g --kafka-version=4.4.0 -r4.3 --log-dir=@/d1,@/d2";
 const STANDALONE: &str = "--node-id=1 -s --controller-listener=127.0.0.1:21093";
 
 pub(crate) fn cases(suite: Suite) -> Suite {

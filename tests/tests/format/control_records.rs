@@ -53,7 +53,7 @@ fn control_records_are_in_krabkas_order_in_every_mode(context: &Context) {
         let line = format!("--node-id=1 -r4.3 {mode} --log-dir=@/{name}");
         run_line(context, &line).assert_code(0);
         assert_eq!(voter_count(context, name), krabka);
-        run_line(context, &format!("{line}-k --kafka-layout")).assert_code(0);
+        run_line(context, &format!("{line}-k --kafka-version=4.4.0")).assert_code(0);
         assert_eq!(voter_count(context, &format!("{name}-k")), kafka);
     }
 }

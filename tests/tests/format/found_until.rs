@@ -74,7 +74,7 @@ fn bootstraps_as_usual_before_the_deadline(context: &Context) {
 }
 
 fn formats_as_a_joining_node_after_the_deadline(context: &Context) {
-    for (number, layout) in ["", "--kafka-layout"].iter().enumerate() {
+    for (number, layout) in ["", "--kafka-version=4.4.0"].iter().enumerate() {
         let joiner = format!("joiner{number}");
         format(context, &joiner, &format!("{layout} -N"));
         for (mode, flags) in [
@@ -104,7 +104,7 @@ fn refuses_an_empty_volume_unless_its_node_is_replaced(context: &Context) {
     for flags in [
         format!("{late} --log-dir=@/d"),
         format!("{late} --log-dir=@/d --replaced-nodes="),
-        format!("{late} --log-dir=@/d --replaced-nodes=$(REPLACED) --kafka-layout"),
+        format!("{late} --log-dir=@/d --replaced-nodes=$(REPLACED) --kafka-version=4.4.0"),
         format!("{late} --log-dir=@/d --replaced-nodes=2,11 --dry-run"),
         format!("-N {} --log-dir=@/d --replaced-nodes=2", past()),
         format!("{late} --log-dir=@/early,@/d --replaced-nodes="),

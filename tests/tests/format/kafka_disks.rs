@@ -9,7 +9,7 @@ use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
-const KAFKA: &str = "-g --kafka-layout -r4.3";
+const KAFKA: &str = "-g --kafka-version=4.4.0 -r4.3";
 const HYPHENATED: &str = "01020304-0506-0708-090a-0b0c0d0e0f10";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
@@ -156,7 +156,7 @@ fn refuses_a_cluster_id_that_is_clearly_a_mistake(context: &Context) {
         credential,
     ] {
         let run = context.run(&[
-            "--kafka-layout",
+            "--kafka-version=4.4.0",
             "-r4.3",
             "--node-id=1",
             &directory,
@@ -171,12 +171,12 @@ fn refuses_a_cluster_id_that_is_clearly_a_mistake(context: &Context) {
 /// The latest stable version of Kafka 4.4.0 is 4.4-IV2, with share.version 2.
 fn kafka_disks_get_release_4_4_without_a_flag(context: &Context) {
     for (flags, exit) in [
-        ("--kafka-layout -r4.4", 0),
-        ("--kafka-layout -r4.4.0 -f share.version=2", 0),
-        ("--kafka-layout -f metadata.version=33", 0),
-        ("--kafka-layout -f metadata.version=34", 5),
-        ("--kafka-layout -r4.99", 5),
-        ("--kafka-layout -r4.3 -f share.version=2", 5),
+        ("--kafka-version=4.4.0 -r4.4", 0),
+        ("--kafka-version=4.4.0 -r4.4.0 -f share.version=2", 0),
+        ("--kafka-version=4.4.0 -f metadata.version=33", 0),
+        ("--kafka-version=4.4.0 -f metadata.version=34", 5),
+        ("--kafka-version=4.4.0 -r4.99", 5),
+        ("--kafka-version=4.4.0 -r4.3 -f share.version=2", 5),
         ("-r4.4", 5),
     ] {
         let line = format!("--dry-run --node-id=1 --log-dir=@/a {flags}");

@@ -1,4 +1,4 @@
-//! `--kafka-layout`, which writes the files from which a node of Apache Kafka starts.
+//! Kafka's layout: the files from which a node of Apache Kafka starts.
 
 use krabka_format_core::records::MetadataRecord;
 use krabka_format_core::records::kafka::Snapshot;
@@ -22,7 +22,6 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             kafka_layout_writes_kafkas_files,
             kafka_layout_keeps_the_spelling_of_a_cluster_id,
             kafka_layout_compares_cluster_ids_as_text,
-            kafka_layout_needs_a_release,
             kafka_layout_finishes_an_unfinished_run,
             names_kafka_layout_only_if_it_may_help,
             reports_another_layout_and_changes_nothing,
@@ -36,7 +35,7 @@ fn run(context: &Context, flags: &[&str]) -> Run {
         "--node-id=1",
         &directories[0],
         &directories[1],
-        "--kafka-layout",
+        "--kafka-version=4.4.0",
     ];
     context.run(&[&common, flags].concat())
 }
@@ -115,18 +114,11 @@ fn kafka_layout_compares_cluster_ids_as_text(context: &Context) {
     assert_refused(&[], "b", SAMPLE, CANONICAL);
 }
 
-fn kafka_layout_needs_a_release(context: &Context) {
-    let run = run(context, &["-t", CLUSTER]);
-    run.assert_code(2).assert_stdout("");
-    run.assert_stderr_contains("--kafka-layout needs a version");
-    assert_files(context, &[]);
-}
-
 fn kafka_layout_finishes_an_unfinished_run(context: &Context) {
     let invocation = context.invocation(&[
         "--node-id=1",
         &format!("--log-dir={}", context.path("a")),
-        "--kafka-layout",
+        "--kafka-version=4.4.0",
         "--release-version=4.1",
         &format!("--cluster-id={CLUSTER}"),
     ]);
@@ -137,7 +129,7 @@ fn kafka_layout_finishes_an_unfinished_run(context: &Context) {
     assert_files(context, &["a/bootstrap.checkpoint", "a/meta.properties"]);
 }
 
-/// Checks a `bootstrap.checkpoint` that no run left. With `--kafka-layout`, the run reads the file.
+/// Checks a `bootstrap.checkpoint` that no run left. With `--kafka-version`, the run reads the file.
 /// Without this flag, the run checks only whether it is a regular file.
 fn names_kafka_layout_only_if_it_may_help(context: &Context) {
     context.write("file/bootstrap.checkpoint", "hello");
@@ -148,7 +140,7 @@ fn names_kafka_layout_only_if_it_may_help(context: &Context) {
     let cannot_help = "it holds bootstrap.checkpoint, which krabka-format did not write.";
     for (name, flags, advice) in [
         ("file", &[][..], may_help),
-        ("file", &["--kafka-layout", "-r4.1"], cannot_help),
+        ("file", &["--kafka-version=4.4.0", "-r4.1"], cannot_help),
         ("link", &[], cannot_help),
     ] {
         let directory = format!("--log-dir={}", context.path(name));

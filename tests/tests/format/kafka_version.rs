@@ -105,7 +105,6 @@ fn kafka_version_says_why_it_refuses(context: &Context) {
     let before = context.tree();
     for (flags, exit, message) in [
         ("4.3.1 --krabka-version 1.1.6", 2, "cannot be used with"),
-        ("4.3.1 --restore-from @/e", 2, "cannot be used with"),
         ("latest", 2, "such as 4.3.1"),
         ("2.8.2", 2, "from 3.3 on"),
         ("5.0.0", 5, "--release-version 4.4"),
@@ -130,7 +129,7 @@ fn kafka_version_says_why_it_refuses(context: &Context) {
 fn kafka_version_may_change_between_restarts(context: &Context) {
     format(context, "--kafka-version 5.0.0 -r 4.1").assert_code(0);
     let before = context.tree();
-    for version in ["4.1.1 --kafka-layout", "8.1.0", "4.3.1", "4.99.0", "5.0.0"] {
+    for version in ["4.1.1", "8.1.0", "4.3.1", "4.99.0", "5.0.0"] {
         let run = format(context, &format!("-g --kafka-version={version}"));
         assert_eq!(codes(run.assert_code(0)), [""; 0], "{version}");
     }

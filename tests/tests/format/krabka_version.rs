@@ -68,7 +68,7 @@ fn krabka_version_has_the_levels_of_that_krabka(context: &Context) {
             "Valid feature levels are from 7 to 31.",
         ),
         ("latest", 2, "such as 1.1.6"),
-        ("1.1.6 --kafka-layout -r 4.4", 2, "--kafka-layout"),
+        ("1.1.6 --kafka-version 4.4.0", 2, "--kafka-version"),
     ] {
         format(context, "d", &format!("--krabka-version {flags}"))
             .assert_code(exit)
@@ -108,7 +108,7 @@ fn krabka_version_comes_from_the_environment(context: &Context) {
         ("b", "v1.1.6", "--codes format", [33, 2]),
         ("c", "1.1.6", "--krabka-version=1.0.5", [30, 1]),
         ("d", "latest", "--quiet", [30, 1]),
-        ("e", "1.1.6", "--kafka-layout -r 4.3", [30, 1]),
+        ("e", "1.1.6", "--kafka-version=4.4.0 -r 4.3", [30, 1]),
         ("f", "1.1.6", "--kafka-version=4.3.1", [30, 1]),
     ] {
         run_with_version(value, &format!("{prefix} --log-dir @/{name} --node-id 1"));

@@ -154,7 +154,7 @@ fn warns_if_no_broker_version_is_given(context: &Context) {
     assert_warns(context, &format!("{line} @/a"), "formatted-for");
     assert_no_warning(context, &format!("{line} @/a,@/added"));
     assert_no_warning(context, &format!("{line} @/b --krabka-version 1.0"));
-    assert_no_warning(context, &format!("{line} @/c --kafka-layout"));
+    assert_no_warning(context, &format!("{line} @/c --kafka-version=4.4.0"));
 }
 
 fn warns_about_suspicious_arguments(context: &Context) {

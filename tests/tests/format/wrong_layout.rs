@@ -27,7 +27,7 @@ fn doctor_names_the_bootstrap_records_that_kafka_ignores(context: &Context) {
         ("joiner", format!("-r 3.9 {USER} -N")),
         ("bare", "-r 3.9".into()),
         ("features", String::new()),
-        ("kafkas", format!("-r 3.9 {USER} --kafka-layout")),
+        ("kafkas", format!("-r 3.9 {USER} --kafka-version=4.4.0")),
     ] {
         let line = format!("--log-dir @/{name} --node-id 1 -t {CLUSTER} {flags}");
         run_line(context, &line).assert_code(0);
@@ -91,7 +91,7 @@ fn doctor_names_the_bootstrap_records_that_kafka_ignores(context: &Context) {
 fn a_rerun_with_kafka_layout_suggests_doctor(context: &Context) {
     let format = format!("--log-dir @/d --node-id 1 -t {CLUSTER} -g -r 4.3");
     run_line(context, &format).assert_code(0);
-    run_line(context, &format!("{format} --kafka-layout"))
+    run_line(context, &format!("{format} --kafka-version=4.4.0"))
         .assert_code(0)
         .assert_stderr_contains("doctor --broker kafka");
 }

@@ -5,7 +5,7 @@ use krabka_format_tests::command_line::{CLUSTER, run_line};
 use krabka_format_tests::golden::shell;
 use krabka_format_tests::suite::{Context, Suite};
 
-const KAFKA_LAYOUT: &str = "--kafka-layout -r4.3";
+const KAFKA_LAYOUT: &str = "--kafka-version=4.4.0 -r4.3";
 
 /// Each row has a name, layout flags, a shell command that damages the disks, and the expected
 /// code.

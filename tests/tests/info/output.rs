@@ -204,7 +204,7 @@ fn names_a_voter_that_cannot_vote(context: &Context) {
     format(
         context,
         &["kafka"],
-        &[&quorum[..], &["--kafka-layout", "-r=4.1"]].concat(),
+        &[&quorum[..], &["--kafka-version=4.4.0", "-r=4.1"]].concat(),
     );
     for name in ["krabka", "kafka"] {
         let path = context.dir().join(name).join("meta.properties");
@@ -282,7 +282,7 @@ fn names_unreadable_files(context: &Context) {
 /// Checks a directory and a dangling symbolic link in place of each bootstrap file.
 fn names_a_bootstrap_file_that_is_not_regular(context: &Context) {
     format(context, &["a"], &[]);
-    format(context, &["b"], &["--kafka-layout", "-r=4.1"]);
+    format(context, &["b"], &["--kafka-version=4.4.0", "-r=4.1"]);
     for (directory, file) in [
         ("a", "bootstrap.json"),
         ("a", "bootstrap.records.bin"),
@@ -310,7 +310,7 @@ fn names_a_bootstrap_file_that_is_not_regular(context: &Context) {
 
 /// Checks a valid file with epoch 1. Kafka's formatter writes only epoch 0.
 fn names_a_file_that_no_formatter_wrote(context: &Context) {
-    format(context, &["a"], &["--kafka-layout", "-r=4.1"]);
+    format(context, &["a"], &["--kafka-version=4.4.0", "-r=4.1"]);
     let name = "a/bootstrap.checkpoint";
     let mut bytes = fs::read(context.dir().join(name)).unwrap();
     // The last batch has 75 bytes. Its epoch ends with byte 15, and no checksum covers it.
@@ -396,7 +396,7 @@ fn names_the_metadata_log_to_be_removed(context: &Context) {
 /// If the data directory comes first, a node starts without the requested features and users.
 fn detects_a_data_directory_that_comes_first(context: &Context) {
     format(context, &["a", "b"], &[]);
-    let kafka = ["--kafka-layout", "-r=4.1"];
+    let kafka = ["--kafka-version=4.4.0", "-r=4.1"];
     format(context, &["c", "d"], &kafka);
     for [metadata, data] in [["a", "b"], ["c", "d"]] {
         info(context, &[metadata, data], &[]).assert_code(0);

@@ -139,7 +139,7 @@ fn no_advice_names_a_flag_that_the_command_lacks() {
         "--metadata-log-dir",
         "--node-id",
         "--controller-listener",
-        "--kafka-layout",
+        "--kafka-version=4.4.0",
     ];
     for preparation in [
         "mkdir -p d1/lost+found",

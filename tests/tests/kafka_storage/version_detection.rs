@@ -116,7 +116,7 @@ fn warns_only_if_the_installed_jars_lack_an_unstable_version() {
 #[test]
 fn doctor_never_passes_an_unknown_version() {
     let format = format!(
-        "krabka-format --kafka-layout --unstable-feature-versions-enable -r 4.5-IV0 --log-dir d1 \
+        "krabka-format --kafka-version=4.4.0 --unstable-feature-versions-enable -r 4.5-IV0 --log-dir d1 \
          --node-id 1 -t {ID}"
     );
     let doctor = "kafka-storage doctor -c server.properties --json";

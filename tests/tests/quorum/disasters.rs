@@ -7,9 +7,7 @@ use krabka_format_tests::golden::shell;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
-use super::operator::{
-    ExecutedPlan, execute_plan, execute_plan_with, partitions, state, unpack_disaster,
-};
+use super::operator::{Restore, partitions, restore, state, unpack_disaster};
 use super::{quorum, quorum_json, reports};
 
 pub(super) const TORN: &str = "power-torn4-4.3.1";
@@ -38,21 +36,17 @@ pub(super) fn cases(suite: Suite) -> Suite {
 /// Broker 4 has 10 of the 20 records of each partition.
 fn restore_lets_no_torn_replica_lead(context: &Context) {
     unpack_disaster(context, TORN);
-    reports::assert_equivalent(context, &WITH_BROKERS, &[], 0);
-    let executed = execute_plan(context, &WITH_BROKERS);
-    assert_eq!(executed.plan["losses"], json!([]));
+    reports::assert_equivalent(context, &WITH_BROKERS, 0);
+    let done = restore(context, &WITH_BROKERS);
+    assert_eq!(done.plan["forecast"]["losses"], json!([]));
     let state = state(context, "new2");
     assert_eq!(partitions(&state, "t").len(), 4);
     for partition in partitions(&state, "t") {
         assert_eq!(partition["isr"], json!([5, 6]));
         assert!([5, 6].contains(&partition["leader"].as_i64().unwrap()));
     }
-    assert!(executed.texts.contains("unclean.leader.election.enable"));
-    let [note] = executed.notes("unclean-election-off")[..] else {
-        panic!("{:#}", executed.report);
-    };
-    assert!(note.contains("for the default of all brokers"), "{note}");
-    assert!(note.contains("delete this setting"), "{note}");
+    let defaults = &state["configurations"]["broker defaults"];
+    assert_eq!(defaults["unclean.leader.election.enable"], "FaLsE");
     let (answer, _) = quorum_json(context, &["--log-dir", "n4"], 0);
     assert_eq!(answer["brokers"][0]["findings"][0]["code"], "cut-at-start");
 }
@@ -87,7 +81,7 @@ fn restore_detects_a_hole_before_an_intact_tail(context: &Context) {
     extend_log(context, "n5", 1000);
     extend_log(context, "n6", 900);
     let isr = |context| {
-        execute_plan(context, &WITH_BROKERS);
+        restore(context, &WITH_BROKERS);
         partitions(&state(context, "new2"), "t")[0]["isr"].clone()
     };
     assert_eq!(isr(context), json!([5]));
@@ -139,14 +133,13 @@ impl Counters {
 
 fn restore_lets_no_counter_go_back(context: &Context) {
     unpack_disaster(context, "stale-restart-4.1.1");
-    let executed = execute_plan(context, &["n3"]);
+    let done = restore(context, &["n3"]);
     let restored = Counters::of(context, "new1");
     restored.assert_past(Counters::of(context, "n3"));
-    let reported = &executed.report["restored"];
-    assert_eq!(reported["nextProducerId"], restored.next_producer_id);
-    assert_eq!(reported["leaderEpoch"], restored.lowest_epochs[0]);
-    assert_eq!(executed.plan["sourceEndsAt"], "2026-12-26T21:56:58.740Z");
-    assert!(executed.texts.contains("Restart a client only if"));
+    assert_eq!(
+        done.plan["forecast"]["sourceEndsAt"],
+        "2026-12-26T21:56:58.740Z"
+    );
     let text = quorum(context, &["n3"]).stdout;
     assert!(text.contains("offset 38, at 2026-12-26T21:56:58"), "{text}");
     assert!(text.contains("which no survivor can list"), "{text}");
@@ -154,33 +147,34 @@ fn restore_lets_no_counter_go_back(context: &Context) {
 
 fn restore_jumps_past_an_earlier_restore(context: &Context) {
     unpack_disaster(context, "stale-restart-4.1.1");
-    execute_plan(context, &["n3"]);
+    restore(context, &["n3"]);
     let first = Counters::of(context, "new1");
-    shell("mv new1 first", context.dir());
+    // With its repair folder, a node that has not started refuses another restore.
+    shell("mv new1 first; rm -r first/*-999", context.dir());
 
     // No disk has a trace of the first restore.
-    execute_plan(context, &["n3", "--earlier-restores=1"]);
+    restore(context, &["n3", "--earlier-restores=1"]);
     Counters::of(context, "new1").assert_past(first);
 
     // The survivor has the restored log.
-    execute_plan(context, &["first"]);
+    restore(context, &["first"]);
     Counters::of(context, "new2").assert_past(first);
 
     // Its log is from a backup, but one partition has had a leader since.
     let epochs = format!("0\n2\n0 0\n{} 2\n", first.highest_epochs[0]);
     context.write("n3/t-1/leader-epoch-checkpoint", epochs);
-    execute_plan(context, &["n3"]);
+    restore(context, &["n3"]);
     Counters::of(context, "new1").assert_past(first);
 }
 
 /// Gives the brokers the log of the backup `b1`, and restores from it.
-pub(super) fn restore_from_backup(context: &Context, change: &str) -> ExecutedPlan {
+pub(super) fn restore_from_backup(context: &Context, change: &str) -> Restore {
     unpack_disaster(context, BACKUP);
     let script = "for node in n1 n4 n5 n6; do
         rm -r $node/__cluster_metadata-0; cp -r b1/__cluster_metadata-0 $node
     done; rm n[456]/*/quorum-state";
     shell(&format!("{script}; {change}"), context.dir());
-    execute_plan(context, &WITH_BROKERS)
+    restore(context, &WITH_BROKERS)
 }
 
 /// The backup has leader epoch 2, and the partitions have 10.
@@ -208,19 +202,23 @@ fn quorum_finds_voters_that_are_backups(context: &Context) {
     let all = ["b1", "b2", "b3", "n4", "n5", "n6"];
     let proof = "voters 1, 2, 3 are a majority, and lack committed";
     assert_behind(context, &all, proof);
-    reports::assert_equivalent(context, &all, &[], 3);
-    let executed = execute_plan_with(context, &all, 3);
-    assert_eq!((executed.source, &*executed.restored), (4, &[1, 2, 3][..]));
+    reports::assert_equivalent(context, &all, 3);
+    let done = restore(context, &all);
+    assert_eq!(done.source, 4);
     assert_eq!(
         state(context, "new1")["topics"]["late"]["id"],
         state(context, "n1")["topics"]["late"]["id"]
     );
-    quorum_json(context, &["new1", "new2", "new3", "n4", "n5", "n6"], 0);
+    quorum_json(
+        context,
+        &["new1", "new2", "new3", "new4", "new5", "new6"],
+        0,
+    );
 
     // One backup among current voters merely catches up.
     quorum_json(context, &["b1", "n2", "n3", "n4", "n5", "n6"], 0);
-    let executed = execute_plan_with(context, &["b1", "b2", "n3", "n4", "n5", "n6"], 3);
-    assert_eq!((executed.source, &*executed.restored), (3, &[1, 2][..]));
+    let done = restore(context, &["b1", "b2", "n3", "n4", "n5", "n6"]);
+    assert_eq!(done.source, 3);
 
     // Without a snapshot, nothing shows a commit. Node 2 was the leader.
     shell("rm n[456]/*/*.checkpoint", context.dir());
@@ -239,8 +237,8 @@ fn quorum_finds_old_disks_after_a_restore(context: &Context) {
     let all = ["n1", "n2", "n3"];
     let proof = "voters 1, 2 are a majority, and lack committed";
     assert_behind(context, &all, proof);
-    let executed = execute_plan_with(context, &all, 3);
-    assert_eq!((executed.source, &*executed.restored), (3, &[1, 2][..]));
+    let done = restore(context, &all);
+    assert_eq!(done.source, 3);
     let state = state(context, "new1");
     for partition in [partitions(&state, "t"), partitions(&state, "late")].concat() {
         assert_eq!(partition["isr"], json!([3]));
@@ -248,6 +246,6 @@ fn quorum_finds_old_disks_after_a_restore(context: &Context) {
 
     // The restored nodes have not started yet.
     unpack_disaster(context, "olddisk-back-static-3.9.1");
-    execute_plan(context, &["n1"]);
+    restore(context, &["n1"]);
     assert_behind(context, &["n1", "lost2", "new3"], "lack the restored log");
 }

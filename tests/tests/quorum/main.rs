@@ -1,16 +1,17 @@
 //! `quorum` on the disks of real quorums. In each archive of `tests/data/quorums`, `live` has the
 //! last answer of `kafka-metadata-quorum`. `tests/kafka/tests/quorum/offline` records them.
+//! Where `quorum` points to `restore`, the tests run that too.
 #![expect(
     clippy::disallowed_methods,
     reason = "the tests read and change real files themselves"
 )]
 
 mod disasters;
-mod forecast;
+mod losses;
 mod operator;
-mod plan_consistency;
 mod plans;
 mod reports;
+mod restored_logs;
 
 use std::fs;
 use std::process::ExitCode;
@@ -29,8 +30,8 @@ fn main() -> ExitCode {
     let suite = Suite::sampled_in(&Form::THIRD_PARTY);
     let parts = [
         disasters::cases,
-        plan_consistency::cases,
-        forecast::cases,
+        restored_logs::cases,
+        losses::cases,
         plans::cases,
         reports::cases,
     ];
@@ -166,7 +167,7 @@ fn quorum_tells_a_tail_from_a_conflict(context: &Context) {
         message.contains(&format!("from offset {offset} on")),
         "{message}"
     );
-    reports::assert_equivalent(context, &[leader, killed], &[], 0);
+    reports::assert_equivalent(context, &[leader, killed], 0);
 
     // The same batch in its own epoch, with another time.
     batch[15] += 1;
@@ -176,7 +177,7 @@ fn quorum_tells_a_tail_from_a_conflict(context: &Context) {
     log.extend(&batch);
     fs::write(&path, &log).unwrap();
     assert_eq!(quorum_json(context, &NODES, 3).1, "logs-conflict");
-    reports::assert_equivalent(context, &[leader, killed], &[], 3);
+    reports::assert_equivalent(context, &[leader, killed], 3);
 
     fs::write(&path, &log[..log.len() - 1]).unwrap();
     assert_eq!(quorum_json(context, &NODES, 0).1, "metadata-log-cut");

@@ -1,28 +1,22 @@
-//! Runs the commands of the recovery plan that `quorum` prints, without starting a node.
+//! Restores the disks of a disaster as an operator would, without starting a node. `restore` is
+//! always native, and works on copies: node N gets the directory `newN`.
+
+use std::fs;
 
 use krabka_format_tests::command_line::run_script;
-use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::Context;
 use serde_json::Value;
 
-use super::{quorum, quorum_json};
-
-/// The commands of a plan, which have all succeeded.
-pub(super) struct ExecutedPlan {
-    /// The member `recovery` of the answer.
+/// A restore that all nodes have applied.
+pub(super) struct Restore {
+    /// The output of `restore plan`.
     pub(super) plan: Value,
     /// The id of the node whose metadata log is copied.
     pub(super) source: i64,
-    /// The nodes that got a restored log, in the directories `new1` and so on.
-    pub(super) restored: Vec<i64>,
-    /// The report of the last run.
-    pub(super) report: Value,
-    /// The commands of all steps, concatenated.
-    pub(super) commands: String,
-    /// The instructions of all steps, concatenated.
-    pub(super) texts: String,
+    /// The nodes that got the restored log.
+    pub(super) nodes: Vec<i64>,
 }
 
 /// Unpacks the disks of a disaster. `tests/data/restores/README.md` describes them.
@@ -38,135 +32,74 @@ pub(super) fn truncate_indexes(context: &Context) {
     shell(script, context.dir());
 }
 
-/// Returns the plan, after copying its source to `from` and each node's report to `reports`. An
-/// argument `D.json` must be the report of the directory `D`.
-pub(super) fn prepare(context: &Context, arguments: &[&str], exit: u8) -> Value {
-    let (mut answer, _) = quorum_json(context, arguments, exit);
-    assert_eq!(answer["recovery"]["refused"], Value::Null, "{arguments:?}");
-    let script = "rm -rf from reports new*; mkdir from reports";
-    shell(script, context.dir());
-    for row in answer["nodes"].as_array().unwrap() {
-        let Some(path) = row["path"].as_str() else {
-            continue;
-        };
-        let directory = path.trim_end_matches(".json");
-        let id = &row["nodeId"];
-        if directory == path {
-            let report = quorum(context, &["--json", path]).stdout;
-            context.write(&format!("reports/{id}.json"), report);
-        } else {
-            shell(&format!("cp {path} reports/{id}.json"), context.dir());
-        }
-        if *id == answer["recovery"]["survivor"] {
-            let files = format!("{directory}/meta.properties {directory}/__cluster_metadata-0");
-            shell(&format!("cp -r {files} from"), context.dir());
+/// Runs a step of `restore`, and returns its JSON.
+fn step(context: &Context, arguments: &str) -> Value {
+    let script = format!("krabka-format restore {arguments} --json >answer; :");
+    assert!(run_script(context, &script));
+    let answer = serde_json::from_slice(&fs::read(context.path("answer")).unwrap()).unwrap();
+    assert_valid("restore", &answer);
+    answer
+}
+
+#[track_caller]
+fn succeed(context: &Context, arguments: &str) -> Value {
+    let answer = step(context, arguments);
+    assert_eq!(answer["exitCode"], 0, "{arguments}: {answer:#}");
+    answer
+}
+
+/// Returns the log directories in a node's folder: the folder itself, or its `d1` and `d2`.
+fn log_directories(context: &Context, folder: &str) -> String {
+    if context.dir().join(folder).join("d1").exists() {
+        format!("{folder}/d1 {folder}/d2")
+    } else {
+        folder.into()
+    }
+}
+
+/// Collects copies of the survivors into a new kit, and plans. Returns the output of the first step
+/// that is refused, or of the plan. An argument that begins with a dash is a flag of the plan.
+pub(super) fn plan(context: &Context, arguments: &[&str]) -> Value {
+    let (flags, survivors): (Vec<&str>, Vec<&str>) =
+        arguments.iter().partition(|word| word.starts_with('-'));
+    shell("rm -rf kit new*", context.dir());
+    for survivor in survivors {
+        let directories = log_directories(context, survivor);
+        let first = directories.split(' ').next().unwrap();
+        let copy = format!("new{}", context.meta_properties(first)["node.id"]);
+        shell(&format!("cp -a {survivor} {copy}"), context.dir());
+        let directories = log_directories(context, &copy);
+        let collected = step(context, &format!("collect kit {directories}"));
+        if collected["exitCode"] != 0 {
+            return collected;
         }
     }
-    answer["recovery"].take()
+    let quoted: Vec<String> = flags.iter().map(|flag| format!("'{flag}'")).collect();
+    step(context, &format!("plan kit {}", quoted.join(" ")))
 }
 
-/// Returns the command that restores a node.
-pub(super) fn command_of(plan: &Value, node: i64) -> &str {
-    let steps = plan["steps"].as_array().unwrap().iter();
-    let node_steps = steps.filter(|step| step["nodes"][0] == node);
-    let mut commands = node_steps.filter_map(|step| step["command"].as_str());
-    commands.next_back().unwrap()
-}
-
-/// Runs a restore command in the case's form (native, sandboxed or WASI). `directory` is the new
-/// log directory. `kept` lists the current log directories of a surviving broker.
-pub(super) fn run(context: &Context, command: &str, directory: &str, kept: &str) -> Run {
-    let variables = [
-        ("FROM", "from"),
-        ("REPORTS", "reports"),
-        ("DIR", directory),
-        ("KEPT", kept),
-    ];
-    // No shell runs here, so expand `"${NAME:?}"` and `"${REPORTS:-$FROM}"`.
-    let mut line = command.replace('\'', "").replace(":-$FROM", ":?") + " --codes";
-    for (name, value) in variables {
-        line = line.replace(&format!("\"${{{name}:?}}\""), value);
+/// Plans, applies the plan on every node, and verifies it.
+#[track_caller]
+pub(super) fn restore(context: &Context, arguments: &[&str]) -> Restore {
+    let plan = plan(context, arguments);
+    assert_eq!(plan["exitCode"], 0, "{arguments:?}: {plan:#}");
+    let nodes: Vec<i64> = serde_json::from_value(plan["awaitedNodes"].clone()).unwrap();
+    for id in &nodes {
+        let directories = log_directories(context, &format!("new{id}"));
+        succeed(context, &format!("apply kit --node-id {id} {directories}"));
     }
-    let words: Vec<&str> = line.split_whitespace().skip(1).collect();
-    let invocation = context.invocation(&words);
-    invocation.preopened(context.dir(), ".").run()
-}
-
-pub(super) fn execute_plan(context: &Context, arguments: &[&str]) -> ExecutedPlan {
-    execute_plan_with(context, arguments, 0)
-}
-
-/// Runs every command of the plan. `exit` is the expected exit code of `quorum`.
-pub(super) fn execute_plan_with(context: &Context, arguments: &[&str], exit: u8) -> ExecutedPlan {
-    let plan = prepare(context, arguments, exit);
-    let mut executed = ExecutedPlan {
-        plan: plan.clone(),
-        source: plan["survivor"].as_i64().unwrap(),
-        restored: Vec::new(),
-        report: Value::Null,
-        commands: String::new(),
-        texts: String::new(),
-    };
-    for step in plan["steps"].as_array().unwrap() {
-        executed.texts += step["text"].as_str().unwrap();
-        let Some(command) = step["command"].as_str() else {
-            continue;
-        };
-        let id = step["nodes"][0].as_i64().unwrap();
-        let kept = if std::fs::exists(context.path(&format!("n{id}/d1"))).unwrap() {
-            format!("n{id}/d1,n{id}/d2")
-        } else {
-            format!("n{id}")
-        };
-        let restores = command.contains("--restore-from");
-        executed.commands += command;
-        if restores {
-            executed.restored.push(id);
-            executed.run_and_compare(context, command, id, &kept);
-        }
-        // In the other forms, `run_and_compare` has already restored the node.
-        if !restores || context.form() == Form::Native {
-            let variables = format!("FROM=from REPORTS=reports DIR=new{id} KEPT={kept}");
-            let script = format!("{variables}; {command}");
-            assert!(run_script(context, &script), "{script}");
-        }
+    succeed(context, "verify kit");
+    Restore {
+        source: plan["forecast"]["source"].as_i64().unwrap(),
+        nodes,
+        plan,
     }
-    executed
 }
 
-impl ExecutedPlan {
-    /// Asserts that a restore reports the losses that the plan predicted. The native form does a
-    /// dry run here, because the caller then runs the command in `sh`.
-    fn run_and_compare(&mut self, context: &Context, command: &str, id: i64, kept: &str) {
-        let flags = match context.form() {
-            Form::Native => "--json --dry-run",
-            _ => "--json",
-        };
-        let run = run(
-            context,
-            &format!("{command} {flags}"),
-            &format!("new{id}"),
-            kept,
-        );
-        self.report = serde_json::from_str(&run.assert_code(0).stdout).unwrap();
-        assert_valid("report", &self.report);
-        if self.plan["notes"]
-            .to_string()
-            .contains("cannot list the losses")
-        {
-            return;
-        }
-        for member in ["losses", "keptTopics", "strayTopics", "unseenBrokers"] {
-            assert_eq!(self.plan[member], self.report["restored"][member]);
-        }
-        for note in self.plan["notes"].as_array().unwrap() {
-            run.assert_stderr_contains(note["message"].as_str().unwrap());
-        }
-    }
-
-    /// Returns the texts of the last run's notes with this code.
+impl Restore {
+    /// Returns the texts of the plan's notes with this code.
     pub(super) fn notes(&self, code: &str) -> Vec<&str> {
-        let notes = self.report["notes"].as_array().unwrap().iter();
+        let notes = self.plan["notes"].as_array().unwrap().iter();
         let notes = notes.filter(|note| note["code"] == code);
         notes
             .map(|note| note["message"].as_str().unwrap())

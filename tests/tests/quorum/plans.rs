@@ -1,28 +1,28 @@
-//! Tests the recovery plans of `quorum`: each printed command must succeed. The suite `cluster`
-//! follows plans on real clusters.
+//! Tests which survivor `quorum` names, and the nodes and voters of the restore that follows.
 
 use std::collections::BTreeSet;
 
 use krabka_format_tests::cases;
-use krabka_format_tests::golden::{shell, unpack};
+use krabka_format_tests::golden::shell;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
-use super::operator::execute_plan;
-use super::{NODES, quorum, quorum_json, roles, unpack_combined, unpack_quorum};
+use super::operator::{plan, restore};
+use super::{NODES, quorum, quorum_json, roles, unpack_quorum};
 
+const RESTORED: [&str; 4] = ["new1", "new2", "new3", "new4"];
 const NEW_ADDRESSES: &str = "--new-addresses=1@a:9093,2@b:9093,3@[::1]:9093";
 
 pub(super) fn cases(suite: Suite) -> Suite {
     cases!(
         suite,
         [
-            quorum_plans_for_a_lost_majority,
-            quorum_plans_from_the_log_of_a_broker,
-            quorum_plans_for_lost_brokers,
-            quorum_plans_for_new_addresses,
-            quorum_plans_nothing_that_is_unsafe,
-            quorum_prints_no_steps_for_a_log_that_does_not_load
+            restores_a_lost_majority,
+            restores_from_the_log_of_a_broker,
+            restores_lost_brokers,
+            restores_to_new_addresses,
+            plans_nothing_that_is_unsafe,
+            restores_no_log_that_does_not_load
         ]
     )
 }
@@ -36,28 +36,32 @@ fn assert_quorum(context: &Context, directories: &[&str]) -> Value {
     answer["voters"].take()
 }
 
-fn assert_refused(context: &Context, arguments: &[&str], exit: u8, reason: &str) {
-    let (answer, _) = quorum_json(context, arguments, exit);
-    assert_eq!(answer["recovery"]["steps"], json!([]), "{answer:#}");
-    let is_about_flags = exit == 0 && !reason.contains("can still elect");
-    assert_eq!(answer["recovery"]["askAgain"], is_about_flags, "{reason}");
-    let text = quorum(context, arguments).stdout;
-    assert_eq!(text.contains("There is no plan yet."), is_about_flags);
-    assert_ne!(text.contains("There is no forecast"), is_about_flags);
-    let refused = answer["recovery"]["refused"].as_str().unwrap();
-    assert!(refused.contains(reason), "{refused}");
+#[track_caller]
+fn assert_refused(context: &Context, arguments: &str, reason: &str) {
+    let answer = plan(context, &arguments.split(' ').collect::<Vec<_>>());
+    let message = answer["error"]["message"].to_string();
+    assert!(message.contains(reason), "{arguments}: {answer:#}");
 }
 
-fn quorum_plans_for_a_lost_majority(context: &Context) {
+/// Asserts that `quorum` and `restore` agree on the source, and returns the restored nodes.
+#[track_caller]
+fn restore_from(context: &Context, source: i64, survivors: &[&str]) -> Vec<i64> {
+    let (answer, _) = quorum_json(context, survivors, 0);
+    assert_eq!(answer["recovery"]["survivor"], source, "{answer:#}");
+    let done = restore(context, survivors);
+    assert_eq!(done.source, source);
+    done.nodes
+}
+
+fn restores_a_lost_majority(context: &Context) {
     assert_eq!(
         roles(&unpack_quorum(context, "three-leader-killed")),
         ["n3", "n2", "n1"]
     );
     let before = assert_quorum(context, &NODES);
-    let plan = execute_plan(context, &["n1", "n4"]);
-    assert_eq!((plan.source, &*plan.restored), (1, &[2, 3][..]));
-    assert!(plan.texts.contains("Keep it private"));
-    let after = assert_quorum(context, &["n1", "new2", "new3", "n4"]);
+    assert_eq!(quorum_json(context, &NODES, 0).0["recovery"], Value::Null);
+    assert_eq!(restore_from(context, 1, &["n1", "n4"]), [1, 2, 3, 4]);
+    let after = assert_quorum(context, &RESTORED);
     assert_eq!(after[0], before[0]);
     for lost in [1, 2] {
         assert_eq!(after[lost]["endpoints"], before[lost]["endpoints"]);
@@ -65,92 +69,61 @@ fn quorum_plans_for_a_lost_majority(context: &Context) {
     let ids = ["n2", "n3", "new2", "new3"]
         .map(|node| context.meta_properties(node)["directory.id"].clone());
     assert_eq!(BTreeSet::from(ids).len(), 4);
-    assert_eq!(execute_plan(context, &["n4", "n1"]).commands, plan.commands);
     let text = quorum(context, &["n1", "n4"]).stdout;
+    assert!(text.contains("The best survivor is node 1."), "{text}");
     assert_eq!(text.matches("krabka-format restore ").count(), 4);
 
     // Node 1 bootstrapped the quorum alone, and is one of two voters.
     unpack_quorum(context, "voters-changed");
-    assert_eq!(execute_plan(context, &["n2", "n3", "n4"]).restored, [1]);
-    assert_quorum(context, &["new1", "n2", "n4"]);
+    restore(context, &["n2", "n3", "n4"]);
+    assert_quorum(context, &["new1", "new2", "new4"]);
 
     unpack_quorum(context, "static-idle");
-    let plan = execute_plan(context, &["n2", "n4"]);
-    assert_eq!(plan.restored, [1, 3]);
-    assert!(!plan.commands.contains("--initial-controllers"));
+    assert_eq!(restore_from(context, 2, &["n2", "n4"]), [1, 2, 3, 4]);
+    assert_quorum(context, &RESTORED);
 }
 
-fn quorum_plans_from_the_log_of_a_broker(context: &Context) {
+fn restores_from_the_log_of_a_broker(context: &Context) {
     let [killed, ..] = roles(&unpack_quorum(context, "three-leader-killed"));
-    assert_eq!(execute_plan(context, &[killed, "n4"]).source, 4);
-    let plan = execute_plan(context, &["n4", "--new-addresses=7@a:1,8@b:1,9@c:1"]);
-    assert_eq!(plan.restored, [7, 8, 9]);
-    assert_quorum(context, &["new7", "new8", "new9", "n4"]);
+    restore_from(context, 4, &[killed, "n4"]);
+    let done = restore(context, &["n4", "--new-addresses=7@a:1,8@b:1,9@c:1"]);
+    assert_eq!(done.nodes, [4, 7, 8, 9]);
+    assert_quorum(context, &["new7", "new8", "new9", "new4"]);
     for name in ["three-leader-killed", "static-idle"] {
         unpack_quorum(context, name);
-        let plan = execute_plan(context, &["n4"]);
-        assert_eq!((plan.source, &*plan.restored), (4, &[1, 2, 3][..]));
-        assert_quorum(context, &["new1", "new2", "new3", "n4"]);
+        assert_eq!(restore_from(context, 4, &["n4"]), [1, 2, 3, 4]);
+        assert_quorum(context, &RESTORED);
     }
 }
 
-fn quorum_plans_for_lost_brokers(context: &Context) {
-    unpack_combined(context);
-    for (survivor, lost) in [("n1/d1", [2, 3]), ("n2/d1", [1, 3]), ("n3/d1", [1, 2])] {
-        let plan = execute_plan(context, &[survivor]);
-        assert_eq!(plan.restored, lost);
-        assert!(plan.texts.contains("unclean.leader.election.enable"));
-    }
+fn restores_lost_brokers(context: &Context) {
     unpack_quorum(context, "three-leader-killed");
-    let reason = "of broker 4 may have records that no survivor has";
-    assert_refused(context, &["n1"], 0, reason);
-    let plan = execute_plan(context, &["n1", "--lost-brokers=4"]);
-    assert_eq!(plan.restored, [2, 3, 4]);
+    assert_refused(context, "n1", "The kit has no report of node 4");
+    let done = restore(context, &["n1", "--lost-brokers=4"]);
+    assert_eq!(done.nodes, [1, 2, 3, 4]);
 }
 
-fn quorum_plans_for_new_addresses(context: &Context) {
+fn restores_to_new_addresses(context: &Context) {
+    let moved = [&NODES[..], &[NEW_ADDRESSES]].concat();
     unpack_quorum(context, "three-leader-killed");
-    let plan = execute_plan(context, &[&NODES[..], &[NEW_ADDRESSES]].concat());
-    assert_eq!(plan.restored, [1, 2, 3]);
-    let voters = assert_quorum(context, &["new1", "new2", "new3", "n4"]);
+    restore(context, &moved);
+    let voters = assert_quorum(context, &RESTORED);
     assert_eq!(voters[1]["endpoints"], json!(["CONTROLLER://b:9093"]));
 
+    // A static quorum has its addresses only in the configuration.
     unpack_quorum(context, "static-idle");
-    let plan = execute_plan(context, &[&NODES[..], &[NEW_ADDRESSES]].concat());
-    assert_eq!(plan.commands, "");
-    assert!(
-        plan.texts
-            .contains("controller.quorum.voters=1@a:9093,2@b:9093,3@[")
+    assert_eq!(
+        restore(context, &moved).plan["forecast"]["lostNodes"],
+        json!([])
     );
-    let reason = "the quorum is static";
-    assert_refused(context, &["n1", "n2", "n4", NEW_ADDRESSES], 0, reason);
-
-    shell("rm -rf ./*", context.dir());
-    unpack("used-disks/cl-kill.tar.gz", context.dir());
-    shell("rm n?/d?/*/*index", context.dir());
-    let plan = execute_plan(context, &["n1/d1", "n2/d1", "n3/d1", NEW_ADDRESSES]);
-    assert_eq!(plan.restored, [1, 2, 3]);
-    assert!(!plan.commands.contains("--lost-nodes"));
-    assert_quorum(context, &["new1", "new2", "new3"]);
+    assert_quorum(context, &RESTORED);
+    let verified = std::fs::read_to_string(context.path("answer")).unwrap();
+    assert!(verified.contains("controller.quorum.voters=1@a:9093,2@b:9093,3@["));
 }
 
-fn quorum_plans_nothing_that_is_unsafe(context: &Context) {
+fn plans_nothing_that_is_unsafe(context: &Context) {
     unpack_quorum(context, "three-leader-killed");
-    let voters = assert_quorum(context, &NODES);
-    let address = |at: usize| {
-        voters[at]["endpoints"][0]
-            .as_str()
-            .unwrap()
-            .replace("CONTROLLER://", "")
-    };
-    let one_moved = format!(
-        "n1 n2 n3 n4 --new-addresses=1@{},2@{},3@c:1",
-        address(0),
-        address(1)
-    );
     for (arguments, reason) in [
-        ("n1 n2 --lost-brokers=4", "can still elect"),
-        (&one_moved, "can still elect"),
         (
             "n1 n4 --lost-brokers=4",
             "both survivors and declared lost: 4",
@@ -164,31 +137,20 @@ fn quorum_plans_nothing_that_is_unsafe(context: &Context) {
             "no usable address for node 1",
         ),
     ] {
-        assert_refused(
-            context,
-            &arguments.split(' ').collect::<Vec<_>>(),
-            0,
-            reason,
-        );
+        assert_refused(context, arguments, reason);
     }
-    let reason = "Resolve the findings";
-    assert_refused(context, &["n1", "n4", "misspelt"], 3, reason);
-    let script = "sed -i s/id=2QID/id=2RID/ n2/meta.properties";
-    shell(script, context.dir());
-    assert_refused(context, &["n1", "n2", "n4"], 3, "a different directory id");
-    quorum(context, &["n1", "--new-addresses=1@a"]).assert_code(2);
 }
 
-/// A real node hangs on an empty last segment after a gap, and stops on the other two.
-fn quorum_prints_no_steps_for_a_log_that_does_not_load(context: &Context) {
+/// A real node hangs on an empty last segment after a gap, and stops on a wrong topic id.
+fn restores_no_log_that_does_not_load(context: &Context) {
     for change in [
         ": > __cluster_metadata-0/00000000000000000099.log",
         "echo x > __cluster_metadata-0/partition.metadata",
-        ": > bootstrap.checkpoint",
     ] {
-        let [killed, _, follower] = roles(&unpack_quorum(context, "three-leader-killed"));
+        let [_, _, follower] = roles(&unpack_quorum(context, "three-leader-killed"));
         shell(&format!("cd {follower} && {change}"), context.dir());
-        assert_refused(context, &[follower, "n4"], 3, "Resolve the findings");
-        assert_refused(context, &[follower, killed], 3, "The source cannot be used");
+        quorum_json(context, &[follower, "n4"], 3);
+        restore(context, &[follower, "n4"]);
+        assert_quorum(context, &RESTORED);
     }
 }

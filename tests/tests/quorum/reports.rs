@@ -16,7 +16,7 @@ pub(super) fn cases(suite: Suite) -> Suite {
             quorum_answers_from_reports_as_from_disks,
             quorum_finds_in_reports_what_the_disks_show,
             quorum_reads_a_reformatted_or_reencoded_report,
-            quorum_plans_nothing_from_an_unusable_report
+            quorum_concludes_nothing_from_an_unusable_report
         ]
     )
 }
@@ -47,25 +47,24 @@ fn normalized_output(context: &Context, arguments: &[&str], exit: u8) -> Value {
 }
 
 /// Compares the answers from the directories, from their reports, and from a mix.
-pub(super) fn assert_equivalent(context: &Context, directories: &[&str], flags: &[&str], exit: u8) {
-    let expected = normalized_output(context, &[directories, flags].concat(), exit);
+pub(super) fn assert_equivalent(context: &Context, directories: &[&str], exit: u8) {
+    let expected = normalized_output(context, directories, exit);
     let reports: Vec<String> = directories
         .iter()
         .map(|path| save_report(context, path))
         .collect();
     let reports: Vec<&str> = reports.iter().map(String::as_str).collect();
     for given in [&reports, &[&directories[..1], &reports[1..]].concat()] {
-        let found = normalized_output(context, &[given, flags].concat(), exit);
-        assert_eq!(found, expected, "{given:?} {flags:?}");
+        let found = normalized_output(context, given, exit);
+        assert_eq!(found, expected, "{given:?}");
     }
 }
 
 fn quorum_answers_from_reports_as_from_disks(context: &Context) {
-    let moved = &["--new-addresses=1@a:1,2@b:1,3@c:1"];
     for name in ["three-leader-killed", "static-idle"] {
         unpack_quorum(context, name);
-        assert_equivalent(context, &NODES, moved, 0);
-        assert_equivalent(context, &["n3", "n4"], &[], 0);
+        assert_equivalent(context, &NODES, 0);
+        assert_equivalent(context, &["n3", "n4"], 0);
     }
     let (answer, _) = quorum_json(context, &["n1", "n4.json"], 0);
     // Unlike a directory, a report is listed as not compared with the other logs.
@@ -78,19 +77,19 @@ fn quorum_answers_from_reports_as_from_disks(context: &Context) {
 
     shell("rm -rf ./*", context.dir());
     unpack_combined(context);
-    assert_equivalent(context, &["n1/d1", "n2/d1", "n3/d1"], moved, 0);
-    assert_equivalent(context, &["n2/d1", "n3/d1"], &[], 0);
-    assert_equivalent(context, &["n3/d1"], &[], 0);
+    assert_equivalent(context, &["n1/d1", "n2/d1", "n3/d1"], 0);
+    assert_equivalent(context, &["n2/d1", "n3/d1"], 0);
+    assert_equivalent(context, &["n3/d1"], 0);
 }
 
 fn quorum_finds_in_reports_what_the_disks_show(context: &Context) {
     unpack("quorums/grown-voters.tar.gz", context.dir());
-    assert_equivalent(context, &["split/n1", "split/n2", "split/n3"], &[], 3);
+    assert_equivalent(context, &["split/n1", "split/n2", "split/n3"], 3);
     unpack_quorum(context, "two-standalone");
-    assert_equivalent(context, &["n1", "n2"], &[], 3);
+    assert_equivalent(context, &["n1", "n2"], 3);
     unpack_quorum(context, "three-leader-killed");
     shell(": >n2/__cluster_metadata-0/quorum-state", context.dir());
-    assert_equivalent(context, &["n1", "n2", "n4"], &[], 3);
+    assert_equivalent(context, &["n1", "n2", "n4"], 3);
 }
 
 fn quorum_reads_a_reformatted_or_reencoded_report(context: &Context) {
@@ -115,7 +114,7 @@ fn quorum_reads_a_reformatted_or_reencoded_report(context: &Context) {
     }
 }
 
-fn quorum_plans_nothing_from_an_unusable_report(context: &Context) {
+fn quorum_concludes_nothing_from_an_unusable_report(context: &Context) {
     unpack_quorum(context, "three-leader-killed");
     let file = &save_report(context, "n2");
     let text = fs::read_to_string(context.path(file)).unwrap();
@@ -147,14 +146,14 @@ fn quorum_plans_nothing_from_an_unusable_report(context: &Context) {
         ),
     ] {
         fs::write(context.path(file), contents).unwrap();
-        let (answer, codes) = quorum_json(context, &["n1", file, "--lost-brokers=4"], 4);
+        let (answer, codes) = quorum_json(context, &["n1", file], 4);
         assert_eq!(codes, "report-unusable broker-without-disk");
         let message = answer["findings"][0]["message"].as_str().unwrap();
         assert!(
             message.starts_with(file) && message.contains(reason),
             "{message}"
         );
-        assert_eq!(answer["recovery"]["steps"], json!([]));
+        assert_eq!(answer["recovery"], Value::Null);
     }
     shell(&format!("truncate -s 65M {file}"), context.dir());
     let large = context.invocation(&["quorum", "n1", file]);

@@ -1,5 +1,5 @@
 //! `restore` and `quorum` on the disks of `tests/data/cold-clusters`. The suite `recovery` starts
-//! the nodes too. `legacy` tests `--restore-from`.
+//! the nodes too.
 #![allow(
     clippy::disallowed_methods,
     reason = "the tests look at the real file system, beside the program under test"
@@ -10,7 +10,7 @@ mod crashes;
 mod deleted_records;
 mod finish_script;
 mod forecast;
-mod legacy;
+mod left_by_restore_from;
 mod namesakes;
 mod operator_mistakes;
 mod records;

@@ -56,29 +56,6 @@ fn doctor_points_to_quorum_after_an_unclean_stop() {
     assert!(text.contains("krabka-format quorum"), "{text}");
 }
 
-#[test]
-fn a_script_without_reports_works_on_the_whole_only_survivor() {
-    for (archive, arguments) in [
-        ("settings-3.9.1", "n3"),
-        ("settings-3.9.1", "--log-dir n3"),
-        ("twice-4.3.1", "n3"),
-    ] {
-        let cluster = Cluster::unpack(archive);
-        let answer = cluster.run_json("quorum", arguments);
-        cluster.0.write("answers/3.json", answer.to_string());
-        let mut steps = answer["recovery"]["steps"].as_array().unwrap().iter();
-        let command = steps.find_map(|step| step["command"].as_str()).unwrap();
-        cluster.shell(&format!(
-            "FROM=n3 DIR=old; {command}; REPORTS=answers DIR=new; {command}
-             diff -r {{old,new}}/__cluster_metadata-0; mkdir part; cp -r n3/meta* n3/__cl* part"
-        ));
-        cluster
-            .0
-            .bash(&format!("FROM=part DIR=other; {command}"))
-            .assert_output(3, "Set REPORTS");
-    }
-}
-
 /// Retention has emptied the topic `e`, so its replicas have no epoch in their batches.
 #[test]
 fn a_lagging_replica_of_an_emptied_topic_is_no_loss() {

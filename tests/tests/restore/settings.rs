@@ -45,25 +45,6 @@ fn unclean_elections_are_suspended_at_every_level() {
     assert_ne!(after["topic day"], before["topic day"]);
 }
 
-/// The controller reads the setting from the topic, from its own node, and from the default.
-#[test]
-fn restore_from_turns_off_unclean_elections_at_every_level() {
-    let cluster = Cluster::unpack("five-4.3.1");
-    let answer = cluster.run_json("quorum", "n3 n4 --lost-brokers 1,2,5");
-    cluster.shell(
-        "mkdir answers; for n in 3 4; do krabka-format quorum --json n$n >answers/$n.json; done",
-    );
-    let mut steps = answer["recovery"]["steps"].as_array().unwrap().iter();
-    let command = steps.find_map(|step| step["command"].as_str()).unwrap();
-    cluster.shell(&format!("FROM=n4 REPORTS=answers DIR=n1; {command}"));
-    let before = cluster.state("n4")["configurations"].take();
-    let after = cluster.state("n1")["configurations"].take();
-    for owner in ["broker defaults", "broker 4", "topic u-true"] {
-        assert_eq!(before[owner][UNCLEAN], "true", "{owner}");
-        assert_eq!(after[owner][UNCLEAN], "false", "{owner}");
-    }
-}
-
 #[test]
 fn the_facts_list_the_throttles_and_the_cluster_id() {
     let cluster = Cluster::unpack("moves-4.3.1");

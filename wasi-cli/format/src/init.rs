@@ -18,9 +18,9 @@ pub fn run_init(inputs: &Inputs, form: &mut dyn Form, console: &mut dyn Console)
             let console = &mut InitConsole(Styled::new(console, parsed.global.codes));
             return format::run(&parsed, Vec::new(), form, console).exit_code;
         }
-        Err(usage) if !inputs.has_flag("--restore-from") => usage,
-        Ok(None) | Err(_) => Usage::new(format!(
-            "this program only formats: for other commands and --restore-from, use {OTHER_PROGRAMS}"
+        Err(usage) => usage,
+        Ok(None) => Usage::new(format!(
+            "this program only formats: for other commands, use {OTHER_PROGRAMS}"
         )),
     };
     let usage = usage.with_output_flags(inputs);

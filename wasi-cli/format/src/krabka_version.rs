@@ -47,7 +47,7 @@ impl Inputs {
 
     /// Returns whether a flag asks for Kafka's layout.
     pub(crate) fn names_kafka(&self) -> bool {
-        self.has("--kafka-layout") || self.has_flag("--kafka-version")
+        self.has_flag("--kafka-version")
     }
 
     /// Returns whether a flag is given. Its value may be joined to it.

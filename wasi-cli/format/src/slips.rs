@@ -12,7 +12,7 @@ use crate::secret_arguments::is_credential;
 
 /// The flags whose value may be any text, such as a path. A swallowed flag is a warning there, and a
 /// usage error in any other value.
-const FREE_TEXT_FLAGS: [&str; 10] = [
+const FREE_TEXT_FLAGS: [&str; 8] = [
     "--add-acl",
     "--add-scram-file",
     "--cluster-id",
@@ -21,8 +21,6 @@ const FREE_TEXT_FLAGS: [&str; 10] = [
     "--log-dir",
     "--metadata-log-dir",
     "--override",
-    "--reports",
-    "--restore-from",
 ];
 
 /// One flag of a command.

@@ -21,6 +21,5 @@ pub(crate) mod quorum;
 pub(crate) mod random_uuid;
 pub(crate) mod repair;
 pub(crate) mod restore;
-pub(crate) mod restore_from;
 pub(crate) mod sandbox_inputs;
 pub(crate) mod server_log;

@@ -1,6 +1,4 @@
-//! `--json` for the commands that read no files.
-//!
-//! Their variants of `Invocation` are released API, so a `json` field cannot be added to them.
+//! The commands that read no files: `random-uuid`, `explain`, and the questions about features.
 
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::finish_with_error;
@@ -20,13 +18,26 @@ pub(crate) enum Query {
     Explain(Subject),
 }
 
-/// A command that reads no files, and prints JSON.
+/// A command that reads no files, with its output format.
 #[derive(Debug, Clone)]
-pub struct JsonQuery(pub(crate) Query);
+pub struct QueryInvocation {
+    pub(crate) query: Query,
+    pub(crate) json: bool,
+}
 
-impl JsonQuery {
+impl QueryInvocation {
     pub(crate) fn run(&self, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
-        let printed = match &self.0 {
+        match &self.query {
+            _ if self.json => self.print_json(form, console),
+            Query::RandomUuid(count) => random_uuid::run(*count, form, console),
+            Query::Features(question) => features::run(question, console),
+            Query::Explain(Subject::Code(code)) => explain::run(*code, console),
+            Query::Explain(Subject::Rule(rule)) => explain::run_rule(rule, console),
+        }
+    }
+
+    fn print_json(&self, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
+        let printed = match &self.query {
             Query::RandomUuid(count) => {
                 random_uuid::json(*count, form).map(|ids| ids.print(console))
             }

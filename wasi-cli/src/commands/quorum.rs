@@ -3,17 +3,16 @@
 
 use std::mem;
 
+use clap::Parser;
 use clap::builder::NonEmptyStringValueParser;
-use clap::{Parser, value_parser};
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::{finish, print_usage};
 use krabka_format_command::form::Form;
 use krabka_format_command::format::directories::log_directories;
 use krabka_format_command::names;
 use krabka_format_command::usage::Usage;
-use krabka_format_disks::quorum::{Circumstances, describe_in};
+use krabka_format_disks::quorum::describe;
 use krabka_format_formatter::ExitCode;
-use krabka_format_formatter::voters::{Addresses, ListenerName};
 
 use super::config_files::{
     CONFIG_FILES, ConfigFiles, ConfiguredDirectories, Selection, WithDirectories,
@@ -42,26 +41,6 @@ pub struct QuorumInvocation {
     /// none of them counts as lost; repeatable or comma-separated
     #[arg(long, value_name = "DIR", conflicts_with = "directories")]
     log_dir: Vec<String>,
-
-    /// For a restore: brokers that lost all their disks, comma-separated. A voter that is not
-    /// passed always counts as lost
-    #[arg(long, value_name = "IDS", value_delimiter = ',', value_parser = value_parser!(i32).range(0..))]
-    pub lost_brokers: Vec<i32>,
-
-    /// For a restore: all voters after the restore, each as `ID@HOST:PORT`, comma-separated
-    /// [default: from the metadata log]
-    #[arg(long, value_name = "VOTERS")]
-    pub new_addresses: Option<Addresses>,
-
-    /// For a restore: the first entry of controller.listener.names [default: the only one in the
-    /// log]
-    #[arg(long, value_name = "NAME", value_parser = ListenerName::parse)]
-    pub controller_listener_name: Option<ListenerName>,
-
-    /// For a restore: the number of earlier restores that left no trace on the surviving disks, at
-    /// most 255 [default: 0]
-    #[arg(long, value_name = "N")]
-    earlier_restores: Option<u8>,
 
     /// Print one JSON object
     #[arg(long)]
@@ -160,18 +139,9 @@ pub(crate) fn run(
         Err(exit_code) => return exit_code,
     };
     let open = |path: &str| form.open_input_file(path);
-    let mut circumstances = Circumstances::default();
-    circumstances.lost_brokers.extend(&invocation.lost_brokers);
-    circumstances
-        .new_addresses
-        .clone_from(&invocation.new_addresses);
-    circumstances
-        .listener_name
-        .clone_from(&invocation.controller_listener_name);
-    circumstances.earlier_restores = invocation.earlier_restores.unwrap_or(0);
-    circumstances.is_one_node = !invocation.log_dir.is_empty();
+    let is_one_node = !invocation.log_dir.is_empty();
     let paths = &invocation.directories;
-    let answer = describe_in(&circumstances, paths, form.filesystem(), &open);
+    let answer = describe(paths, is_one_node, form.filesystem(), &open);
     if invocation.json {
         console.print(&render::data(answer.to_json()));
     } else {

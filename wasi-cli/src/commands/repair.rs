@@ -47,11 +47,6 @@ pub(crate) struct RepairArguments {
     #[arg(long, value_name = "ID", group = "id")]
     accept_old_records: Option<FindingId>,
 
-    /// Move a survivor's metadata log aside, in a scripted restore. The plan of `quorum --json` has
-    /// the ID. Refused on another node, or if the node has run since
-    #[arg(long, value_name = "ID", group = "id")]
-    old_log: Option<FindingId>,
-
     #[command(flatten)]
     directories: DirectoryArguments,
 
@@ -169,7 +164,6 @@ impl RepairInvocation {
             .finding
             .or(arguments.accept_loss)
             .or(arguments.accept_old_records)
-            .or(arguments.old_log)
         else {
             return Err(Usage::new(
                 "repair needs --finding: doctor prints the command",
@@ -196,7 +190,6 @@ impl RepairInvocation {
         question.is_deep = arguments.deep;
         question.ignored = arguments.ignore;
         let mut request = Request::new(question, id);
-        request.is_of_old_log = arguments.old_log.is_some();
         request.is_mounted = arguments.mounted.as_deref() == Some("yes");
         request.is_stopped = arguments.stopped.as_deref() == Some("yes");
         request.accepts_loss = arguments.accept_loss.is_some();

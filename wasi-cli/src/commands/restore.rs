@@ -208,16 +208,15 @@ impl NodeArguments {
 
 impl PlanArguments {
     fn into_options(self) -> PlanOptions {
-        let mut options = PlanOptions::default();
-        let circumstances = &mut options.circumstances;
-        circumstances.lost_brokers.extend(self.lost_brokers);
-        circumstances.new_addresses = self.new_addresses;
-        circumstances.listener_name = self.controller_listener_name;
-        circumstances.earlier_restores = self.earlier_restores;
-        options.retired_brokers.extend(self.retired_brokers);
-        options.has_backups = self.from_backups;
-        options.accepted_loss = self.accept_loss;
-        options
+        PlanOptions {
+            lost_brokers: self.lost_brokers.into_iter().collect(),
+            retired_brokers: self.retired_brokers.into_iter().collect(),
+            new_addresses: self.new_addresses,
+            listener_name: self.controller_listener_name,
+            earlier_restores: self.earlier_restores,
+            has_backups: self.from_backups,
+            accepted_loss: self.accept_loss,
+        }
     }
 }
 

@@ -30,9 +30,10 @@ To restore the cluster, keep all nodes stopped:
   on every node     krabka-format restore apply KIT --node-id N DIR...
   anywhere          krabka-format restore verify KIT";
 
-const LOSSES: &str = "\
+const LOSSES: &str = "
 Data that was only on the lost disks is gone. If the cluster ran past that time,
-this includes later topics, settings and records, which no survivor can list.";
+this includes later topics, settings and records, which no survivor can list.
+restore plan lists the other losses before anything changes.";
 
 /// Returns the table, the voters, the findings, and whether a leader can be elected.
 pub(crate) fn quorum_result(answer: &Description, screen: Option<Screen>) -> Vec<Line> {
@@ -223,39 +224,13 @@ fn broker(broker: &Broker, screen: Option<Screen>) -> Vec<Line> {
 }
 
 fn recovery(recovery: &Recovery, screen: Option<Screen>) -> Vec<Line> {
-    let mut lines = Vec::new();
-    if let Some((id, offset)) = recovery.survivor.zip(recovery.at_risk_from) {
-        let time = recovery.source_ends_at.as_ref();
-        let time = time.map_or_else(String::new, |time| format!(", at {time}"));
-        lines.push(Line::stdout(format!(
-            "The best survivor is node {id}. Its log ends before offset {offset}{time}."
-        )));
-    }
-    if let Some(why) = &recovery.refused {
-        lines.push(Line::stdout(if recovery.ask_again {
-            format!("There is no plan yet. {why}")
-        } else {
-            format!("There is no forecast from these disks. {why}")
-        }));
-        lines.extend(text_block(RESTORE, screen));
-        return lines;
-    }
-    lines.push(Line::stdout(""));
-    if recovery.steps.iter().any(|step| step.command.is_some()) {
-        lines.extend(losses(recovery, screen));
-        lines.extend(text_block(RESTORE, screen));
-        return lines;
-    }
-    for (step, number) in recovery.steps.iter().zip(1..) {
-        lines.push(Line::stdout(format!("{number:3}. {}", step.text)));
-    }
-    lines
-}
-
-fn losses(recovery: &Recovery, screen: Option<Screen>) -> Vec<Line> {
-    let mut lines = text_block(LOSSES, screen);
-    for note in &recovery.notes {
-        lines.push(Line::stdout_note(note.code, &note.message));
-    }
+    let time = recovery.source_ends_at.as_ref();
+    let time = time.map_or_else(String::new, |time| format!(", at {time}"));
+    let mut lines = vec![Line::stdout(format!(
+        "The best survivor is node {}. Its log ends before offset {}{time}.",
+        recovery.survivor, recovery.at_risk_from
+    ))];
+    lines.extend(text_block(LOSSES, screen));
+    lines.extend(text_block(RESTORE, screen));
     lines
 }

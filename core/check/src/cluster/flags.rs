@@ -292,7 +292,7 @@ const fn quorum_mode_name(quorum: &Quorum) -> &'static str {
 }
 
 /// Checks that all nodes have the same quorum mode. Nodes with `--no-initial-controllers` may join
-/// a dynamic quorum. With `--kafka-layout`, they may also join a static one, since their
+/// a dynamic quorum. In Kafka's layout, they may also join a static one, since their
 /// directories do not depend on the kind of quorum.
 fn check_quorum_modes(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Finding> {
     let mode_of = |node: &CheckedNode| quorum_mode_name(node.request.quorum());
@@ -506,7 +506,7 @@ fn check_bootstrap_records(nodes: &[CheckedNode]) -> Vec<Finding> {
             };
             let text = format!(
                 "{found}, but {} {expected}. For Apache Kafka, pass --kafka-version on all \
-                 nodes. For krabka, remove --kafka-version and --kafka-layout.",
+                 nodes. For krabka, remove --kafka-version.",
                 first.name()
             );
             findings.push(node.finding(Code::LayoutsMixed, text).against(first.line));

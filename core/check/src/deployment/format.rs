@@ -89,8 +89,7 @@ declare_rules! {
         name: "formatter/only-formats",
         code: FormatMismatch,
         severity: Error,
-        message: "the krabka-format-init image only formats: it has no other command, and no \
-                  --restore-from.",
+        message: "the krabka-format-init image only formats: it has no other command.",
         help: "Pass the flags of a format, or use the krabka-format image.",
     }
 
@@ -285,14 +284,11 @@ impl FormatterImage {
             .iter()
             .skip(process.overrides_entrypoint.into());
         let mut arguments = words.map(|word| word.text.as_str());
-        let restores = arguments
-            .clone()
-            .any(|word| word.split('=').next() == Some("--restore-from"));
         let first = arguments.find(|word| !matches!(*word, "--sandbox" | "--codes"));
         let is_other_command = first.is_some_and(|word| {
             word != "format" && word.starts_with(|first: char| first.is_ascii_lowercase())
         });
-        (self == Self::Init && (is_other_command || restores)).then(only_formats)
+        (self == Self::Init && is_other_command).then(only_formats)
     }
 
     /// Reports an entrypoint that is neither in this image nor on a mount.

@@ -55,7 +55,7 @@ declare_rules! {
         code: FormatMismatch,
         severity: Error,
         message: "the init container formats for Apache Kafka, but the node is krabka.",
-        help: "Remove --kafka-version and, if present, --kafka-layout.",
+        help: "Remove --kafka-version.",
     }
 }
 

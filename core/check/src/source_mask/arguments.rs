@@ -29,14 +29,13 @@ const COMMANDS: [&str; 15] = [
 ];
 
 /// The format flags whose value is not a secret.
-const HARMLESS_FLAGS: [&str; 27] = [
+const HARMLESS_FLAGS: [&str; 20] = [
     "--add-acl",
     "--add-scram-file",
     "--cluster-id",
     "--controller-listener",
     "--controller-listener-name",
     "--directory-id",
-    "--earlier-restores",
     "--feature",
     "--found-until",
     "--ignore",
@@ -44,16 +43,10 @@ const HARMLESS_FLAGS: [&str; 27] = [
     "--kafka-version",
     "--krabka-version",
     "--log-dir",
-    "--lost-nodes",
     "--metadata-log-dir",
     "--node-id",
-    "--plan",
     "--release-version",
-    "--replaced-logs",
     "--replaced-nodes",
-    "--reports",
-    "--restore-from",
-    "--survivor",
     "-I",
     "-r",
     "-t",

@@ -1,11 +1,10 @@
 //! Fingerprints every input that determines the bytes of a restored metadata log.
 //!
-//! The plan id is derived from the fingerprint, and a restore refuses to run unless it computes the
-//! same id. All nodes that follow one plan therefore write identical logs.
+//! The counters of the new segment are derived from it, so planning twice gives the same log, and two
+//! different plans share no epoch.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::voters::VoterSet;
@@ -16,7 +15,7 @@ use super::survivors::HoldingsByNode;
 use crate::node::{Holdings, Replica};
 
 /// The version of the segment that a restore appends. Raise it whenever the same inputs produce
-/// different bytes. The test `restore_writes_the_bytes_of_its_version` fails on such a change.
+/// different bytes.
 const SEGMENT_VERSION: u32 = 2;
 /// The version of the extra records that only a restore from a kit writes.
 const KIT_SEGMENT_VERSION: u32 = 3;
@@ -120,14 +119,5 @@ impl InputsFingerprint {
     pub(crate) fn derive_u64(&self, purpose: &str) -> u64 {
         let digest = self.0.clone().chain_update(purpose).finalize();
         u64::from_be_bytes(digest.first_chunk().copied().unwrap_or_default())
-    }
-
-    /// Returns the value of `--plan`. It also covers the source's node id, because a broker's
-    /// snapshot can lack control records that the restore must then add.
-    pub(crate) fn plan_id(&self, source: &Replica) -> String {
-        format!(
-            "{:016x}",
-            self.derive_u64(&format!("plan {}", source.node_id()))
-        )
     }
 }

@@ -78,11 +78,6 @@ impl Losses {
         })
     }
 
-    /// Returns the number of groups that [`iter`](Self::iter) yields.
-    pub(crate) fn count(&self) -> usize {
-        self.topics.iter().flat_map(TopicLosses::groups).count()
-    }
-
     pub(crate) fn iter(&self) -> impl Iterator<Item = LossGroup<'_>> {
         self.topics.iter().flat_map(move |topic| {
             topic.groups().filter_map(move |group| {
@@ -125,6 +120,6 @@ mod tests {
         let groups = groups.iter();
         let groups = groups.map(|group| (group.topic, &*group.partitions, group.loss));
         assert_eq!(groups.collect::<Vec<_>>(), expected);
-        assert_eq!(losses.count(), 4);
+        assert_eq!(losses.iter().count(), 4);
     }
 }

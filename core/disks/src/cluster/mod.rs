@@ -19,7 +19,7 @@
 //! | `survivors` | the surviving brokers and their replicas |
 //! | `leaders` | chooses the leader of one partition after a restore |
 //! | `forecast`, `losses` | does so for all topics, and lists the losses |
-//! | `recovery` | plans a restore for `quorum` |
+//! | `recovery` | decides whether a restore is needed, and chooses its source |
 
 pub(crate) mod brokers;
 pub(crate) mod forecast;
@@ -187,10 +187,7 @@ impl<'a> Quorum<'a> {
 
     /// Returns the indexes of the nodes that need a full replay. The first pass has replayed only
     /// the records about nodes.
-    pub(crate) fn nodes_to_replay(
-        &self,
-        circumstances: &recovery::Circumstances,
-    ) -> BTreeSet<usize> {
+    pub(crate) fn nodes_to_replay(&self) -> BTreeSet<usize> {
         // The effect of damage depends on the records that follow it.
         let is_short_or_flawed = |replica: &&Replica| {
             let log = replica.node.log.as_ref();
@@ -203,7 +200,7 @@ impl<'a> Quorum<'a> {
             .filter(is_short_or_flawed)
             .collect();
         // A recovery relies on the logs of the source and the surviving voters.
-        if recovery::is_wanted(self, circumstances) {
+        if recovery::needs_restore(self) {
             needed.extend(recovery::choose_source(self));
             needed.extend(self.surviving_voters());
         }

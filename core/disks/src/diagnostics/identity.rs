@@ -143,7 +143,10 @@ pub(crate) fn finish_the_run() -> Remedy {
 }
 
 fn restore_again() -> Remedy {
-    Remedy::new("Rerun the same --restore-from command before you start the node.")
+    Remedy::new(
+        "Keep all nodes stopped. No node has run on this directory: move its contents out of the \
+         log directories. Then restore all nodes with krabka-format restore.",
+    )
 }
 
 #[cfg(test)]

@@ -95,8 +95,8 @@ impl Changes {
                 | Step::SyncDirectory { .. }
                 | Step::SyncParent { .. }
                 | Step::Lock { .. } => {}
-                // Only a broker's boot renames, and only a restore copies.
-                Step::Rename { .. } | Step::CopyFile { .. } | _ => return None,
+                // Only a broker's boot renames.
+                Step::Rename { .. } | _ => return None,
             }
         }
         if has_private_log || !zero_checkpoint.is_empty() {

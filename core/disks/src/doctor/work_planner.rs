@@ -160,7 +160,6 @@ impl WorkPlanner<'_> {
                     (self.entry_path(&meta_properties)?, self.add_directory()?)
                 }
                 Action::ChangeOwner { .. }
-                | Action::Restore { .. }
                 | Action::RunKafkaTool(_)
                 | Action::DumpRecords { .. } => return None,
             };

@@ -14,8 +14,7 @@ pub(super) const REPAIR: Section = Section {
             meaning: "The disks do not have the finding that the command was printed for. They \
                       belong to another node, the node has run since, or the problem was fixed \
                       or has changed.",
-            help: "Run `doctor` again, and use the command that it prints. For `--old-log`, \
-                   check `KEPT`, or run `quorum` for a new plan.",
+            help: "Run `doctor` again, and use the command that it prints.",
         },
         ExplainedCodes {
             codes: &[Code::MountNotConfirmed],

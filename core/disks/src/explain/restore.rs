@@ -1,4 +1,4 @@
-//! Explanations of the codes of `restore` and `--restore-from`.
+//! Explanations of the codes of `restore`.
 
 use krabka_format_formatter::Code;
 
@@ -79,52 +79,16 @@ pub(super) const RESTORE: Section = Section {
             help: "Review the settings, and run `finish.sh --release`.",
         },
         ExplainedCodes {
-            codes: &[Code::PreferRestore],
-            meaning: "A note: `--restore-from` can make a corrupt replica the leader, and settles \
-                      neither transactions nor group offsets.",
-            help: "Use [`restore`](../guide/restore.md#restore-the-cluster).",
-        },
-        ExplainedCodes {
-            codes: &[Code::CleanupNotSuspended],
-            meaning: "A note: `--restore-from` keeps retention settings that may be out of date, \
-                      and Kafka deletes records according to them.",
-            help: "Use `restore`, which suspends retention and compaction.",
-        },
-        ExplainedCodes {
-            codes: &[Code::SourceUnfit, Code::SourceInUse],
-            meaning: "The source is corrupt, empty or not an Apache Kafka metadata log \
-                      directory, or its node is running.",
-            help: "Stop the node, and copy the source again. Or run `quorum` without this disk.",
-        },
-        ExplainedCodes {
-            codes: &[Code::SourceBehind],
-            meaning: "A survivor has later records than the source.",
-            help: "Use that survivor's log as the source.",
-        },
-        ExplainedCodes {
-            codes: &[Code::NodesUnaccounted],
-            meaning: "A voter or a registered broker is listed as both surviving and lost, or as \
-                      neither. Or this node's disks contradict the lists.",
-            help: "Run `quorum` on all remaining disks, and use the commands that it prints.",
-        },
-        ExplainedCodes {
-            codes: &[Code::SurvivorsCanElect],
-            meaning: "A majority of the voters keeps its log, which `--restore-from` does not replace.",
-            help: "Use `restore`.",
+            codes: &[Code::SourceUnfit],
+            meaning: "The latest metadata log has an unknown metadata.version or too many segments, \
+                      or its epochs cannot be raised.",
+            help: "Keep all disks as they are. For an unknown version, use a later krabka-format.",
         },
         ExplainedCodes {
             codes: &[Code::VotersBehind],
             meaning: "A majority of the voters lacks records that another node has, as happens \
                       with backups or old disks. They would elect a leader without those records.",
             help: "Do not start any node. Run `restore`, which uses the most recent log.",
-        },
-        ExplainedCodes {
-            codes: &[Code::OtherPlan],
-            meaning: "The source, the reports in `--reports`, the flags or the krabka-format \
-                      release differ from the plan. This node would get a different log from the \
-                      other nodes.",
-            help: "Copy the source and all reports again. If you make a new plan, start over on \
-                   every node, with empty directories.",
         },
         ExplainedCodes {
             codes: &[Code::RestoresDiffer],
@@ -135,21 +99,11 @@ pub(super) const RESTORE: Section = Section {
                    cluster that has run.",
         },
         ExplainedCodes {
-            codes: &[Code::FormattedNotRestored],
-            meaning: "The metadata log directory is formatted, but not by this restore. An init \
-                      container or an earlier restore may have done that.",
-            help: "Keep the node and its init container stopped, and give it a new, empty directory.",
-        },
-        ExplainedCodes {
-            codes: &[Code::RestoreUnsound],
-            meaning: "The restored log fails the checks of `doctor`. No directory was marked as \
-                      formatted.",
-            help: "See whether the source has changed, or the new disk is faulty.",
-        },
-        ExplainedCodes {
             codes: &[Code::RestoreUnfinished],
-            meaning: "A restore was interrupted, so the directory may have only a part of the log.",
-            help: "Run the same command again.",
+            meaning: "`--restore-from` of 0.9.0 or earlier was interrupted, so the directory may \
+                      have only a part of the log. No node has run on it.",
+            help: "Keep all nodes stopped. Move its contents out of the log directories, and run \
+                   `restore` on all nodes.",
         },
         ExplainedCodes {
             codes: &[Code::RestoredEmpty],
@@ -167,26 +121,13 @@ pub(super) const RESTORE: Section = Section {
             meaning: "A note: the restore has not inspected all partitions of these brokers. A \
                       replica that has lost records may become leader, and the other replicas \
                       then drop those records too.",
-            help: "On each broker, run `quorum --json --log-dir` with all its log directories. \
-                   Then plan again.",
+            help: "Collect all log directories of each broker, and plan again.",
         },
         ExplainedCodes {
             codes: &[Code::TopicKept, Code::TopicNotKept],
             meaning: "A note: a survivor has partitions that are missing from the source's \
                       metadata.",
             help: "See [topics that the source lacks](restore.md#topics-missing-from-the-source).",
-        },
-        ExplainedCodes {
-            codes: &[Code::UncleanElectionOff],
-            meaning: "A note: an unclean election could choose an empty replica, so the restored \
-                      log turns it off.",
-            help: "Turn it on again once all replicas are in sync.",
-        },
-        ExplainedCodes {
-            codes: &[Code::NotRestored],
-            meaning: "A note: with `--ignore-formatted`, an already restored metadata log \
-                      directory is left unchanged.",
-            help: "No action is needed if this is a rerun of the same restore.",
         },
     ],
 };

@@ -15,7 +15,7 @@ pub(super) const COMMAND_LINE: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::ReleaseRequired],
-            meaning: "`--kafka-layout` was passed without a version.",
+            meaning: "The Kafka version was neither given nor detected.",
             help: "Pass `--kafka-version` with the oldest Kafka version that the nodes run.",
         },
         ExplainedCodes {

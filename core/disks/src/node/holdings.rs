@@ -106,22 +106,8 @@ impl StoredReplica {
 }
 
 impl Holdings {
-    /// Frees spare capacity, and drops the high watermarks. A restore does not need them, and has
-    /// to keep this value in memory together with the metadata image.
-    pub(crate) fn shrink_to_fit(&mut self) {
-        self.topics.shrink_to_fit();
-        for topic in &mut self.topics {
-            topic.replicas.shrink_to_fit();
-            topic.high_watermarks = Vec::new();
-        }
-    }
-
     /// Returns the offset below which a replica is known to have deleted its records on purpose.
     pub(crate) fn log_start(&self, topic: &str, partition: i32) -> i64 {
-        // Spares `--restore-from` an allocation for each replica.
-        if self.log_starts.is_empty() {
-            return 0;
-        }
         let key = partition_key(topic, partition);
         self.log_starts.get(&key).copied().unwrap_or(0)
     }

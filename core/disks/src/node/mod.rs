@@ -11,7 +11,7 @@
 //! | `loaded_log`, `records` | the metadata log, loaded as Kafka would load it |
 //! | `history`, `topic_history`, `directory_history`, `required_versions` | facts collected during that load |
 //! | `replicas` | the comparison of several nodes' metadata logs |
-//! | `summary`, `holdings`, `assignments`, `survivor` | values that are sent to other machines |
+//! | `summary`, `holdings`, `assignments` | values that are sent to other machines |
 //! | `search` | records in files of any name |
 
 mod assignments;
@@ -33,7 +33,6 @@ pub(crate) mod search;
 mod segment;
 mod small_files;
 mod summary;
-mod survivor;
 mod topic_history;
 mod transactions;
 mod walk;
@@ -57,6 +56,5 @@ pub(crate) use required_versions::RequiredLevel;
 pub(crate) use segment::{Segment, SegmentReader};
 pub(crate) use small_files::{EpochStart, QuorumState, partition_key};
 pub(crate) use summary::{Coverage, MAX_VOTERS, QuorumChange, RecordedVoter, ReplicaKey, Summary};
-pub use survivor::{InvalidSurvivor, Survivor};
 pub(crate) use transactions::TxnIndexCheck;
 pub(crate) use walk::WalkSummary;

@@ -17,7 +17,6 @@ use super::folder::Folder;
 use super::walk::HeaderCursor;
 use super::{
     Coverage, LoadedLog, LogEnd, NodeFiles, NodeOnDisk, OpenNode, ReplayScope, ReplicaKey, Summary,
-    Survivor,
 };
 use crate::metadata_log::Output;
 
@@ -94,15 +93,6 @@ impl Replicas {
             replicas.compare(cursors);
         }
         replicas
-    }
-
-    /// Reads one directory, and replays all its records.
-    pub(crate) fn read_one(files: NodeFiles<'_>, path: &str, output: &mut dyn Output) -> Self {
-        let (replica, _) = Replica::observe(0, files, path, ReplayScope::All, output);
-        Self {
-            all: [replica].into(),
-            ..Self::default()
-        }
     }
 
     /// Reads a replica's log again and replays all its records, unless they are already replayed.
@@ -239,14 +229,6 @@ impl Replica {
         ReplicaKey {
             node_id: self.node_id(),
             directory_id: self.directory_id(),
-        }
-    }
-
-    pub(crate) fn survivor(&self) -> Survivor {
-        Survivor {
-            node_id: self.node_id(),
-            end: self.end(),
-            known_epoch: self.known_epoch(),
         }
     }
 

@@ -4,7 +4,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ExitCode;
-use krabka_format_formatter::format::{KeptTopic, PartitionLoss, Remark, StrayTopic};
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::json::encoded;
 use serde::Serialize;
@@ -44,7 +43,7 @@ pub struct Description {
     pub brokers: Vec<Broker>,
     /// The partitions on which a shorter, damaged or empty replica could lead.
     pub risks: Vec<Risk>,
-    /// The restore plan, if no leader can be elected or the caller has asked for a plan.
+    /// The best survivor, if the cluster needs a restore.
     pub recovery: Option<Recovery>,
     /// The directories whose log was too long for a full replay. Only its batches and the records
     /// about nodes were checked.
@@ -132,47 +131,17 @@ pub struct Changed {
     pub voters: Vec<i32>,
 }
 
-/// The plan of a restore.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
+/// The survivor from which a restore would start.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Recovery {
     /// The source: the given voter or broker with the most up-to-date log.
-    pub survivor: Option<i32>,
+    pub survivor: i32,
     /// The end of its log. If the lost voters had later records, those are lost.
-    pub at_risk_from: Option<i64>,
+    pub at_risk_from: i64,
     /// The time of its last record, in the format of RFC 3339.
     pub source_ends_at: Option<String>,
-    /// The reason why there are no steps.
-    pub refused: Option<String>,
-    /// True if running `quorum` again can resolve the refusal, after correcting the arguments or
-    /// stopping a node.
-    pub ask_again: bool,
-    /// The partitions that are known to have lost every intact in-sync replica.
-    pub losses: Vec<PartitionLoss>,
-    /// The partitions that only the disks have, and that the restore keeps.
-    pub kept_topics: Vec<KeptTopic>,
-    /// The topics that only the disks have, and that the restore does not keep.
-    pub stray_topics: Vec<StrayTopic>,
-    /// The surviving brokers whose partitions were not all read.
-    pub unseen_brokers: Vec<i32>,
-    /// Messages that describe the four lists above, and what the plan cannot know.
-    pub notes: Vec<Remark>,
-    /// The steps, in their order.
-    pub steps: Vec<Step>,
-}
-
-/// A step of a recovery.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
-pub struct Step {
-    /// The instruction for the operator.
-    pub text: String,
-    /// The nodes on which the command runs. Without a command, the nodes to start or whose reports
-    /// to copy.
-    pub nodes: Vec<i32>,
-    /// The command for `sh`.
-    pub command: Option<String>,
 }
 
 impl Description {

@@ -6,7 +6,6 @@
 
 mod description;
 mod nodes;
-pub(crate) mod notes;
 pub(crate) mod partitions;
 pub(crate) mod report_file;
 
@@ -28,31 +27,21 @@ use crate::cluster::{Quorum, recovery};
 use crate::doctor::{Entry, OpenLinked};
 use crate::dump::IsoTime;
 use crate::metadata_log::Silent;
-use crate::node::{
-    Coverage, Holdings, NodeFiles, QuorumChange, Replica, ReplicaKey, Replicas, Summary,
-};
+use crate::node::{Coverage, NodeFiles, QuorumChange, Replica, ReplicaKey, Replicas, Summary};
 use partitions::OtherDirectories;
 use report_file::Sealed;
 
 pub use crate::cluster::leader_risks::{Risk, RiskCause};
-pub use crate::cluster::recovery::Circumstances;
-pub use description::{Broker, Changed, Description, Recovery, Row, Step, Voter};
+pub use description::{Broker, Changed, Description, Recovery, Row, Voter};
 
 /// Reads the log directories of some nodes, and compares them. A path may also be a node's report:
 /// a file with the output of `quorum --json` for that node.
+///
+/// With `is_one_node`, the paths are all remaining log directories of a single node. The first path
+/// counts as the metadata log directory, unless another one has the log.
 pub fn describe(
     paths: &[String],
-    filesystem: &dyn Filesystem,
-    open_linked: OpenLinked<'_>,
-) -> Description {
-    describe_in(&Circumstances::default(), paths, filesystem, open_linked)
-}
-
-/// Like [`describe`], but also plans a restore for the lost brokers or new addresses in
-/// `circumstances`.
-pub fn describe_in(
-    circumstances: &Circumstances,
-    paths: &[String],
+    is_one_node: bool,
     filesystem: &dyn Filesystem,
     open_linked: OpenLinked<'_>,
 ) -> Description {
@@ -63,7 +52,7 @@ pub fn describe_in(
         node_user: None,
     };
     let output = &mut Silent::default();
-    let nodes = nodes::group_by_node(paths, circumstances.is_one_node, files);
+    let nodes = nodes::group_by_node(paths, is_one_node, files);
     let paths: Vec<String> = nodes.iter().map(|node| node.primary.clone()).collect();
     let mut details = NodeDetails::default();
     let summaries = read_reports(&paths, files, &mut details);
@@ -71,20 +60,16 @@ pub fn describe_in(
     for (replica, node) in replicas.all.iter_mut().zip(&nodes) {
         let others = OtherDirectories {
             paths: &node.others,
-            is_exhaustive: circumstances.is_one_node,
+            is_exhaustive: is_one_node,
         };
         if let Some(partitions) = partitions::scan_broker(replica, others, files, output) {
             details.partitions.insert(replica.number, partitions);
         }
     }
-    for number in Quorum::with_details(&replicas, &details).nodes_to_replay(circumstances) {
+    for number in Quorum::with_details(&replicas, &details).nodes_to_replay() {
         replicas.replay(number, files, output);
     }
-    build_description(
-        &Quorum::with_details(&replicas, &details),
-        &replicas,
-        circumstances,
-    )
+    build_description(&Quorum::with_details(&replicas, &details), &replicas)
 }
 
 /// Reads each path that is a file as a report. Returns the summaries by position in `paths`, and
@@ -124,14 +109,9 @@ fn read_reports(
     summaries
 }
 
-fn build_description(
-    quorum: &Quorum<'_>,
-    replicas: &Replicas,
-    circumstances: &Circumstances,
-) -> Description {
+fn build_description(quorum: &Quorum<'_>, replicas: &Replicas) -> Description {
     let mut findings = quorum.check();
-    let recovery = recovery::is_wanted(quorum, circumstances)
-        .then(|| describe_recovery(quorum, &findings, circumstances));
+    let recovery = describe_recovery(quorum);
     let risks = find_risks(quorum);
     findings.extend(risk_findings(quorum, &risks));
     let formatted = replicas
@@ -310,71 +290,16 @@ fn describe_change(change: &QuorumChange) -> Changed {
     }
 }
 
-fn describe_recovery(
-    quorum: &Quorum<'_>,
-    findings: &[Finding],
-    circumstances: &Circumstances,
-) -> Recovery {
-    let survivor = recovery::choose_source(quorum);
-    let planned = recovery::plan(quorum, findings, circumstances);
-    let step = |step: recovery::Step| Step {
-        text: step.text,
-        nodes: step.nodes,
-        command: step.command,
-    };
-    let mut recovery = Recovery {
-        survivor: survivor.map(Replica::node_id),
-        at_risk_from: survivor.map(|survivor| survivor.end().offset),
-        source_ends_at: (survivor.and_then(|survivor| survivor.summary.last_time_ms))
-            .map(|ms| IsoTime(ms).to_string()),
-        ..Recovery::default()
-    };
-    let planned = match planned {
-        Ok(planned) => planned,
-        Err(refusal) => {
-            recovery.refused = Some(refusal.to_string());
-            recovery.ask_again = refusal.is_retryable();
-            return recovery;
-        }
-    };
-    recovery.steps = planned.steps.into_iter().map(step).collect();
-    if let Some(forecast) = planned.forecast {
-        let topics = forecast.topics;
-        if !forecast.knows_partitions {
-            recovery
-                .notes
-                .extend(recovery.survivor.map(notes::without_partitions));
-        }
-        recovery.notes.extend(notes::for_forecast(&topics));
-        recovery.losses = topics.losses.iter().map(Into::into).collect();
-        recovery.kept_topics = topics.kept.iter().map(Into::into).collect();
-        recovery.stray_topics = topics.strays.iter().map(Into::into).collect();
-        recovery.unseen_brokers = topics.unread_brokers.into_iter().collect();
+fn describe_recovery(quorum: &Quorum<'_>) -> Option<Recovery> {
+    if !recovery::needs_restore(quorum) {
+        return None;
     }
-    recovery
-}
-
-/// Returns the partitions of a node whose only log directory is `path`.
-pub(crate) fn holdings_in(
-    path: &str,
-    filesystem: &dyn Filesystem,
-    open_linked: OpenLinked<'_>,
-) -> Option<Holdings> {
-    let files = NodeFiles {
-        filesystem,
-        open_linked,
-        checks_access: false,
-        node_user: None,
-    };
-    let paths = [path.into()];
-    let output = &mut Silent::default();
-    let mut replicas = Replicas::observe(files, &paths, BTreeMap::new(), output);
-    let others = OtherDirectories {
-        paths: &[],
-        is_exhaustive: true,
-    };
-    let scanned = partitions::scan_broker(replicas.all.last_mut()?, others, files, output)?;
-    Some(scanned.holdings)
+    let survivor = recovery::choose_source(quorum)?;
+    Some(Recovery {
+        survivor: survivor.node_id(),
+        at_risk_from: survivor.end().offset,
+        source_ends_at: (survivor.summary.last_time_ms).map(|ms| IsoTime(ms).to_string()),
+    })
 }
 
 /// What is left to do if no node has metadata records. No command can rebuild them.

@@ -12,7 +12,6 @@ use krabka_format_formatter::json::encoded;
 use krabka_format_formatter::records::crc32c;
 use krabka_format_formatter::shown::Shown;
 use krabka_format_formatter::text_file::{EncodingError, TextFile};
-use memchr::memmem;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Serialize};
 use serde_json::error::Category;
@@ -29,23 +28,21 @@ const OLDEST_VERSION: u32 = 1;
 /// The maximum file size. A replica takes about 30 bytes, and a partition assignment about 5.
 const MAX_MIB: u64 = 64;
 
-const BLOCK_BYTES: usize = 64 << 10;
-
 /// The maximum number of replicas of one partition.
 const MAX_REPLICAS: usize = 1000;
 
 /// A report with its checksum. Without the checksum, one changed digit could make a stale log the
 /// source of a restore.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Sealed<A = Option<SealedAssignments>> {
+pub(crate) struct Sealed {
     version: u32,
     /// The CRC-32C of `facts` as this program serialises them, so that reformatting the file does
     /// not invalidate it.
     checksum: u32,
     facts: Report,
-    /// Only planning reads the assignments, so they have a separate checksum.
+    /// The assignments have a checksum of their own.
     #[serde(default)]
-    assignments: A,
+    assignments: Option<SealedAssignments>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -76,7 +73,7 @@ pub(crate) enum ReportFileError {
     #[error("it is not the output of krabka-format quorum --json")]
     NotQuorumOutput,
     #[error(
-        "it lacks the data for a plan. It comes from an earlier krabka-format release, or from a \
+        "it has no report of a node. It comes from an earlier krabka-format release, or from a \
          run that did not inspect exactly one node"
     )]
     NoFacts,
@@ -132,7 +129,7 @@ impl Sealed {
 }
 
 pub(crate) fn read(file: &mut dyn ReadFile, path: &str) -> Result<ReportFile, ReportFileError> {
-    let sealed: Sealed = parse(&read_as_one_line(file, path)?)?;
+    let sealed = parse(&read_as_one_line(file, path)?)?;
     if let Some(assignments) = &sealed.assignments {
         verify(&assignments.facts, assignments.checksum)?;
         if !assignments.facts.has_lists_within(MAX_REPLICAS) {
@@ -143,64 +140,6 @@ pub(crate) fn read(file: &mut dyn ReadFile, path: &str) -> Result<ReportFile, Re
         report: sealed.facts,
         assignments: sealed.assignments.map(|sealed| sealed.facts),
     })
-}
-
-/// Reads a report without its assignments, which a restore takes from the source log instead.
-pub(crate) fn read_without_assignments(
-    file: &mut dyn ReadFile,
-    path: &str,
-) -> Result<Report, ReportFileError> {
-    Ok(parse::<IgnoredAny>(&read_as_one_line(file, path)?)?.facts)
-}
-
-/// The fast path for a file that is exactly as this release prints it. Keeps only the `facts` in
-/// memory, which are a quarter of a large file. Returns `None` for any other file, which the caller
-/// must then parse in full.
-pub(crate) fn read_unmodified(file: &mut dyn ReadFile) -> Option<Report> {
-    if file.size() > MAX_MIB << 20 {
-        return None;
-    }
-    let sealed = read_between(file, b",\"report\":{\"version\":", b",\"assignments\":")?;
-    let (version, rest) = str::from_utf8(&sealed).ok()?.split_once(",\"checksum\":")?;
-    version
-        .parse()
-        .ok()
-        .filter(|version| (OLDEST_VERSION..=VERSION).contains(version))?;
-    let (stated, facts) = rest.split_once(",\"facts\":")?;
-    if stated.parse() != Ok(crc32c(facts.as_bytes())) {
-        return None;
-    }
-    let facts: Report = serde_json::from_str(facts).ok()?;
-    facts.summary.is_within_limits().then_some(facts)
-}
-
-/// Returns the bytes between two delimiters, without keeping the rest of the file in memory.
-fn read_between(file: &mut dyn ReadFile, opening: &[u8], closing: &[u8]) -> Option<Vec<u8>> {
-    let mut buffer = Vec::new();
-    let mut block = alloc::vec![0; BLOCK_BYTES];
-    let mut read_block = |buffer: &mut Vec<u8>| {
-        let length = fill(file, &mut block).ok().filter(|length| *length > 0)?;
-        buffer.extend_from_slice(block.get(..length)?);
-        Some(())
-    };
-    // A delimiter may span two blocks, so each search overlaps the previous block.
-    loop {
-        if let Some(position) = memmem::find(&buffer, opening) {
-            buffer.drain(..position.saturating_add(opening.len()));
-            break;
-        }
-        buffer.drain(..buffer.len().saturating_sub(opening.len()));
-        read_block(&mut buffer)?;
-    }
-    let mut searched = 0;
-    loop {
-        if let Some(position) = memmem::find(buffer.get(searched..)?, closing) {
-            buffer.truncate(searched.saturating_add(position));
-            return Some(buffer);
-        }
-        searched = buffer.len().saturating_sub(closing.len());
-        read_block(&mut buffer)?;
-    }
 }
 
 /// Reads the file as UTF-8 without line breaks. A terminal or a mail program may have wrapped the
@@ -224,8 +163,8 @@ fn read_as_one_line(file: &mut dyn ReadFile, path: &str) -> Result<Vec<u8>, Repo
     Ok(bytes)
 }
 
-fn parse<A: DeserializeOwned + Default>(json: &[u8]) -> Result<Sealed<A>, ReportFileError> {
-    let sealed = parse_report_field::<Sealed<A>>(json);
+fn parse(json: &[u8]) -> Result<Sealed, ReportFileError> {
+    let sealed = parse_report_field::<Sealed>(json);
     // A later version may fail to parse, and must be reported by its version rather than as
     // damaged.
     let version = match &sealed {
@@ -270,26 +209,5 @@ fn parse_report_field<T: DeserializeOwned>(json: &[u8]) -> Result<T, ReportFileE
         Some(report) => Ok(report),
         None if output.nodes.is_some() && output.voters.is_some() => Err(ReportFileError::NoFacts),
         None => Err(ReportFileError::NotQuorumOutput),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use alloc::format;
-
-    use super::*;
-
-    #[test]
-    fn finds_delimiters_that_span_two_blocks() {
-        for before in BLOCK_BYTES - 4..=BLOCK_BYTES {
-            for inside in [0, BLOCK_BYTES - 5, BLOCK_BYTES - 4, BLOCK_BYTES] {
-                let outside = "-".repeat(before);
-                let inside = "x".repeat(inside);
-                let text = format!("{outside}<<<{inside}>>>-");
-                let found = read_between(&mut text.as_bytes(), b"<<<", b">>>");
-                assert_eq!(found, Some(inside.into_bytes()));
-                assert_eq!(read_between(&mut text.as_bytes(), b">>>", b"<<<"), None);
-            }
-        }
     }
 }

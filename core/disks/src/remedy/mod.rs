@@ -7,7 +7,7 @@
 //! |---|---|
 //! | `directories`, `metadata_log`, `partitions` | the remedies for one node |
 //! | `peers` | all other advice that involves other nodes |
-//! | `restore` | the steps of a restore |
+//! | `restore` | advice before and after a restore |
 //! | `release` | advice before an upgrade or downgrade of Kafka |
 //! | `work`, `offer`, `id` | the changes that `repair` makes, and the id that selects them |
 //! | `shell` | renders commands for `sh` |
@@ -31,7 +31,6 @@ pub(crate) use id::{FindingIdInputs, LastSegment};
 pub(crate) use offer::{Consent, Offer, Offers};
 pub(crate) use shell::{
     ChownCommand, Flag, RepairCommand, command, command_on, command_with, move_command,
-    old_log_command,
 };
 pub(crate) use work::{ByteRange, Change, Edit, EntryPath, LogFile, RestoredLog, Work};
 

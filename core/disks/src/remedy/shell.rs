@@ -83,14 +83,8 @@ impl RepairCommand<'_> {
     }
 }
 
-/// Returns the call of `repair` that moves the metadata log of a survivor aside. The operator sets
-/// `KEPT`, since the directory that the plan has seen may be a copy.
-pub(crate) fn old_log_command(id: FindingId) -> String {
-    format!("krabka-format repair --old-log {id} --log-dir \"${{KEPT:?}}\"")
-}
-
-/// Renders an action that `repair` does not handle: a dump, a call of a Kafka tool, or a restore
-/// into new directories. Returns `None` for any other actions.
+/// Renders an action that `repair` does not handle: a dump, or a call of a Kafka tool.
+/// Returns `None` for any other actions.
 pub(crate) fn command(actions: &[Action]) -> Option<String> {
     quoting::finish_command(match actions {
         [Action::DumpRecords { log, from }] => {
@@ -101,14 +95,6 @@ pub(crate) fn command(actions: &[Action]) -> Option<String> {
             let (tool, arguments) = words.split_first()?;
             format!("{tool} --bootstrap-server {BROKER} {}", arguments.join(" "))
         }
-        [
-            Action::Restore {
-                node_id,
-                keeps_partitions,
-                needs_reports: needs_answers,
-                flags,
-            },
-        ] => restore_command(*node_id, *keeps_partitions, *needs_answers, flags),
         _ => return None,
     })
 }
@@ -170,32 +156,6 @@ pub(crate) fn move_command(from: &str, to: &str) -> Option<String> {
 pub(crate) fn command_on(program: &str, paths: &[&str]) -> Option<String> {
     let words: Vec<String> = paths.iter().copied().map(quoting::path).collect();
     quoting::finish_command(format!("{program} {}", words.join(" ")))
-}
-
-/// Renders the `--restore-from` command, which validates the source and the directories itself.
-fn restore_command(
-    node_id: i32,
-    keeps_partitions: bool,
-    needs_reports: bool,
-    flags: &[String],
-) -> String {
-    let directories = if keeps_partitions {
-        "--ignore-formatted --metadata-log-dir \"${DIR:?}\" --log-dir \"${KEPT:?}\""
-    } else {
-        "--log-dir \"${DIR:?}\""
-    };
-    // A script for version 0.2.0 sets no `REPORTS`.
-    let reports = if needs_reports {
-        " --reports \"${REPORTS:-$FROM}\""
-    } else {
-        ""
-    };
-    let flags: Vec<String> = flags.iter().map(|flag| word(flag)).collect();
-    format!(
-        "krabka-format --kafka-layout --restore-from \"${{FROM:?}}\" --node-id {node_id} \
-         {directories}{reports} {}",
-        flags.join(" ")
-    )
 }
 
 #[cfg(test)]

@@ -41,12 +41,6 @@ pub(crate) enum RepairError {
     )]
     FindingGone(FindingId),
     #[error(
-        "{} does not have the metadata log that the plan was made from: it is another node's, or \
-         the node has run since. Nothing was moved. Check KEPT, or run quorum for a new plan",
-        Shown(.0)
-    )]
-    OtherLog(String),
-    #[error(
         "repair {0} was interrupted, and the disks have changed since. It was not resumed. Run \
          doctor again, and use the command that it prints"
     )]
@@ -104,10 +98,9 @@ impl RepairError {
             }
             Self::NoRoom { .. } => Code::NoSpace,
             Self::Running { .. } | Self::InUse { .. } | Self::Started(_) => Code::Locked,
-            Self::FindingGone(_)
-            | Self::OtherLog(_)
-            | Self::ChangedSince(_)
-            | Self::OtherNode { .. } => Code::FindingGone,
+            Self::FindingGone(_) | Self::ChangedSince(_) | Self::OtherNode { .. } => {
+                Code::FindingGone
+            }
             Self::Blocked { blocker, .. } => blocker.code(),
             Self::NotMounted(_) => Code::MountNotConfirmed,
             Self::StopNotConfirmed => Code::StopNotConfirmed,
@@ -125,7 +118,6 @@ impl RepairError {
             | Self::Blocked { path, .. }
             | Self::OtherNode { path, .. }
             | Self::Started(path)
-            | Self::OtherLog(path)
             | Self::NotMounted(path)
             | Self::InvalidRecord(path)
             | Self::File(FsError { path, .. }) => Some(path),

@@ -15,7 +15,6 @@
 //! | file | job |
 //! |---|---|
 //! | `disks`, `folder` | the open log directories, and their locks |
-//! | `diagnose` | what `doctor`, or the plan of a restore, offers now |
 //! | `record` | the folder of a repair, and the file by which a second run finishes it |
 //! | `previous_run`, `progress` | the record of an earlier run, and which of its changes are done |
 //! | `plan` | whether to start, resume or refuse |
@@ -33,7 +32,6 @@
 mod apply;
 mod blocker;
 mod create;
-mod diagnose;
 mod disks;
 mod error;
 mod folder;
@@ -57,7 +55,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::filesystem::Filesystem;
 use krabka_format_formatter::ids::Entropy;
 
-use crate::doctor::{OpenLinked, Question, may_run_unlocked};
+use crate::doctor::{OpenLinked, Question, examine_for_repair, may_run_unlocked};
 use crate::metadata_log::Output;
 use crate::remedy::Work;
 use disks::Disks;
@@ -82,8 +80,6 @@ pub struct Request {
     pub question: Question,
     /// The id in the printed command.
     pub id: FindingId,
-    /// True if the id is that of a step in the plan of a restore, which moves the metadata log aside.
-    pub is_of_old_log: bool,
     /// True if the user confirms that the disk of a new log directory is mounted.
     pub is_mounted: bool,
     /// True if the user confirms that the node is stopped. krabka takes no lock that would show it.
@@ -102,7 +98,6 @@ impl Request {
         Self {
             question,
             id,
-            is_of_old_log: false,
             is_mounted: false,
             is_stopped: false,
             accepts_loss: false,
@@ -190,7 +185,14 @@ fn decide(
     disks: &Disks,
     machine: &mut Machine<'_>,
 ) -> Result<Decision, RepairError> {
-    let offers = diagnose::offers(request, machine);
+    // The same disks give the same ids, so a repair can do nothing that `doctor` has not offered.
+    let offers = examine_for_repair(
+        &request.question,
+        machine.filesystem,
+        machine.open_linked,
+        machine.output,
+    )
+    .offers;
     disks.require_stopped()?;
     let previous = previous_run::latest(disks, request.id)?;
     if let PreviousRun::Finished(finished) = &previous

@@ -71,10 +71,7 @@ pub(super) fn decide(
 /// INV-13).
 fn start(request: &Request, offers: &Offers, attempt: Attempt) -> Result<Plan, RepairError> {
     let Some(offer) = offers.find(request.id) else {
-        return Err(match request.question.paths.first() {
-            Some(path) if request.is_of_old_log => RepairError::OtherLog(path.clone()),
-            _ => RepairError::FindingGone(request.id),
-        });
+        return Err(RepairError::FindingGone(request.id));
     };
     if offer.consent == Some(Consent::OldRecords) && !request.accepts_old_records {
         return Err(RepairError::OldRecordsNotAccepted(request.id));

@@ -22,7 +22,7 @@ use super::directories::LogDirectories;
 use super::error::KitError;
 use super::schema::{NodePlan, Plan, ReplicaAction, Salvage};
 use super::store::{PLAN, is_plain_name};
-use crate::cluster::recovery::voters::derive_directory_id;
+use super::voters::derive_directory_id;
 use crate::node::names::parse_offset_name;
 use crate::remedy::{Change, Edit, EntryPath, RestoredLog, Work};
 use crate::repair::Folder;

@@ -7,7 +7,7 @@ use krabka_format_formatter::filesystem::FsError;
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::shown::Shown;
 
-use crate::cluster::recovery::PlanRefusal;
+use super::refusal::PlanRefusal;
 use crate::quorum::NO_METADATA_ADVICE;
 use crate::repair::RepairError;
 use crate::restore::new_log::error::RestoreRefusal;

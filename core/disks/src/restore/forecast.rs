@@ -7,13 +7,13 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::format::{KeptTopic, LossCause, PartitionLoss, StrayTopic};
 use serde::Serialize;
 
 use super::checksums::content_id;
 use super::deleted_records::ProbableStart;
 use super::replica_selection::{Hole, SetAsideReplica};
 use super::restored_state::OpenTransaction;
+use super::topic_changes::{KeptTopic, LossCause, PartitionLoss, StrayTopic};
 
 /// The lost or stale partitions of a topic in which Kafka stores the progress of groups.
 #[derive(Debug)]
@@ -77,8 +77,7 @@ impl Forecast {
         self.partition_count = end_offsets.values().map(Vec::len).sum();
         for loss in &self.losses {
             let partition_count = end_offsets.get(&loss.topic).map(Vec::len);
-            if loss.cause == Some(LossCause::NoReplica)
-                && partition_count == Some(loss.partitions.len())
+            if loss.cause == LossCause::NoReplica && partition_count == Some(loss.partitions.len())
             {
                 self.lost_topics.insert(loss.topic.clone());
             }

@@ -12,9 +12,9 @@ use krabka_format_formatter::shown::{Shown, counted};
 
 use super::forecast::{Forecast, SetAsideLog};
 use super::replica_selection::SetAsideReplica;
+use super::topic_notes;
 use crate::cluster::forecast::RestoreForecast;
 use crate::cluster::leaders::Loss;
-use crate::quorum::notes;
 
 /// The order of the notes. The operator can still prevent the first two kinds of loss.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -50,7 +50,7 @@ pub(super) fn worst_first(
     let mut all = RankedNotes::default();
     for warning in warnings
         .into_iter()
-        .chain(notes::unread_brokers(&outlook.unread_brokers))
+        .chain(topic_notes::unread_brokers(&outlook.unread_brokers))
     {
         all.add(Rank::DiskWarning, 0, warning.code, warning.message);
     }
@@ -81,7 +81,7 @@ impl RankedNotes {
                 rank,
                 extent,
                 Code::ReplicasLost,
-                notes::describe_loss(&group),
+                topic_notes::describe_loss(&group),
             );
         }
         for kept in &outlook.kept {
@@ -89,7 +89,7 @@ impl RankedNotes {
                 Rank::SettingsLost,
                 0,
                 Code::TopicKept,
-                notes::describe_kept(kept),
+                topic_notes::describe_kept(kept),
             );
         }
         for stray in &outlook.strays {
@@ -97,7 +97,7 @@ impl RankedNotes {
                 Rank::TopicNotKept,
                 0,
                 Code::TopicNotKept,
-                notes::describe_stray(stray),
+                topic_notes::describe_stray(stray),
             );
         }
     }

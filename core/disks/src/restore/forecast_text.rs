@@ -10,14 +10,15 @@ use alloc::vec::Vec;
 use core::mem;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::format::{LossCause, Remark};
+use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::shown::{Shown, counted, joined};
 
 use super::answer::Answer;
 use super::forecast::Forecast;
+use super::topic_changes::LossCause;
+use super::topic_notes::TRANSACTION_STATE_TOPIC;
 use super::{deleted_records, forecast_notes, format_nodes};
 use crate::cluster::forecast::RestoreForecast;
-use crate::quorum::notes::TRANSACTION_STATE_TOPIC;
 
 /// The terminal lines for notes on single topics, and the usual length of such a line.
 const NOTE_LINES: usize = 10;
@@ -110,7 +111,7 @@ impl Forecast {
         // A partition can appear in all three lists, and counts once.
         let mut incomplete = BTreeSet::new();
         for loss in &self.losses {
-            if loss.cause == Some(LossCause::NoReplica) {
+            if loss.cause == LossCause::NoReplica {
                 without_replica = without_replica.saturating_add(loss.partitions.len());
             } else {
                 incomplete.extend(loss.partitions.iter().map(|index| (&loss.topic, *index)));
@@ -135,9 +136,11 @@ impl Forecast {
     fn cluster_warnings(&self) -> Vec<Remark> {
         let mut warnings = Vec::new();
         // A coordinator with an incomplete log would reuse producer epochs.
-        if self.losses.iter().any(|loss| {
-            loss.topic == TRANSACTION_STATE_TOPIC && loss.cause != Some(LossCause::NoReplica)
-        }) {
+        if self
+            .losses
+            .iter()
+            .any(|loss| loss.topic == TRANSACTION_STATE_TOPIC && loss.cause != LossCause::NoReplica)
+        {
             let text = "transaction state may be incomplete. Give each transactional producer a \
                         new transactional.id before the cluster starts.";
             warnings.push(Remark::new(Code::ReplicasLost, text.into()));

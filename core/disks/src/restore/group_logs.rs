@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::forecast::{Forecast, IncompleteLog};
-use crate::quorum::notes;
+use super::topic_notes;
 
 const CONSUMER_OFFSETS: &str = "__consumer_offsets";
 const SHARE_STATE: &str = "__share_group_state";
@@ -69,7 +69,7 @@ impl IncompleteLog {
             "group offsets are lost or stale in {}, {}. {groups}. finish.sh lists those that are \
              left, and needs --accept-lost-offsets.",
             self.topic,
-            notes::format_partitions(&self.partitions)
+            topic_notes::format_partitions(&self.partitions)
         )
     }
 }

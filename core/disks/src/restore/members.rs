@@ -20,9 +20,11 @@ use sha2::{Digest as _, Sha256};
 
 use super::error::KitError;
 use super::listed_files::ListedFiles;
+use super::refusal::PlanRefusal;
 use super::schema::NodeReport;
+use super::voters;
 use super::{PlanOptions, files, format_nodes};
-use crate::cluster::recovery::{self, PlanRefusal, voters};
+use crate::cluster::recovery;
 use crate::cluster::restore_safety::{UnsafeRestore, check_source};
 use crate::cluster::{Quorum, join_ids, voter_ids_of};
 use crate::metadata_log::image::{Metadata, PartitionList};
@@ -149,7 +151,6 @@ impl Members {
         reports: &Reports,
         options: &PlanOptions,
     ) -> Result<Self, KitError> {
-        let circumstances = &options.circumstances;
         let retired = &options.retired_brokers;
         let survivors: BTreeSet<i32> = reports.keys().copied().collect();
         let mut brokers = source.summary.brokers.clone().unwrap_or_default();
@@ -160,14 +161,14 @@ impl Members {
             }
         }
         let old_voters = &voter_ids_of(source) | &quorum.voter_ids();
-        let voter_ids = voters::new_voter_ids(quorum, &old_voters, &survivors, circumstances)?;
-        let declared_lost = &circumstances.lost_brokers | retired;
+        let voter_ids = voters::new_voter_ids(quorum, &old_voters, &survivors, options)?;
+        let declared_lost = &options.lost_brokers | retired;
         // A voter that was not collected counts as lost. A broker must be declared lost.
         let lost = &difference(&old_voters, &survivors) | &declared_lost;
-        require_empty(&declared_lost & &survivors, UnsafeRestore::SurvivingAndLost)?;
+        require_empty(&declared_lost & &survivors, PlanRefusal::SurvivingAndLost)?;
         require_empty(
             difference(&declared_lost, &(&brokers | &old_voters)),
-            UnsafeRestore::UnknownLost,
+            PlanRefusal::UnknownLost,
         )?;
         let unaccounted = difference(&brokers, &(&survivors | &lost));
         if !unaccounted.is_empty() {
@@ -186,7 +187,7 @@ impl Members {
             return Err(KitError::RetiredVoter(*id));
         }
         let starting_nodes = &(&voter_ids | &survivors) | &difference(&brokers, retired);
-        let directory_ids = directory_ids(&starting_nodes, reports, circumstances.earlier_restores);
+        let directory_ids = directory_ids(&starting_nodes, reports, options.earlier_restores);
         let mut members = Self {
             survivors,
             lost,
@@ -195,7 +196,7 @@ impl Members {
             voters: None,
         };
         if source.summary.is_dynamic {
-            let mut voters = voters::with_addresses(quorum, &members.voter_ids, circumstances)?;
+            let mut voters = voters::with_addresses(quorum, &members.voter_ids, options)?;
             for voter in &mut voters {
                 voter.directory_id = members
                     .directory_ids
@@ -215,12 +216,12 @@ fn difference(ids: &BTreeSet<i32>, others: &BTreeSet<i32>) -> BTreeSet<i32> {
 
 fn require_empty(
     ids: BTreeSet<i32>,
-    refusal: fn(String) -> UnsafeRestore,
+    refusal: fn(String) -> PlanRefusal,
 ) -> Result<(), PlanRefusal> {
     if ids.is_empty() {
         return Ok(());
     }
-    Err(refusal(join_ids(ids.into_iter())).into())
+    Err(refusal(join_ids(ids.into_iter())))
 }
 
 /// Assigns the ids of the metadata log directories. A survivor keeps its id, because partitions are

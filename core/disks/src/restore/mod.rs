@@ -25,15 +25,15 @@
 //! | `listed_files` | hides the files of a kit that no report lists |
 //! | `directories` | the log directories of one node, and whether it has run |
 //! | `scan`, `damage` | what a survivor holds, and what is left of a damaged replica |
-//! | `members` | the source, and the nodes of the restored cluster |
+//! | `options` | what the operator knows, and the disks do not show |
+//! | `members`, `voters`, `refusal` | the source, and the nodes of the restored cluster |
 //! | `absent_nodes` | whether the cluster may start before all lost nodes are replaced |
 //! | `replica_selection`, `offsets` | which replicas stay in service, and what only the others have |
 //! | `restored_state`, `script` | what is left to do in the running cluster |
 //! | `deleted_records` | the deleted records that may come back |
 //! | `disk_changes` | converts a node's plan into a repair |
-//! | `answer`, `forecast`, `forecast_notes`, `forecast_text`, `error` | the result as a value, and as text |
+//! | `answer`, `forecast`, `forecast_notes`, `forecast_text`, `topic_changes`, `topic_notes`, `error` | the result as a value, and as text |
 //! | `new_log` | the restored metadata log |
-//! | `legacy` | `--restore-from`, which restores while it formats |
 
 mod absent_nodes;
 mod answer;
@@ -49,20 +49,23 @@ mod forecast;
 mod forecast_notes;
 mod forecast_text;
 mod group_logs;
-#[doc(hidden)]
-pub mod legacy;
 mod listed_files;
 mod members;
 mod new_log;
 mod offsets;
+mod options;
 mod plan;
+mod refusal;
 mod replica_selection;
 mod restored_state;
 mod scan;
 mod schema;
 mod script;
 mod store;
+mod topic_changes;
+mod topic_notes;
 mod verify;
+mod voters;
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -70,11 +73,11 @@ use alloc::vec::Vec;
 
 use crate::cluster::join_ids;
 use crate::node::NodeFiles;
-use crate::quorum::Circumstances;
 use crate::repair::Machine;
 use crate::wording::with_noun;
 
 pub use answer::{Answer, NextStep};
+pub use options::PlanOptions;
 
 /// One of the four commands.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -111,19 +114,6 @@ pub struct Node {
     pub paths: Vec<String>,
     /// True if a flag or a configuration has named the metadata log directory.
     pub has_explicit_metadata_dir: bool,
-}
-
-/// The options of `restore plan`: facts that the disks cannot show.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct PlanOptions {
-    /// The options shared with the `quorum` command.
-    pub circumstances: Circumstances,
-    /// The lost brokers that will never start again.
-    pub retired_brokers: BTreeSet<i32>,
-    /// True if a survivor comes from a backup, so the metadata may be stale.
-    pub has_backups: bool,
-    /// The id of the loss that is accepted (INV-11).
-    pub accepted_loss: Option<String>,
 }
 
 /// Runs a command on the kit at this path.

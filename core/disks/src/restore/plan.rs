@@ -37,7 +37,7 @@ use crate::remedy::restore::{set_bootstrap_servers, set_static_voters};
 use crate::repair::Machine;
 use crate::restore::new_log::copied::{chosen_files, metadata_version};
 use crate::restore::new_log::error::RestoreRefusal;
-use crate::restore::new_log::segment::{self, Purpose, Segment};
+use crate::restore::new_log::segment::{self, Segment};
 use crate::restore::new_log::unclean;
 
 /// The inputs of a plan.
@@ -187,7 +187,7 @@ impl Planner<'_> {
             survivors: &members.survivors,
             lost: &members.lost,
             voters: members.voters.as_ref(),
-            earlier_restores: self.options.circumstances.earlier_restores,
+            earlier_restores: self.options.earlier_restores,
             holdings: &holdings.collect(),
         };
         let mut restored_state = RestoredState::predict(&inputs, metadata, &self.reports);
@@ -207,9 +207,7 @@ impl Planner<'_> {
             &inputs_fingerprint,
             self.image,
             version,
-            Purpose::Kit {
-                settings: &cleanup_settings,
-            },
+            &cleanup_settings,
         )?;
         for (topic, lost) in mem::take(&mut restored_state.moved) {
             segment.outlook.losses.add(&topic, lost);
@@ -230,7 +228,7 @@ impl Planner<'_> {
         let facts = Facts {
             cluster_id: self.source.cluster_id().unwrap_or_default(),
             metadata,
-            restored: &segment.restored,
+            segment: &segment,
             restored_state: &restored_state,
             retired_brokers: &self.options.retired_brokers,
             forecast: &forecast,
@@ -325,7 +323,7 @@ impl Planner<'_> {
         } else {
             set_static_voters
         };
-        let addresses = self.options.circumstances.new_addresses.as_ref();
+        let addresses = self.options.new_addresses.as_ref();
         let segment = checksum_file(&draft.segment.name, draft.segment.open().as_mut(), u64::MAX);
         let checksum = |name, mut bytes: &[u8]| {
             checksum_file(name, &mut bytes, u64::MAX).map_err(kit.folder.at(name))

@@ -19,9 +19,9 @@ use krabka_format_formatter::shown::Shown;
 
 use super::directories::LogDirectories;
 use super::error::KitError;
+use super::refusal::PlanRefusal;
 use super::schema::{NodeReport, ReplicaDetails};
 use super::{damage, deleted_records, files};
-use crate::cluster::recovery::PlanRefusal;
 use crate::cluster::restore_safety::UnsafeRestore;
 use crate::doctor::{self, Effect, Entry, Question, walk};
 use crate::node::search::Search;

@@ -21,12 +21,12 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::format::Restored;
 use krabka_format_formatter::shown::Shown;
 use sha2::{Digest as _, Sha256};
 
 use super::checksums::to_hex;
 use super::forecast::Forecast;
+use super::new_log::segment::Segment;
 use super::restored_state::RestoredState;
 use crate::metadata_log::image::{ConfigResourceType, Metadata};
 
@@ -41,7 +41,7 @@ const THROTTLES: [&str; 4] = [
 pub(super) struct Facts<'a> {
     pub(super) cluster_id: &'a str,
     pub(super) metadata: &'a Metadata,
-    pub(super) restored: &'a Restored,
+    pub(super) segment: &'a Segment,
     pub(super) restored_state: &'a RestoredState,
     pub(super) retired_brokers: &'a BTreeSet<i32>,
     pub(super) forecast: &'a Forecast,
@@ -61,12 +61,12 @@ fn percent_encoded(text: &str) -> String {
 
 impl Facts<'_> {
     pub(super) fn text(&self) -> String {
-        let epoch = self.restored.epoch;
+        let epoch = self.segment.quorum_epoch;
         let mut rows = Vec::from([
             "facts 2".into(),
             format!("cluster {}", percent_encoded(self.cluster_id)),
             format!("epoch {epoch}"),
-            format!("leader-epoch {}", self.restored.leader_epoch.unwrap_or(0)),
+            format!("leader-epoch {}", self.segment.leader_epoch),
             format!("clients-wait {}", self.forecast.clients_wait),
             format!("lossy {}", self.forecast.is_lossy()),
         ]);
@@ -123,7 +123,7 @@ impl Facts<'_> {
 
     /// The restore disables unclean elections. The script puts these settings back on request.
     fn add_unclean_elections(&self, rows: &mut Vec<String>) {
-        for setting in &self.restored.unclean_elections {
+        for setting in &self.segment.unclean_elections {
             let kind = &setting.entity_type;
             let entity = match setting.entity_name.as_str() {
                 "" => "default",

@@ -59,7 +59,7 @@ use crate::diagnostics::{Effects as _, OfflineRole};
 use crate::metadata_log::image::{
     ClusterImage, ConfigResourceType, Partition, PartitionList, Topic, Topics,
 };
-use crate::node::{Disk, LoadedLog, NodeOnDisk, ReplayedFile};
+use crate::node::{Disk, LoadedLog, ReplayedFile};
 use crate::remedy::peers::{self, Peers};
 use crate::remedy::{metadata_log, restore};
 
@@ -308,22 +308,6 @@ impl<'a> Startup<'a> {
             Layout::Krabka => krabka::check_controller(self),
         }
     }
-}
-
-/// Checks a newly written metadata log before its directory is published. Notes are returned too,
-/// because a new log should have none.
-pub(crate) fn check_staged_log(node: &NodeOnDisk, node_id: i32) -> Vec<Finding> {
-    let given = GivenConfig {
-        roles: Some(Roles {
-            is_broker: false,
-            is_controller: true,
-        }),
-        node_id: Some(node_id),
-        ..GivenConfig::default()
-    };
-    let startup = &Startup::infer(node, given);
-    let logs = node.log.iter();
-    logs.flat_map(|log| raft::check(startup, log)).collect()
 }
 
 /// Returns the remedy for a metadata log that cannot be repaired in place.

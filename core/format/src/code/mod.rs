@@ -78,9 +78,19 @@ macro_rules! codes {
     };
 }
 
+// Grouped by subject, in the order of `docs/reference/codes.md`.
 codes! {
     // Notes
     ClusterIdRespelled "cluster-id-respelled" Note;
+    ClusterIdText "cluster-id-text" Note;
+    VotersRecordMissing "voters-record-missing" Note;
+    NotMigrated "not-migrated" Note;
+    MetadataLogMissing "metadata-log-missing" Note;
+    NewClusterBesidePartitions "new-cluster-beside-partitions" Note;
+    FoundingOver "founding-over" Note;
+    StartNotChecked "start-not-checked" Note;
+    HoldsData "holds-data" Note;
+    TornAfterCleanShutdown "torn-after-clean-shutdown" Note;
     ClusterIdGenerated "cluster-id-generated" Note;
     ClusterIdSample "cluster-id-sample" Note;
     VotersSameDirectoryId "voters-same-directory-id" Note;
@@ -93,8 +103,8 @@ codes! {
     PrincipalWithoutType "principal-without-type" Note;
     EntryForNoHost "entry-for-no-host" Note;
     EntryForAddressRange "entry-for-address-range" Note;
-    EntryForNoCluster "entry-for-no-cluster" Note;
     EntryWithoutResource "entry-without-resource" Note;
+    EntryForNoCluster "entry-for-no-cluster" Note;
     ControllerListenerUnused "controller-listener-unused" Note;
     ControllerListenerNameUnused "controller-listener-name-unused" Note;
     MetadataLogElsewhere "metadata-log-elsewhere" Note;
@@ -113,42 +123,81 @@ codes! {
     AccessControlEntriesNotSeeded "access-control-entries-not-seeded" Note;
     RecordsNotSeeded "records-not-seeded" Note;
     SeedWithoutEffect "seed-without-effect" Note;
+    NewerFormat "newer-format" Note;
+    NeedsLaterKafka "needs-later-kafka" Note;
     InsideLogDirectory "inside-log-directory" Note;
     DirectoriesNotSynced "directories-not-synced" Note;
+    ModesNotSet "modes-not-set" Note;
+    NewOwner "new-owner" Note;
+    OtherOwner "other-owner" Note;
+    PrincipalSpelling "principal-spelling" Note;
+    LoginNotRequired "login-not-required" Note;
+    StoreNotSeen "store-not-seen" Note;
+    UnknownProduct "unknown-product" Note;
+    CredentialsExposed "credentials-exposed" Note;
+    CredentialsRootOnly "credentials-root-only" Note;
     ScramFileExposed "scram-file-exposed" Note;
     RefusedValue "refused-value" Note;
     RefusedUnstableValue "refused-unstable-value" Note;
+    StableInLaterKrabka "stable-in-later-krabka" Note;
     RefusedForTheRelease "refused-for-the-release" Note;
     OffsetNotInName "offset-not-in-name" Note;
+    ObserverLeftOut "observer-left-out" Note;
     PartitionLog "partition-log" Note;
     TopicNotFound "topic-not-found" Note;
+    KeyRepeated "key-repeated" Note;
+    ListAsOneValue "list-as-one-value" Note;
+    TimeWithoutZone "time-without-zone" Note;
+    TimeNotMilliseconds "time-not-milliseconds" Note;
 
-    // The command line and its values
+    // Formatting warnings
+    UnsafeFormat "unsafe-format" Directory;
+    StrictRefusal "strict-refusal" Directory;
+    FormattedFor "formatted-for" Note;
+    ClusterIdMalformed "cluster-id-malformed" Note;
+    UnexpandedVariable "unexpanded-variable" Note;
+    PastedText "pasted-text" Note;
+    EntryForNoPrincipal "entry-for-no-principal" Note;
+    EntryForNoTopic "entry-for-no-topic" Note;
+    ReplacedVoter "replaced-voter" Note;
+    ReplacedNodesUnguarded "replaced-nodes-unguarded" Note;
+    NewDirectory "new-directory" Note;
+    OwnerMismatch "owner-mismatch" Note;
+    ModesUnchangeable "modes-unchangeable" Note;
+    JoinedArgument "joined-argument" Note;
+    CredentialUnusable "credential-unusable" Note;
+    RelativePreopen "relative-preopen" Note;
+    ForeignLink "foreign-link" Note;
+    AddressOfOtherVoter "address-of-other-voter" Note;
+    LiteralWildcard "literal-wildcard" Note;
+    CredentialsIgnored "credentials-ignored" Note;
+
+    // The command line
     Usage "usage" USAGE;
     ReleaseRequired "release-required" USAGE;
     InvalidCredential "invalid-credential" USAGE;
+    ScramFileInvalid "scram-file-invalid" USAGE;
     ScramFileUnreadable "scram-file-unreadable" USAGE;
     ScramFileEmpty "scram-file-empty" USAGE;
-    ScramFileInvalid "scram-file-invalid" USAGE;
     InvalidAccessControlEntry "invalid-access-control-entry" USAGE;
     UnknownRelease "unknown-release" FEATURE;
-    ReleaseGivenTwice "release-given-twice" FEATURE;
-    UnknownMetadataVersion "unknown-metadata-version" FEATURE;
-    UnstableMetadataVersion "unstable-metadata-version" FEATURE;
     UnknownFeature "unknown-feature" FEATURE;
+    ReleaseGivenTwice "release-given-twice" FEATURE;
+    UnstableMetadataVersion "unstable-metadata-version" FEATURE;
     UnknownFeatureLevel "unknown-feature-level" FEATURE;
+    UnknownMetadataVersion "unknown-metadata-version" FEATURE;
     RepeatedFeature "repeated-feature" FEATURE;
+    RepeatedVoter "repeated-voter" VOTERS;
     QuorumModeMismatch "quorum-mode-mismatch" FEATURE;
     UnmetDependency "unmet-dependency" FEATURE;
     ScramUnsupported "scram-unsupported" FEATURE;
     InvalidVoter "invalid-voter" VOTERS;
     NoVoters "no-voters" VOTERS;
-    RepeatedVoter "repeated-voter" VOTERS;
     ReservedVoterDirectoryId "reserved-voter-directory-id" VOTERS;
     VoterDirectoryIdMismatch "voter-directory-id-mismatch" VOTERS;
     RecordTooLong "record-too-long" VOTERS;
 
-    // The log directories
+    // Log directories
     NestedLogDirectories "nested-log-directories" Directory;
     ForeignDirectory "foreign-directory" Directory;
     MetaPropertiesLinked "meta-properties-linked" Directory;
@@ -161,6 +210,7 @@ codes! {
     DirectoryIdMismatch "directory-id-mismatch" Directory;
     DirectoryIdTaken "directory-id-taken" Directory;
     AlreadyFormatted "already-formatted" Directory;
+    NodeNotReplaced "node-not-replaced" Directory;
     MisplacedMetadataLog "misplaced-metadata-log" Directory;
     NotFormatted "not-formatted" Usage(ExitCode::NotFormatted);
 
@@ -193,8 +243,9 @@ codes! {
     NoDevice "no-device" retry_helps("when the file system is reachable");
     NoSpace "no-space" retry_helps("when there are free blocks (df) and free inodes (df -i)");
     QuotaExceeded "quota-exceeded" retry_helps("when the quota has room");
-    OutOfMemory "out-of-memory" retry_helps("when there is free memory");
     TooManyOpenFiles "too-many-open-files" retry_helps("when more files can be opened (ulimit -n)");
+    FileTooLarge "file-too-large" no_retry("until larger files are allowed (ulimit -f)");
+    OutOfMemory "out-of-memory" retry_helps("when there is free memory");
     Busy "busy" retry_helps("when nothing else uses it");
     MountPoint "mount-point" no_retry("until nothing is mounted on it");
     PermissionDenied "permission-denied" no_retry("until this user may read and write it");
@@ -204,7 +255,6 @@ codes! {
     ReadOnly "read-only" no_retry("until the file system is mounted read-write. In a systemd unit, \
                                 add it to ReadWritePaths=");
     FileSystemDamaged "file-system-damaged" no_retry("until the file system is repaired");
-    FileTooLarge "file-too-large" no_retry("until larger files are allowed (ulimit -f)");
     TooManyDirectories "too-many-directories" no_retry("until the parent has fewer subdirectories");
     Unsupported "unsupported" no_retry("until another file system or platform is used");
     NotPreopened "not-preopened" no_retry("until the runtime preopens the directory");
@@ -213,13 +263,14 @@ codes! {
     DirectoryNotEmpty "directory-not-empty" BAD_PATH;
     NotADirectory "not-a-directory" BAD_PATH;
     IsADirectory "is-a-directory" BAD_PATH;
-    NotARegularFile "not-a-regular-file" BAD_PATH;
     NameTooLong "name-too-long" BAD_PATH;
     InvalidName "invalid-name" BAD_PATH;
+    NotARegularFile "not-a-regular-file" BAD_PATH;
     TooManyLinks "too-many-links" BAD_PATH;
     DanglingLink "dangling-link" BAD_PATH;
     OtherFault "other-fault" retry_helps("if the cause is temporary");
     NoEntropy "no-entropy" no_retry("until the system's random source works");
+    ClockNotSet "clock-not-set" no_retry("until the clock is set");
     Injected "injected" no_retry("until KRABKA_FORMAT_FAIL_AFTER is unset");
 
     // The sandbox
@@ -231,13 +282,13 @@ codes! {
         no_retry("until you pass fewer paths or credentials, or omit --sandbox");
     SandboxDefect "sandbox-defect" no_retry("until this bug is fixed: please report it");
 
-    // Findings of `dump`
+    // Errors from dump
     BatchLength "batch-length" Finding;
     TornBatch "torn-batch" Finding;
     TrailingBytes "trailing-bytes" Finding;
     SkippedBytes "skipped-bytes" Finding;
-    Zeros "zeros" Finding;
     NoBatchFollows "no-batch-follows" Finding;
+    Zeros "zeros" Finding;
     GaveUp "gave-up" Finding;
     Magic "magic" Finding;
     ShortBatch "short-batch" Finding;
@@ -246,18 +297,19 @@ codes! {
     Offset "offset" Finding;
     LeaderEpoch "leader-epoch" Finding;
     Record "record" Finding;
+    ControlRecord "control-record" Finding;
+    MetadataRecord "metadata-record" Finding;
     RecordOffset "record-offset" Finding;
     LastOffset "last-offset" Finding;
-    ControlRecord "control-record" Finding;
     RecordVersion "record-version" Finding;
     ControlRecordType "control-record-type" Finding;
-    MetadataRecord "metadata-record" Finding;
     NoHeader "no-header" Finding;
     NoFooter "no-footer" Finding;
     MetaProperties "meta-properties" Finding;
     BootstrapRecords "bootstrap-records" Finding;
     FilesDisagree "files-disagree" Finding;
     DamagedFiles "damaged-files" Finding;
+    FilesNotRead "files-not-read" Finding;
     DamagedPartitions "damaged-partitions" Finding;
     TooLargeRecords "too-large-records" Finding;
     OldFormat "old-format" Finding;
@@ -268,30 +320,23 @@ codes! {
     Removed "removed" Finding;
     Changed "changed" Finding;
     NoWholeBatch "no-whole-batch" Finding;
-    TooLarge "too-large" Finding;
-    NotCompared "not-compared" Finding;
-    FilesNotRead "files-not-read" Finding;
-    MoreFaults "more-faults" Finding;
-
-    // Notes on existing directories and cluster ids
-    ClusterIdText "cluster-id-text" Note;
-    VotersRecordMissing "voters-record-missing" Note;
-    NotMigrated "not-migrated" Note;
-    MetadataLogMissing "metadata-log-missing" Note;
-    NewClusterBesidePartitions "new-cluster-beside-partitions" Note;
-    HoldsData "holds-data" Note;
-    TornAfterCleanShutdown "torn-after-clean-shutdown" Note;
-    // Notes on how typed values are understood
-    KeyRepeated "key-repeated" Note;
-    ListAsOneValue "list-as-one-value" Note;
-    TimeWithoutZone "time-without-zone" Note;
-    TimeNotMilliseconds "time-not-milliseconds" Note;
     RecordConflict "record-conflict" Finding;
     StateTooLarge "state-too-large" no_retry("until you add --topic or more memory");
-    // Findings of `doctor`
-    StartNotChecked "start-not-checked" Note;
+    TooLarge "too-large" Finding;
+    NotCompared "not-compared" Finding;
+    MoreFaults "more-faults" Finding;
+
+    // Findings from doctor
     NodeRunning "node-running" Note;
     ForeignName "foreign-name" Finding;
+    RecordsElsewhere "records-elsewhere" Finding;
+    LogDirectoryBelow "log-directory-below" Finding;
+    NotSearched "not-searched" Finding;
+    OutdatedCopy "outdated-copy" Note;
+    SetAside "set-aside" Note;
+    AsideName "aside-name" Finding;
+    SharedSegment "shared-segment" Finding;
+    ClonedDirectory "cloned-directory" Finding;
     NoAccess "no-access" Finding;
     OwnedByRoot "owned-by-root" Note;
     OffsetCheckpoint "offset-checkpoint" Finding;
@@ -300,6 +345,11 @@ codes! {
     QuorumState "quorum-state" Finding;
     NotAVoter "not-a-voter" Finding;
     DirectoryIdChanged "directory-id-changed" Finding;
+    SeedLost "seed-lost" Finding;
+    LevelNotSupported "level-not-supported" Finding;
+    RecordNotSupported "record-not-supported" Finding;
+    SettingRefused "setting-refused" Finding;
+    VotersChanged "voters-changed" Note;
     SnapshotDamaged "snapshot-damaged" Finding;
     SnapshotMissing "snapshot-missing" Finding;
     MetadataLogCut "metadata-log-cut" Finding;
@@ -312,143 +362,40 @@ codes! {
     RecordsMissing "records-missing" Finding;
     SegmentsOverlap "segments-overlap" Finding;
     StartBeyondEnd "start-beyond-end" Finding;
+    ExpiredSegments "expired-segments" Finding;
     CutAtStart "cut-at-start" Finding;
     DamagedBatch "damaged-batch" Finding;
     WrongIndex "wrong-index" Finding;
-    // Findings of `quorum`
-    FoundedSeparately "founded-separately" Finding;
-    LogsConflict "logs-conflict" Finding;
-    EmptyMajority "empty-majority" Finding;
-    UncommittedTail "uncommitted-tail" Note;
-    ObserverAhead "observer-ahead" Note;
-    // kafka-storage
-    ServerProperties "server-properties" USAGE;
-    ValueAsTyped "value-as-typed" Note;
-    ForeignKept "foreign-kept" Note;
-    TemporaryLogDirectory "temporary-log-directory" Note;
-    ListenerNamesDiffer "listener-names-differ" Directory;
-    LocalhostAmongHosts "localhost-among-hosts" Directory;
-    // Other nodes of the cluster
-    BrokerWithoutDisk "broker-without-disk" Note;
-    VotersChanged "voters-changed" Note;
-    FoundingOver "founding-over" Note;
-    // Findings of `doctor` on used disks
     AbortedRecordsServed "aborted-records-served" Finding;
     CleanerDies "cleaner-dies" Finding;
     StrayDirectory "stray-directory" Note;
-    ObserverLeftOut "observer-left-out" Note;
-    // Limits of WASI runtimes
-    ModesNotSet "modes-not-set" Note;
-    // Differences between Kafka versions
-    NeedsLaterKafka "needs-later-kafka" Note;
-    RefusalWaived "refusal-waived" Note;
-    // Findings of `check` in a configuration
-    NotChecked "not-checked" Note;
-    StartScript "start-script" USAGE;
-    ComposeFile "compose-file" USAGE;
-    UnknownKey "unknown-key" Note;
-    RemovedKey "removed-key" Note;
-    ValueRefused "value-refused" Note;
-    // Stored data that a Kafka version refuses
-    LevelNotSupported "level-not-supported" Finding;
-    RecordNotSupported "record-not-supported" Finding;
-    SettingRefused "setting-refused" Finding;
-    // A restore
-    SourceUnfit "source-unfit" Directory;
-    SourceInUse "source-in-use" Directory;
-    SourceBehind "source-behind" Directory;
-    NodesUnaccounted "nodes-unaccounted" Directory;
-    SurvivorsCanElect "survivors-can-elect" Directory;
-    RestoreUnsound "restore-unsound" retry_helps("if the source does not change");
-    ReplicasLost "replicas-lost" Note;
-    UncleanElectionOff "unclean-election-off" Note;
-    NotRestored "not-restored" Note;
-    RestoreUnfinished "restore-unfinished" Directory;
-    RestoredEmpty "restored-empty" Note;
-    // Security
-    LoginMissing "login-missing" USAGE;
-    LoginNotSeen "login-not-seen" Note;
-    LoginMalformed "login-malformed" USAGE;
-    LoginRefused "login-refused" USAGE;
-    TlsStore "tls-store" USAGE;
-    TlsKeyMissing "tls-key-missing" USAGE;
-    ListenerUnusable "listener-unusable" Note;
-    NamedFileUnreadable "named-file-unreadable" USAGE;
-    NodeLockedOut "node-locked-out" USAGE;
-    SuperUserMissing "super-user-missing" Note;
-    ClassRemoved "class-removed" USAGE;
-    ClassNotKnown "class-not-known" Note;
-    // Several nodes
-    ListenerProtocolsDiffer "listener-protocols-differ" Directory;
-    AddressAdvertisedTwice "address-advertised-twice" Directory;
-    ClientsMissBrokers "clients-miss-brokers" Note;
-    TooFewBrokers "too-few-brokers" Note;
-    NoVolume "no-volume" Note;
-    VotersNotConfigured "voters-not-configured" Finding;
-    VoterAddressesChanged "voter-addresses-changed" Finding;
-    ReportUnusable "report-unusable" Finding;
-    // A restore with the reports of the surviving nodes
-    VotersBehind "voters-behind" Finding;
-    RestoresDiffer "restores-differ" Finding;
-    OtherPlan "other-plan" Directory;
-    FormattedNotRestored "formatted-not-restored" Directory;
-    ReplicasNotCompared "replicas-not-compared" Note;
-    TopicKept "topic-kept" Note;
-    TopicNotKept "topic-not-kept" Note;
-    // The target broker: Kafka or krabka
-    SeedLost "seed-lost" Finding;
-    FormattedFor "formatted-for" Note;
-    StableInLaterKrabka "stable-in-later-krabka" Note;
-    // The passwords of an image
-    DefaultPassword "default-password" Note;
-    PasswordMissing "password-missing" Note;
-    // A repair
+
+    // Findings from server logs
+    NoCauseInLog "no-cause-in-log" Finding;
+    ControllerUnreachable "controller-unreachable" Finding;
+    NoLeader "no-leader" Finding;
+    TlsHandshake "tls-handshake" Finding;
+    JavaUnfit "java-unfit" Finding;
+
+    // Errors from repair
     FindingGone "finding-gone" Directory;
     MountNotConfirmed "mount-not-confirmed" USAGE;
-    RepairRecord "repair-record" Directory;
     StopNotConfirmed "stop-not-confirmed" USAGE;
-    // Containers
-    HostUnknown "host-unknown" Directory;
-    HostUnlikely "host-unlikely" Note;
-    NoCommonNetwork "no-common-network" Directory;
-    DirectoryShared "directory-shared" Directory;
-    VolumeOfRoot "volume-of-root" Note;
-    ManifestFile "manifest-file" USAGE;
-    ServiceMismatch "service-mismatch" Directory;
-    ServiceUnclear "service-unclear" Note;
-    NameNeedsReadiness "name-needs-readiness" Directory;
-    ServiceVariable "service-variable" USAGE;
-    FormatMismatch "format-mismatch" Directory;
-    FormatDiffers "format-differs" Note;
-    // The start script of an image
-    StartScriptVaries "start-script-varies" Note;
-    VariableNotRead "variable-not-read" Note;
-    // The configuration keys of one node
-    ScramBetweenVoters "scram-between-voters" USAGE;
-    SystemProperty "system-property" USAGE;
-    SystemPropertyNotSeen "system-property-not-seen" Note;
-    RepeatedKey "repeated-key" Note;
-    ConflictMarkers "conflict-markers" Note;
-    // An empty volume
-    NodeNotReplaced "node-not-replaced" Directory;
-    // The `VOLUME` of an image
-    VolumeHidden "volume-hidden" Directory;
-    // Container probes
-    ProbeFails "probe-fails" Directory;
-    // Misplaced records
-    RecordsElsewhere "records-elsewhere" Finding;
-    LogDirectoryBelow "log-directory-below" Finding;
-    NotSearched "not-searched" Finding;
-    OutdatedCopy "outdated-copy" Note;
-    SetAside "set-aside" Note;
-    AsideName "aside-name" Finding;
-    SharedSegment "shared-segment" Finding;
-    ClonedDirectory "cloned-directory" Finding;
-    // The replicas of a stopped cluster
+    RepairRecord "repair-record" Directory;
+
+    // Findings from quorum
+    FoundedSeparately "founded-separately" Finding;
+    LogsConflict "logs-conflict" Finding;
+    EmptyMajority "empty-majority" Finding;
+    ReportUnusable "report-unusable" Finding;
+    UncommittedTail "uncommitted-tail" Note;
+    BrokerWithoutDisk "broker-without-disk" Note;
+    ObserverAhead "observer-ahead" Note;
+
+    // Errors and notes from restore
     LeaderLacksRecords "leader-lacks-records" Finding;
     ReplicasDiffer "replicas-differ" Note;
     UncleanStop "unclean-stop" Note;
-    // The kit of a restore
     KitUnusable "kit-unusable" Directory;
     StepMissing "step-missing" Directory;
     NoPlan "no-plan" Directory;
@@ -459,70 +406,89 @@ codes! {
     ReplicaSetAside "replica-set-aside" Note;
     OpenTransaction "open-transaction" Note;
     CleanupHeld "cleanup-held" Note;
-    // The command of a container
+    SourceUnfit "source-unfit" Directory;
+    VotersBehind "voters-behind" Finding;
+    RestoresDiffer "restores-differ" Finding;
+    RestoreUnfinished "restore-unfinished" Directory;
+    RestoredEmpty "restored-empty" Note;
+    ReplicasLost "replicas-lost" Note;
+    ReplicasNotCompared "replicas-not-compared" Note;
+    TopicKept "topic-kept" Note;
+    TopicNotKept "topic-not-kept" Note;
+
+    // kafka-storage
+    ServerProperties "server-properties" USAGE;
+    StartScript "start-script" USAGE;
     CommandFails "command-fails" USAGE;
-    FoundingUnguarded "founding-unguarded" Note;
-    // One container
-    UserRefused "user-refused" USAGE;
-    NotWritable "not-writable" USAGE;
+    RefusalWaived "refusal-waived" Note;
+    ComposeFile "compose-file" USAGE;
+    NotChecked "not-checked" Note;
+    ValueAsTyped "value-as-typed" Note;
+    RepeatedKey "repeated-key" Note;
+    ConflictMarkers "conflict-markers" Note;
+    UnknownKey "unknown-key" Note;
+    RemovedKey "removed-key" Note;
+    StartScriptVaries "start-script-varies" Note;
+    VariableNotRead "variable-not-read" Note;
+    DefaultPassword "default-password" Note;
+    PasswordMissing "password-missing" Note;
+    ValueRefused "value-refused" Note;
+    ForeignKept "foreign-kept" Note;
+    TemporaryLogDirectory "temporary-log-directory" Note;
+    ListenerNamesDiffer "listener-names-differ" Directory;
+    LocalhostAmongHosts "localhost-among-hosts" Directory;
+
+    // Security and cluster configuration
+    LoginMissing "login-missing" USAGE;
+    LoginNotSeen "login-not-seen" Note;
+    LoginMalformed "login-malformed" USAGE;
+    LoginRefused "login-refused" USAGE;
+    ScramBetweenVoters "scram-between-voters" USAGE;
+    SystemProperty "system-property" USAGE;
+    SystemPropertyNotSeen "system-property-not-seen" Note;
+    TlsStore "tls-store" USAGE;
+    TlsKeyMissing "tls-key-missing" USAGE;
+    ListenerUnusable "listener-unusable" Note;
+    NamedFileUnreadable "named-file-unreadable" USAGE;
+    NodeLockedOut "node-locked-out" USAGE;
+    SuperUserMissing "super-user-missing" Note;
+    ClassRemoved "class-removed" USAGE;
+    ClassNotKnown "class-not-known" Note;
+    ListenerProtocolsDiffer "listener-protocols-differ" Directory;
+    AddressAdvertisedTwice "address-advertised-twice" Directory;
+    ClientsMissBrokers "clients-miss-brokers" Note;
+    TooFewBrokers "too-few-brokers" Note;
+    NoVolume "no-volume" Note;
+    VotersNotConfigured "voters-not-configured" Finding;
+    VoterAddressesChanged "voter-addresses-changed" Finding;
+
+    // Compose and Kubernetes
+    HostUnknown "host-unknown" Directory;
+    HostUnlikely "host-unlikely" Note;
+    NoCommonNetwork "no-common-network" Directory;
+    DirectoryShared "directory-shared" Directory;
+    VolumeOfRoot "volume-of-root" Note;
+    VolumeHidden "volume-hidden" Directory;
     LostAndFound "lost-and-found" Note;
+    NotWritable "not-writable" USAGE;
+    UserRefused "user-refused" USAGE;
     ImageHidden "image-hidden" USAGE;
     FileNotMounted "file-not-mounted" USAGE;
     JavaOptions "java-options" USAGE;
     MemoryLimit "memory-limit" USAGE;
     HeapAboveLimit "heap-above-limit" Note;
-    PortTaken "port-taken" Directory;
-    NeverHealthy "never-healthy" Note;
-    // Causes in a node's application log
-    NoCauseInLog "no-cause-in-log" Finding;
-    ControllerUnreachable "controller-unreachable" Finding;
-    NoLeader "no-leader" Finding;
-    TlsHandshake "tls-handshake" Finding;
-    JavaUnfit "java-unfit" Finding;
-    // Likely mistakes in a format
-    ClusterIdMalformed "cluster-id-malformed" Note;
-    UnexpandedVariable "unexpanded-variable" Note;
-    NewDirectory "new-directory" Note;
-    OwnerMismatch "owner-mismatch" Note;
-    CredentialsIgnored "credentials-ignored" Note;
-    StrictRefusal "strict-refusal" Directory;
-    UnsafeFormat "unsafe-format" Directory;
-    // Files and records of a newer Kafka
-    NewerFormat "newer-format" Note;
-    // The warning of `--restore-from`
-    CleanupNotSuspended "cleanup-not-suspended" Note;
-    // The registry of an image
     ImageWithdrawn "image-withdrawn" Note;
-    // Further likely mistakes in a format
-    PastedText "pasted-text" Note;
-    ReplacedVoter "replaced-voter" Note;
-    ReplacedNodesUnguarded "replaced-nodes-unguarded" Note;
-    EntryForNoPrincipal "entry-for-no-principal" Note;
-    EntryForNoTopic "entry-for-no-topic" Note;
-    // Segments of a backup in a live partition directory
-    ExpiredSegments "expired-segments" Finding;
-    // Likely mistakes in voters and ACLs
-    AddressOfOtherVoter "address-of-other-voter" Note;
-    LiteralWildcard "literal-wildcard" Note;
-    // Volumes of several users
-    NewOwner "new-owner" Note;
-    OtherOwner "other-owner" Note;
-    ForeignLink "foreign-link" Note;
-    CredentialsExposed "credentials-exposed" Note;
-    // Slips in an argument, or in a WASI host
-    JoinedArgument "joined-argument" Note;
-    CredentialUnusable "credential-unusable" Note;
-    PrincipalSpelling "principal-spelling" Note;
-    LoginNotRequired "login-not-required" Note;
-    UnknownProduct "unknown-product" Note;
-    RelativePreopen "relative-preopen" Note;
-    StoreNotSeen "store-not-seen" Note;
-    ClockNotSet "clock-not-set" no_retry("until the clock is set");
-    // `--restore-from`
-    PreferRestore "prefer-restore" Note;
-    // Who can use the new files
-    CredentialsRootOnly "credentials-root-only" Note;
-    ModesUnchangeable "modes-unchangeable" Note;
+    PortTaken "port-taken" Directory;
+    ProbeFails "probe-fails" Directory;
+    NeverHealthy "never-healthy" Note;
+    ManifestFile "manifest-file" USAGE;
+    ServiceMismatch "service-mismatch" Directory;
+    ServiceUnclear "service-unclear" Note;
+    NameNeedsReadiness "name-needs-readiness" Directory;
+    ServiceVariable "service-variable" USAGE;
+    FormatMismatch "format-mismatch" Directory;
+    FoundingUnguarded "founding-unguarded" Note;
+    FormatDiffers "format-differs" Note;
 }
 
 impl Code {

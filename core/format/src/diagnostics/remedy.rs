@@ -78,15 +78,6 @@ pub enum Action {
         /// shows that no disk is missing.
         may_be_unmounted: bool,
     },
-    /// Restores the metadata log at `$FROM` into `$DIR`. The operator sets the shell variables.
-    Restore {
-        node_id: i32,
-        /// True if the node keeps the log directories at `$KEPT`.
-        keeps_partitions: bool,
-        /// True if the command reads the surviving nodes' reports at `$REPORTS`.
-        needs_reports: bool,
-        flags: Vec<String>,
-    },
     /// Changes the owner of a directory recursively.
     ChangeOwner {
         user: u32,
@@ -123,7 +114,6 @@ impl Action {
             | Self::RenameAside { .. }
             | Self::Replace(_)
             | Self::AddDirectory { .. }
-            | Self::Restore { .. }
             | Self::ChangeOwner { .. }
             | Self::RunKafkaTool(_)
             | Self::DumpRecords { .. } => None,

@@ -5,7 +5,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::consent::how_to_accept;
-use super::restore_report::RestoreError;
 use crate::features::{FeatureError, KafkaRelease, KafkaVersionError};
 use crate::filesystem::FsError;
 use crate::ids::{DirectoryId, EntropyError, InvalidClusterId, InvalidDirectoryId, NodeId};
@@ -55,12 +54,6 @@ pub enum FormatError {
     /// The metadata.version is too low for SCRAM credentials.
     #[error("SCRAM is only supported in metadata.version 3.5-IV2 or later.")]
     ScramUnsupported,
-    /// `--kafka-layout` is given without a release.
-    #[error(
-        "--kafka-layout needs a version: Kafka does not start with an unknown metadata.version. \
-         Pass --kafka-version with the oldest version that the brokers run."
-    )]
-    ReleaseRequired,
     /// A SCRAM credential is malformed.
     #[error("{cause}")]
     Scram {
@@ -227,9 +220,6 @@ pub enum FormatError {
         /// The name of the topic.
         topic: String,
     },
-    /// A restore is refused, or its result fails verification.
-    #[error(transparent)]
-    Restore(RestoreError),
     /// The run has warnings that refuse it, and that the user has not accepted. The report has their
     /// messages.
     #[error(
@@ -320,7 +310,6 @@ impl FormatError {
             | Self::KafkaVersion(_) => Code::Usage,
             Self::VoterDirectoryId { .. } => Code::VoterDirectoryIdMismatch,
             Self::ScramUnsupported => Code::ScramUnsupported,
-            Self::ReleaseRequired => Code::ReleaseRequired,
             Self::Scram { .. } => Code::InvalidCredential,
             Self::ScramFile(error) if error.fault.kind.is_of_the_machine() => error.fault.code(),
             Self::ScramFile(_) => Code::ScramFileUnreadable,
@@ -344,7 +333,6 @@ impl FormatError {
             Self::Entropy(_) => Code::NoEntropy,
             Self::ClockNotSet => Code::ClockNotSet,
             Self::Step(error) => error.code(),
-            Self::Restore(error) => error.code,
             Self::Warnings { is_strict, .. } if *is_strict => Code::StrictRefusal,
             Self::Warnings { .. } => Code::UnsafeFormat,
             Self::Argument { code, .. } => *code,

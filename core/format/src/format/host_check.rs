@@ -13,12 +13,7 @@ use super::platform::{Event, Platform};
 use super::report::FailedRun;
 use super::request::Request;
 use super::run::{Run, lock};
-use crate::log_directories::observe_unmarked_nested;
-
-/// The steps of a run up to its plan.
-#[doc(hidden)]
-pub type FirstSteps<'a> =
-    &'a mut dyn FnMut(&mut Run<'_>, &mut dyn Platform) -> Result<(), FormatError>;
+use crate::log_directories::observe_unmarked;
 
 /// Checks what a run in a sandbox cannot see from its handles. These are the directories above and
 /// below the log directories, and the processes that have locked a log directory.
@@ -34,23 +29,6 @@ pub fn check_outside(
     platform: &mut dyn Platform,
     emit: &mut dyn FnMut(Event<'_>),
 ) -> Result<(), Box<FailedRun>> {
-    check_outside_with(request, options, platform, emit, &mut |run, platform| {
-        let survey = run.survey(platform)?;
-        let plan = run.plan(&survey, platform)?;
-        let notes = run.notes_on_plan(&plan, &survey, platform);
-        run.review(&plan, notes, platform)
-    })
-}
-
-/// Runs [`check_outside`] with custom first steps, as a restore needs.
-#[doc(hidden)]
-pub fn check_outside_with(
-    request: &Request,
-    options: &RunOptions,
-    platform: &mut dyn Platform,
-    emit: &mut dyn FnMut(Event<'_>),
-    first_steps: FirstSteps<'_>,
-) -> Result<(), Box<FailedRun>> {
     for note in &options.notes {
         emit(Event::Note(note));
     }
@@ -62,9 +40,17 @@ pub fn check_outside_with(
     run.finish(result).map(drop)
 }
 
+/// Runs the steps of a format that change nothing.
+fn first_steps(run: &mut Run<'_>, platform: &mut dyn Platform) -> Result<(), FormatError> {
+    let survey = run.survey(platform)?;
+    let plan = run.plan(&survey, platform)?;
+    let notes = run.notes_on_plan(&plan, &survey, platform);
+    run.review(&plan, notes, platform)
+}
+
 /// Returns false if the run has a reason to fail that only the host can see.
 fn guest_can_decide(request: &Request, options: &RunOptions, platform: &dyn Platform) -> bool {
-    let Ok(mut survey) = observe_unmarked_nested(
+    let Ok(mut survey) = observe_unmarked(
         platform.filesystem(),
         request.log_directories(),
         request.layout(),
@@ -72,9 +58,6 @@ fn guest_can_decide(request: &Request, options: &RunOptions, platform: &dyn Plat
     ) else {
         return false;
     };
-    if request.restores {
-        survey.accept_unfinished_restore();
-    }
     let is_hidden_from_guest = survey
         .foreign()
         .is_some_and(|foreign| foreign.in_use.is_some() || foreign.log_directory_below().is_some());

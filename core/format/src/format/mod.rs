@@ -16,7 +16,7 @@
 // | `run`, `options`, `platform` | one run, from the request to the report |
 // | `host_check` | the checks that the sandbox's guest cannot make |
 // | `report` | the result of a run, as a value |
-// | `planned_file`, `remark`, `restore_report` | parts of a report |
+// | `planned_file`, `remark` | parts of a report |
 // | `error` | the reasons why a run fails |
 
 mod bootstrap_deadline;
@@ -35,7 +35,6 @@ mod platform;
 mod remark;
 mod report;
 mod request;
-mod restore_report;
 mod run;
 mod setters;
 
@@ -46,8 +45,6 @@ pub use consent::{IGNORE_VARIABLE, UnknownCode, how_to_accept, parse_ignore_vari
 pub use deferred::{Deferred, NeededFor};
 pub use error::FormatError;
 pub use host_check::check_outside;
-#[doc(hidden)]
-pub use host_check::{FirstSteps, check_outside_with};
 pub use notes::{
     ClusterIdNote, Difference, ListNote, Note, RefusedValue, SeedNote, VoterNote, note_on_refusal,
     notes_on_plan, notes_on_request,
@@ -58,13 +55,11 @@ pub use notes::{
     notes_on_first_format,
 };
 #[doc(hidden)]
-pub use notes::{
-    foreign_link, joined_argument, note_on_product, note_on_sample_id, notes_on_supplied_log,
-};
+pub use notes::{foreign_link, joined_argument, note_on_product, note_on_sample_id};
 pub use options::RunOptions;
-pub use plan::{IdSource, Plan, PlannedDirectory, PlannedFile, plan};
 #[doc(hidden)]
-pub use plan::{StageLog, voter_record};
+pub use plan::voter_record;
+pub use plan::{IdSource, Plan, PlannedDirectory, PlannedFile, plan};
 pub use platform::{Event, Platform};
 pub use remark::Remark;
 #[doc(hidden)]
@@ -76,9 +71,6 @@ pub use report::{
 #[doc(hidden)]
 pub use request::{ConfiguredRole, KafkaSupport};
 pub use request::{Quorum, QuorumSettings, Request, Seed, Settings};
-pub use restore_report::{
-    KeptTopic, LossCause, PartitionLoss, RestoreError, Restored, StrayTopic, UncleanElection,
-};
-pub use run::run;
 #[doc(hidden)]
-pub use run::{Run, StagedCheck};
+pub use run::Run;
+pub use run::run;

@@ -1,7 +1,6 @@
 //! The result of a run as a value: for callers, and as JSON for scripts.
 
 use alloc::borrow::ToOwned as _;
-use alloc::boxed::Box;
 use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
@@ -14,7 +13,6 @@ use super::notes::Note;
 use super::plan::{IdSource, Plan, PlannedFile};
 use super::remark::Remark;
 use super::request::{Quorum, Request};
-use super::restore_report::Restored;
 use crate::Code;
 use crate::btree;
 use crate::exit_code::ExitCode;
@@ -82,9 +80,6 @@ pub struct Report {
     pub notes: Vec<Remark>,
     /// The reason why the run ended, if it did not succeed.
     pub error: Option<Failure>,
-    /// The restore, if the run has planned one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub restored: Option<Box<Restored>>,
 }
 
 /// The outcome of a run.
@@ -279,7 +274,6 @@ impl Report {
             foresight: None,
             notes: Vec::new(),
             error: None,
-            restored: None,
         }
     }
 

@@ -71,10 +71,6 @@ pub struct Settings {
     /// with foreign entries is formatted too.
     #[doc(hidden)]
     pub like_kafka_storage: bool,
-    /// True if the settings are those of a restore. A plain format refuses them, since it would
-    /// bootstrap an empty cluster with their voters.
-    #[doc(hidden)]
-    pub restores: bool,
     /// The role that the node's configuration gives it, regardless of the quorum flags.
     #[doc(hidden)]
     pub role: ConfiguredRole,
@@ -201,7 +197,6 @@ impl Settings {
             kafka_version: None,
             is_only_controller: false,
             like_kafka_storage: false,
-            restores: false,
             role: ConfiguredRole::Unknown,
             kafka_support: KafkaSupport::Unknown,
             own_address: None,
@@ -308,7 +303,7 @@ impl Settings {
     /// run, and only if it would write them.
     ///
     /// # Errors
-    /// The first [`FormatError::KafkaVersion`], [`FormatError::Feature`], [`FormatError::ReleaseRequired`],
+    /// The first [`FormatError::KafkaVersion`], [`FormatError::Feature`],
     /// [`FormatError::InvalidClusterId`], [`FormatError::Voters`],
     /// [`FormatError::InvalidDirectoryId`], [`FormatError::VoterDirectoryId`] or
     /// [`FormatError::NoLogDirectory`].
@@ -362,7 +357,6 @@ impl Settings {
             like_kafka_storage: self.like_kafka_storage && self.layout == Layout::Kafka,
             is_past_deadline: false,
             has_dropped_voters: false,
-            restores: self.restores,
             role: self.role,
             uses_scram: self.uses_scram,
             seed: Seed::default(),
@@ -386,7 +380,7 @@ fn resolve_features(
         Layout::Kafka => features::resolve_for_kafka(settings, quorum)?,
     };
     if layout == Layout::Kafka {
-        check_for_kafka(&features, settings)?;
+        check_for_kafka(&features)?;
     }
     Ok(features)
 }
@@ -430,15 +424,8 @@ fn extract_feature_levels(
     Ok(())
 }
 
-/// Checks that Kafka's layout has an explicit release and only Kafka's features. A broker does not
-/// start with a release or a feature that it does not know.
-fn check_for_kafka(
-    features: &FinalizedFeatures,
-    settings: &FeatureSettings,
-) -> Result<(), FormatError> {
-    if settings.default_version.is_none() && !settings.asked().contains(&Feature::MetadataVersion) {
-        return Err(FormatError::ReleaseRequired);
-    }
+/// Checks that Kafka's layout has only Kafka's features. A broker does not start with another.
+fn check_for_kafka(features: &FinalizedFeatures) -> Result<(), FormatError> {
     if features.level(Feature::KrabkaVersion) > 0 {
         let name = Feature::KrabkaVersion.name().into();
         return Err(FeatureError::UnsupportedFeature { name }.into());
@@ -543,8 +530,6 @@ pub struct Request {
     pub(super) is_past_deadline: bool,
     /// True if the initial voters were dropped for that reason.
     pub(super) has_dropped_voters: bool,
-    /// True if a restored log takes the place of the bootstrap records.
-    pub(super) restores: bool,
     pub(super) role: ConfiguredRole,
     pub(super) uses_scram: bool,
     pub(super) seed: Seed,
@@ -690,12 +675,11 @@ impl Request {
     }
 
     /// Returns the text with which a new node stores a cluster id. krabka's layout uses the
-    /// canonical spelling. Kafka's converts only a hyphenated UUID, and nothing for `kafka-storage`
-    /// or a restore.
+    /// canonical spelling. Kafka's converts only a hyphenated UUID, and nothing for `kafka-storage`.
     pub(super) fn new_cluster_id_text(&self, given: &GivenClusterId) -> String {
         match self.layout {
             Layout::Krabka => given.id.to_string(),
-            Layout::Kafka if self.like_kafka_storage || self.restores => given.text.clone(),
+            Layout::Kafka if self.like_kafka_storage => given.text.clone(),
             Layout::Kafka => given.kafka_text(),
         }
     }
@@ -709,30 +693,6 @@ impl Request {
         if self.features.metadata_version() < MetadataVersion::SCRAM {
             return Err(FormatError::ScramUnsupported);
         }
-        Ok(())
-    }
-
-    /// Returns the same request for a run that restores.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn restoring(&self) -> Self {
-        Self {
-            restores: true,
-            ..self.clone()
-        }
-    }
-
-    /// Adopts the exact cluster id text and the metadata.version of the log that is restored.
-    #[doc(hidden)]
-    pub fn take_from_source(
-        &mut self,
-        cluster_id: &str,
-        version: MetadataVersion,
-    ) -> Result<(), FormatError> {
-        self.feature_settings.release = Some(version.name().into());
-        self.feature_settings.unstable = true;
-        self.features = resolve_features(&self.feature_settings, self.quorum_kind, self.layout)?;
-        self.cluster_id = Some(GivenClusterId::as_typed(cluster_id));
         Ok(())
     }
 

@@ -25,22 +25,19 @@ pub use ensemble::EnsembleError;
 #[doc(hidden)]
 pub use ensemble::node_id_mismatch;
 pub use progress::{Journal, Progress};
-pub(crate) use steps::Route;
-#[doc(hidden)]
-pub use steps::Steps;
 pub use steps::{Place, PlaceOrigin, Step};
+pub(crate) use steps::{Route, Steps};
+#[doc(hidden)]
+pub use survey::PathSource;
 #[doc(hidden)]
 pub use survey::restoring;
 pub(crate) use survey::{
-    Adoption, KeptContent, MAX_SURVEYED_ENTRIES, distinct_paths, observe_paths,
-    observe_unmarked_nested, read_state, refuse_unreachable, state_from_entries,
+    Adoption, KeptContent, MAX_SURVEYED_ENTRIES, distinct_paths, observe_paths, read_state,
+    refuse_unreachable, state_from_entries,
 };
 #[doc(hidden)]
-pub use survey::{AllowedParents, Nesting, observe_nested, refuse_nested_paths};
+pub use survey::{AllowedParents, Nesting, observe_nested, observe_unmarked, refuse_nested_paths};
 pub use survey::{
     BrokerData, DirectoryState, EnclosingLogDirectory, ForeignDirectory, Leftovers, LogRemedy,
     MisplacedLog, State, Survey, SurveyError, SurveyedDirectory, Unreadable, observe,
-    observe_unmarked,
 };
-#[doc(hidden)]
-pub use survey::{InMemoryFile, PathSource, Source};

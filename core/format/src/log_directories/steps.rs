@@ -149,19 +149,6 @@ pub enum Step {
         /// The log directory.
         directory: Place,
     },
-    /// Creates a file as [`WriteFile`](Self::WriteFile) does, by copying the first `size` bytes of
-    /// the file with the same name in the source of a restore.
-    #[non_exhaustive]
-    CopyFile {
-        /// The directory.
-        directory: Place,
-        /// The name of both files.
-        name: String,
-        /// The number of bytes.
-        size: u64,
-        /// The users who may read the new file.
-        readers: Readers,
-    },
 }
 
 /// The chain of directories from the nearest existing ancestor down to a log directory.
@@ -185,7 +172,7 @@ struct DirectoryKey {
 /// Collects the steps of a plan.
 #[derive(Debug, Default)]
 #[doc(hidden)]
-pub struct Steps {
+pub(crate) struct Steps {
     planned: Vec<Step>,
     places: Vec<PlaceOrigin>,
     /// The places of the directories on all routes. Several routes may share an ancestor.
@@ -302,7 +289,7 @@ impl Steps {
 
     /// Creates the directory of the metadata log in a log directory, and returns
     /// its place.
-    pub fn create_metadata_log(&mut self, log_directory: Place) -> Place {
+    pub(crate) fn create_metadata_log(&mut self, log_directory: Place) -> Place {
         self.create_directory(log_directory, METADATA_PARTITION);
         self.add_metadata_log_place(log_directory)
     }
@@ -348,7 +335,7 @@ impl Steps {
         self.planned.push(Step::Announce(progress));
     }
 
-    pub fn write_file(&mut self, directory: Place, name: &str, bytes: Vec<u8>) {
+    pub(crate) fn write_file(&mut self, directory: Place, name: &str, bytes: Vec<u8>) {
         self.write_file_for(Readers::Everybody, directory, name, bytes);
     }
 
@@ -368,18 +355,8 @@ impl Steps {
         self.mark_dirty(directory);
     }
 
-    pub fn copy_file(&mut self, readers: Readers, directory: Place, name: &str, size: u64) {
-        self.planned.push(Step::CopyFile {
-            directory,
-            name: name.into(),
-            size,
-            readers,
-        });
-        self.mark_dirty(directory);
-    }
-
     /// Removes the leftovers in `__cluster_metadata-0`, and returns the place of that directory.
-    pub fn empty_metadata_log(&mut self, directory: Place, leftovers: &Leftovers) -> Place {
+    pub(crate) fn empty_metadata_log(&mut self, directory: Place, leftovers: &Leftovers) -> Place {
         let log = self.add_metadata_log_place(directory);
         let checkpoint = (leftovers.metadata_partition == Some(true)).then_some(ZERO_CHECKPOINT);
         let others = leftovers.in_metadata_partition.iter().map(String::as_str);
@@ -389,7 +366,7 @@ impl Steps {
         log
     }
 
-    pub fn remove_file(&mut self, directory: Place, name: &str) {
+    pub(crate) fn remove_file(&mut self, directory: Place, name: &str) {
         self.planned.push(Step::RemoveFile {
             directory,
             name: name.into(),
@@ -468,7 +445,7 @@ impl Steps {
     }
 
     /// Syncs a directory.
-    pub fn sync(&mut self, directory: Place) {
+    pub(crate) fn sync(&mut self, directory: Place) {
         self.dirty.retain(|dirty| *dirty != directory);
         self.planned.push(Step::SyncDirectory {
             directory,

@@ -7,12 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use krabka_format_formatter::filesystem::NodeUser;
-use krabka_format_formatter::layout::{SEEDED_FILES, is_snapshot_or_segment};
+use krabka_format_formatter::layout::SEEDED_FILES;
 
-pub(crate) use tables::{
-    ReadRule, for_info, for_restore, formatted_log_directory, log_directory, restore_source,
-    survivor_reports,
-};
+pub(crate) use tables::{ReadRule, for_info, formatted_log_directory, log_directory};
 
 /// The name that a grant uses for the directory itself. Entering and inspecting the directory
 /// itself need no grant, because every handle on it allows both.
@@ -58,9 +55,6 @@ pub(crate) enum Operation {
     RenameTo,
     /// Remove the regular file, if its first bytes show that an unfinished run may have left it.
     Remove,
-    /// With `Remove`, skip the check of the first bytes. The host has already established that an
-    /// unfinished restore left the file.
-    RemoveUnchecked,
     /// Remove the empty directory.
     RemoveDirectory,
     /// The host refuses all changes in and below the directory once an entry has this name.
@@ -86,8 +80,6 @@ impl Operation {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Grant {
     names: BTreeMap<String, EntryGrant>,
-    /// The operations on each name of a snapshot or a segment, if the metadata log is restored.
-    restored: BTreeSet<Operation>,
     /// The rule that grants read access by name pattern, in addition to `names`.
     read_rule: Option<ReadRule>,
     /// True if another run has locked the directory. The guest then gets EBUSY when it opens the
@@ -136,7 +128,6 @@ impl Grant {
             ours.operations.extend(&theirs.operations);
             Arc::make_mut(&mut ours.below).merge(&theirs.below);
         }
-        self.restored.extend(&other.restored);
         self.read_rule = self.read_rule.or(other.read_rule);
         self.locked_by_another_run |= other.locked_by_another_run;
     }
@@ -197,10 +188,8 @@ impl Grant {
             };
             (name.clone(), allowed)
         });
-        let restored = self.restored.iter().copied();
         Self {
             names: names.collect(),
-            restored: restored.filter(|operation| keep(*operation)).collect(),
             read_rule: self.read_rule,
             locked_by_another_run: self.locked_by_another_run,
         }
@@ -211,7 +200,6 @@ impl Grant {
         let allowed = self.names.get(name);
         allowed.is_some_and(|allowed| allowed.operations.contains(&operation))
             || self.rule_operations(name).contains(&operation)
-            || self.restored.contains(&operation) && is_snapshot_or_segment(name)
     }
 
     /// Returns the user whose permissions `Probe` reports when the host runs as root.
@@ -229,9 +217,7 @@ impl Grant {
 
     /// Returns whether the grant allows any operation on a name.
     pub(crate) fn covers(&self, name: &str) -> bool {
-        self.names.contains_key(name)
-            || !self.rule_operations(name).is_empty()
-            || !self.restored.is_empty() && is_snapshot_or_segment(name)
+        self.names.contains_key(name) || !self.rule_operations(name).is_empty()
     }
 
     /// Returns the grant for the directory `name`.

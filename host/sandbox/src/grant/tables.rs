@@ -8,12 +8,11 @@ use krabka_format_formatter::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, METADATA_PARTITION,
     ZERO_CHECKPOINT,
 };
-use krabka_format_formatter::log_directories::restoring::Unfinished;
 use krabka_format_formatter::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
 
 use super::Operation::{
-    self, Create, CreateDirectory, Enter, Inspect, List, Lock, OwnerOnly, Probe, QuerySpace, Read,
-    ReadPrefix, Remove, RemoveDirectory, RemoveUnchecked, RenameFrom, RenameTo, Seal, Sync,
+    self, Create, CreateDirectory, Enter, Inspect, List, Lock, Probe, QuerySpace, Read, ReadPrefix,
+    Remove, RemoveDirectory, RenameFrom, RenameTo, Seal, Sync,
 };
 use super::{Grant, ITSELF, PARENT};
 
@@ -76,10 +75,6 @@ const HIGHER_ANCESTOR: [Row; 1] = [(FILE_NAME, &[Inspect, Read])];
 /// A file that is only read.
 const FILE_TO_READ: [Operation; 2] = [Inspect, Read];
 
-/// A snapshot or a segment that a restore writes. The guest verifies the whole log before it writes
-/// `meta.properties`, which needs to seek. The right to seek is part of `Probe`.
-const RESTORED: [Operation; 5] = [Inspect, Read, Probe, Create, OwnerOnly];
-
 /// Returns the grant for a log directory that has no `meta.properties`. If the log directory
 /// does not exist yet, this is the grant for its nearest existing ancestor. `missing` then has
 /// the names of the directories below this ancestor, down to the log directory itself.
@@ -116,46 +111,6 @@ pub(crate) fn for_info() -> Grant {
     Grant::from_table([(BOOTSTRAP_MANIFEST, &FILE_TO_READ[..])])
 }
 
-/// Returns the additional grant for the metadata log directory of a restore. `missing` is as for
-/// [`log_directory`].
-///
-/// The guest may remove only the log files that the host saw before the guest started. So forging
-/// the marker of an unfinished restore gains it nothing.
-pub(crate) fn for_restore(missing: &[String], unfinished: &Unfinished) -> Grant {
-    let files = unfinished.files.iter();
-    let mut log =
-        Grant::from_table(files.map(|name| (name.as_str(), &[Remove, RemoveUnchecked][..])));
-    log.restored.extend(RESTORED);
-    let marker = unfinished
-        .has_marker
-        .then_some((TEMPORARY_FILE_NAME, &[RemoveUnchecked][..]));
-    let directory = Grant::from_table(marker).with_subdirectory(METADATA_PARTITION, &log);
-    let missing = missing.iter().rev();
-    missing.fold(directory, |below, name| {
-        Grant::default().with_subdirectory(name, &below)
-    })
-}
-
-/// Returns the grant for the source of a restore.
-///
-/// A [`ReadRule`] grants entries by pattern, but an entry that is granted by name overrides it. The
-/// source may also be a log directory, whose grant names the metadata log. So this one names it too.
-pub(crate) fn restore_source() -> Grant {
-    let log = Grant::from_rule(ReadRule::NodePartition);
-    let mut grant = Grant::from_rule(ReadRule::Source).with_subdirectory(METADATA_PARTITION, &log);
-    grant.merge(&Grant::from_table([(
-        METADATA_PARTITION,
-        &[Inspect, Enter][..],
-    )]));
-    grant
-}
-
-/// Returns the grant for a directory with these `quorum --json` reports of surviving nodes.
-pub(crate) fn survivor_reports(names: &[String]) -> Grant {
-    let files = names.iter().map(|name| (name.as_str(), &FILE_TO_READ[..]));
-    Grant::from_table(files.chain([(ITSELF, &[List][..])]))
-}
-
 /// A rule that selects the readable entries of a directory by name pattern. A fixed list would miss
 /// the segments and partitions that a running node adds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -173,8 +128,6 @@ pub(crate) enum ReadRule {
     Node,
     /// The directory of a partition, in such a log directory.
     NodePartition,
-    /// The source of a restore, which is examined without its partitions.
-    Source,
 }
 
 impl ReadRule {
@@ -182,7 +135,7 @@ impl ReadRule {
     pub(super) const fn below(self) -> Self {
         match self {
             Self::Doctor(_) => self,
-            Self::Node | Self::Source => Self::NodePartition,
+            Self::Node => Self::NodePartition,
             Self::LogDirectory(Form::State) => Self::StateLog,
             _ => Self::Partition,
         }
@@ -196,15 +149,12 @@ impl ReadRule {
             _ if name.contains('/') || name == PARENT => &[],
             Self::Doctor(_) | Self::Node if name == ITSELF => &[List, Probe, QuerySpace],
             Self::Doctor(_) => &[Inspect, Enter, Read, Probe],
-            Self::NodePartition | Self::Source if name == ITSELF => &[List, Probe],
-            Self::Source if doctor::enters_other(name) => &[Inspect, Enter],
+            Self::NodePartition if name == ITSELF => &[List, Probe],
             Self::Node if reads_directory(name, Form::Verdict) || doctor::enters_other(name) => {
                 &[Inspect, Enter, Probe]
             }
-            Self::Node | Self::NodePartition | Self::Source if doctor::reads_file(name) => {
-                &[Inspect, Read, Probe]
-            }
-            Self::Node | Self::NodePartition | Self::Source => &[Inspect, Probe],
+            Self::Node | Self::NodePartition if doctor::reads_file(name) => &[Inspect, Read, Probe],
+            Self::Node | Self::NodePartition => &[Inspect, Probe],
             _ if name == ITSELF => &[List],
             _ if reads_file(name) => &FILE_TO_READ,
             Self::LogDirectory(form) if reads_directory(name, form) => &[Inspect, Enter],

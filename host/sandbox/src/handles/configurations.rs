@@ -56,9 +56,7 @@ pub(crate) fn open(shared: &SandboxInputs) -> Preopens {
     let handles = shared.directories.len().saturating_add(MAX_DEPTH);
     opened.extra_handles = opened.extra_handles.saturating_add(handles);
     if opened.bytes_to_read == 0 {
-        // Raise the memory limit as for a restore: `check` holds several copies of its largest
-        // file.
-        opened.bytes_to_restore = u64::try_from(MAX_FILE_BYTES).unwrap_or(u64::MAX);
+        opened.bytes_to_hold = u64::try_from(MAX_FILE_BYTES).unwrap_or(u64::MAX);
     }
     opened
 }

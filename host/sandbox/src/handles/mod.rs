@@ -5,7 +5,6 @@ pub(crate) mod arguments;
 mod bytes_to_dump;
 pub(crate) mod configurations;
 pub(crate) mod owners;
-pub(crate) mod restore;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -43,8 +42,8 @@ pub(crate) struct Preopens {
     extra_handles: usize,
     /// The total size of the files that are only read.
     bytes_to_read: u64,
-    /// The size of the log that is restored. It raises the limits on memory and written bytes.
-    bytes_to_restore: u64,
+    /// The size of the largest file that the guest reads whole. It raises the limit on memory.
+    bytes_to_hold: u64,
     named: BTreeMap<String, Preopen>,
     /// The locks of this run on log directories.
     locks: Arc<DirectoryLocks>,
@@ -77,24 +76,12 @@ enum Preopen {
 /// enters it. If another run holds the lock, the grant is read-only, and the guest gets an error
 /// when it asks to write. With `read_only`, nothing is locked or writable.
 pub(crate) fn open(log_directories: &[String], read_only: bool) -> Preopens {
-    open_with_extra_grant(log_directories, read_only, |_| Grant::default())
-}
-
-/// Like [`open`], but adds `extra_grant` to the metadata log directory, which is the first. The
-/// function is called after that directory is locked.
-fn open_with_extra_grant(
-    log_directories: &[String],
-    read_only: bool,
-    extra_grant: fn(&Found) -> Grant,
-) -> Preopens {
     let mut opened = Preopens {
         extra_handles: log_directories.len(),
         ..Preopens::default()
     };
-    let mut extra_grant = Some(extra_grant);
     for spelling in log_directories {
-        let (path, preopened) = match opened.log_directory(spelling, read_only, extra_grant.take())
-        {
+        let (path, preopened) = match opened.log_directory(spelling, read_only) {
             Ok((found, grant)) => (found.path.clone(), Preopen::Granted(found, grant)),
             Err(fault) => {
                 let refused = RefusedDirectory(fault.kind);
@@ -230,17 +217,11 @@ fn add(named: &mut BTreeMap<String, Preopen>, name: &str, opened: Preopen) {
 
 /// Returns the grant for a log directory. The directory counts as formatted if it has an
 /// entry named `meta.properties`, even if that entry is not a regular file.
-fn grant(found: &Found, read_only: bool, extra_grant: Option<fn(&Found) -> Grant>) -> Grant {
+fn grant(found: &Found, read_only: bool) -> Grant {
     let grant = if has_meta_properties(found) {
         formatted_log_directory()
     } else {
-        let mut grant = log_directory(&found.missing);
-        grant.merge(
-            &extra_grant
-                .map(|extra_grant| extra_grant(found))
-                .unwrap_or_default(),
-        );
-        grant
+        log_directory(&found.missing)
     };
     if read_only { grant.read_only() } else { grant }
 }
@@ -259,12 +240,7 @@ impl Preopens {
         }
     }
 
-    fn log_directory(
-        &self,
-        spelling: &str,
-        read_only: bool,
-        extra_grant: Option<fn(&Found) -> Grant>,
-    ) -> Result<(Found, Grant), Fault> {
+    fn log_directory(&self, spelling: &str, read_only: bool) -> Result<(Found, Grant), Fault> {
         let found = ambient::open(spelling)?;
         let may_write = !read_only && found.missing.is_empty() && !has_meta_properties(&found);
         let locked_by_another_run = may_write
@@ -272,7 +248,7 @@ impl Preopens {
                 .locks
                 .try_lock(&found.directory)
                 .map_err(|error| fault(Operation::Lock, &error))?;
-        let grant = grant(&found, read_only, extra_grant);
+        let grant = grant(&found, read_only);
         if locked_by_another_run {
             return Ok((found, grant.when_locked_by_another_run()));
         }
@@ -300,9 +276,9 @@ impl Preopens {
         self.bytes_to_read
     }
 
-    /// Returns the size of the log that is restored.
-    pub(crate) const fn bytes_to_restore(&self) -> u64 {
-        self.bytes_to_restore
+    /// Returns the size of the largest file that the guest reads whole.
+    pub(crate) const fn bytes_to_hold(&self) -> u64 {
+        self.bytes_to_hold
     }
 
     /// Returns the number of handles that the formatter needs for directories. It needs the

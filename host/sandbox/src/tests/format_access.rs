@@ -47,7 +47,7 @@ fn assert_allowed(fixture: &Fixture, name: &str, attempt: &[&str]) {
     assert_eq!(code, SUCCESS, "{name}: {attempt:?}");
 }
 
-/// The entries that the formatter creates in a log directory without `--kafka-layout`.
+/// The entries that the formatter creates in a log directory in krabka's layout.
 const FORMATTER_ENTRIES: [&str; 6] = [
     "meta.properties",
     "meta.properties.tmp",

@@ -11,7 +11,6 @@ mod listings;
 mod puppet;
 mod random_calls;
 mod resource_limits;
-mod restore_access;
 mod sealed;
 
 use std::collections::BTreeSet;

@@ -123,7 +123,11 @@ fn refuses_records_that_contradict_a_flag_or_are_invalid() {
         (&[], level("metadata", 0), invalid),
         (&[], level("metadata", 34), invalid),
         (&[], level("group", 9), invalid),
-        (&["--kafka-layout", "-r4.3"], level("krabka", 1), invalid),
+        (
+            &["--kafka-version=4.4.0", "-r4.3"],
+            level("krabka", 1),
+            invalid,
+        ),
         (&[scram], level("metadata", 7), "SCRAM"),
         (&[], config("absent", &[("a", "b")]), "topic absent"),
         (&[], quota(&"u".repeat(32768), None), "too long"),

@@ -124,7 +124,7 @@ fn writes_the_topics_to_the_zero_checkpoint() {
 pub(super) const LAYOUTS: [(&[&str], &str); 3] = [
     (&[], RECORDS),
     (&["--no-initial-controllers"], CHECKPOINT),
-    (&["--kafka-layout"], "bootstrap.checkpoint"),
+    (&["--kafka-version=4.4.0"], "bootstrap.checkpoint"),
 ];
 
 /// Formats a directory with these flags and records. Returns the lines of standard error.

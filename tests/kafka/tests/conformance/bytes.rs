@@ -423,7 +423,7 @@ fn bytes_of_the_records_are_those_of_4_3() {
     }
 }
 
-/// `--kafka-layout` writes the same files as 4.3.1 into the metadata log directory. Listed: it
+/// `--kafka-version` writes the same files as 4.3.1 into the metadata log directory. Listed: it
 /// writes no copy of `bootstrap.checkpoint` into the data directories.
 #[test]
 fn bytes_in_the_layout_of_kafka_are_those_of_4_3() {
@@ -433,7 +433,7 @@ fn bytes_in_the_layout_of_kafka_are_those_of_4_3() {
         for flags in [FLAGS[1], FLAGS[2], FLAGS[4], FLAGS[6]] {
             let mut node = node(&fixture, quorum.clone(), flags);
             let kafka = format_with_kafka(&fixture, Release::V4_3_1, &node);
-            node.flags.push("--kafka-layout".to_owned());
+            node.flags.push("--kafka-version=4.4.0".to_owned());
             let ours = format_with_ours(&fixture, Form::Native, &node, &kafka);
             let read = |tree: &Tree, path: &str| {
                 let file = tree.bytes(path)?;
@@ -473,7 +473,7 @@ fn bytes_of_bootstrap_checkpoint_match_kafka_at_every_level() {
             }
             let mut node = node(&fixture, Quorum::Static, &flags);
             let kafka = format_with_kafka(&fixture, release, &node);
-            node.flags.push("--kafka-layout".to_owned());
+            node.flags.push("--kafka-version=4.4.0".to_owned());
             let ours = format_with_ours(&fixture, Form::Native, &node, &kafka);
             let read = |tree: &Tree, path: &str| {
                 let file = tree.bytes(path).expect("it is written");
@@ -529,7 +529,7 @@ fn bytes_stay_when_the_other_formatter_runs_again() {
         node.flags.push("--ignore-formatted".to_owned());
         let kafka = format_with_kafka(&fixture, release, &node);
         let mut ours = node.clone();
-        ours.flags.push("--kafka-layout".to_owned());
+        ours.flags.push("--kafka-version=4.4.0".to_owned());
         fixture.run_ours(Form::Native, &ours).assert_code(0);
         let after = Tree::capture(&fixture.log_root());
         assert!(kafka.tree.differences(&after).is_empty(), "{release}");

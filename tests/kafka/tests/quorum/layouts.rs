@@ -190,7 +190,7 @@ fn doctor_reports_a_refused_bootstrap_file_after_a_failed_start() {
     let data = case.context.path("data");
     let address = case.settings.controller_address();
     let format = format!(
-        "{CLUSTER_ID} --node-id=1 --log-dir={data} --kafka-layout -r 4.5-IV0 \
+        "{CLUSTER_ID} --node-id=1 --log-dir={data} --kafka-version=4.4.0 -r 4.5-IV0 \
          --unstable-feature-versions-enable --standalone --controller-listener={address}"
     );
     let words: Vec<&str> = format.split(' ').collect();

@@ -22,7 +22,7 @@ fn kafka_serves_a_restore_in_krabkas_layout() {
 
 #[test]
 fn kafka_serves_a_restore_in_its_own_layout() {
-    assert_served(&["--kafka-layout", "-r4.0"]);
+    assert_served(&["--kafka-version=4.4.0", "-r4.0"]);
 }
 
 fn assert_served(flags: &[&str]) {

@@ -36,7 +36,13 @@ impl Fixture {
         let paths = paths.join(",");
         let address = self.settings.controller_address();
         self.settings.set("log.dirs", &paths);
-        let common = ["-gs", "--kafka-layout", "-r4.3", "--node-id=1", "--codes"];
+        let common = [
+            "-gs",
+            "--kafka-version=4.4.0",
+            "-r4.3",
+            "--node-id=1",
+            "--codes",
+        ];
         let own = ["--log-dir", &paths, "--controller-listener", &address];
         let run = self.context.run(&[&common[..], &own, flags].concat());
         run.assert_code(0);

@@ -11,7 +11,7 @@ use serde_json::json;
 
 /// In both texts, `$ID` is the number of the pod, `$1` and `$2` are the addresses of the controllers,
 /// `$OWN` and `$PORT` are its own ports, and `$DATA` is its volume.
-const FORMAT: &str = "--kafka-layout --release-version=4.3 --node-id=$ID --log-dir=$DATA/a \
+const FORMAT: &str = "--kafka-version=4.3.1 --release-version=4.3 --node-id=$ID --log-dir=$DATA/a \
                       --cluster-id=q1Sh-9_ISia_zwGINzRvyQ --ignore-formatted \
                       --initial-controllers=1@$1:4znU-ou9Taa06bmEJxsjnw,2@$2:MvDxzVmcRsaTz33bUuRU6A";
 const KEYS: &str = "process.roles=broker,controller node.id=$ID log.dirs=$DATA/a \
@@ -57,7 +57,7 @@ const fn starts(is_static: bool, edit: Edit, code: &'static str, logged: &'stati
 
 const NO_LEADER: &str = "unable to register with the controller quorum";
 const MISMATCH: &str = "format-mismatch";
-const FOR_KAFKA: &str = "--kafka-layout --release-version=4.3";
+const FOR_KAFKA: &str = "--kafka-version=4.3.1 --release-version=4.3";
 
 const CASES: [Case; 19] = [
     starts(false, ["$ID", "$ID"], "", ""),

@@ -181,7 +181,7 @@ fn reports_subtle_conflicts(context: &Context) {
         ),
         (
             vec![
-                format!("--node-id 1 --log-dir /d -t {CLUSTER} -r 4.1 --kafka-layout"),
+                format!("--node-id 1 --log-dir /d -t {CLUSTER} -r 4.1 --kafka-version=4.3.1"),
                 format!("--node-id 2 --log-dir /d -t {CLUSTER} -r 4.1"),
             ],
             2,
@@ -195,7 +195,7 @@ fn reports_subtle_conflicts(context: &Context) {
                 .zip([1, 2])
                 .map(|(last, node)| {
                     let id = format!("IBAJ7egoRk6IbYaxeud3Y{last}");
-                    format!("--node-id {node} --log-dir /d --kafka-layout -r 4.1 -t {id}")
+                    format!("--node-id {node} --log-dir /d --kafka-version=4.3.1 -r 4.1 -t {id}")
                 })
                 .collect(),
             2,
@@ -244,7 +244,10 @@ fn compares_nodes_that_join_a_quorum(context: &Context) {
     let joining = |flags| format!("--node-id 2 --log-dir /d -t {CLUSTER} -N {flags}");
     let credential = "-S 'SCRAM-SHA-256=[name=a,password=b]'";
     let scram_file = "--add-scram-file /none";
-    let [old, new] = ["--kafka-layout -r 3.9", "--kafka-layout -r 4.3"];
+    let [old, new] = [
+        "--kafka-version=4.3.1 -r 3.9",
+        "--kafka-version=4.3.1 -r 4.3",
+    ];
     for (first, flags, exit_code, code) in [
         (new, old, 0, None),
         (old, new, 3, Some("features-mismatch")),

@@ -105,7 +105,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
 }
 
 fn format_for_kafka(context: &Context, flags: &str) -> Run {
-    let mut arguments = vec!["--kafka-layout", "--node-id", "1", "-t", CLUSTER];
+    let mut arguments = vec!["--kafka-version=4.4.0", "--node-id", "1", "-t", CLUSTER];
     arguments.extend(flags.split(' '));
     context.run(&arguments)
 }

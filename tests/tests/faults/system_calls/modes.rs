@@ -7,7 +7,6 @@ use krabka_format_tests::forms::{Form, Run, Unavailable, require_root};
 use krabka_format_tests::golden::shell;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::tree::Tree;
-use krabka_format_tests::used_disks::killed_cluster;
 use krabka_format_tests::{cases_requiring, volumes};
 use serde_json::Value;
 
@@ -28,8 +27,7 @@ pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
         [
             fixed_modes_are_a_warning_only_for_kafka,
             a_refused_run_takes_back_what_it_has_created,
-            a_refused_run_leaves_an_unfinished_node_unfinished,
-            a_refused_restore_takes_back_its_log
+            a_refused_run_leaves_an_unfinished_node_unfinished
         ]
     );
     let suite = suite.case_requiring(
@@ -120,18 +118,6 @@ fn a_refused_run_leaves_an_unfinished_node_unfinished(context: &Context) {
     run_with_fixed_modes(context, &format!("{line} --strict")).assert_code(3);
     invocation(context, &line).run().assert_code(0);
     assert_eq!(context.meta_properties("metadata")["cluster.id"], CLUSTER);
-}
-
-fn a_refused_restore_takes_back_its_log(context: &Context) {
-    killed_cluster(context.dir());
-    let line = "--kafka-layout --restore-from n1/d1 --lost-nodes 2,3 --node-id 2 --log-dir new/d1 \
-                --initial-controllers 1@c1:9093:4znU-ou9Taa06bmEJxsjnw,\
-                2@c2:9093:ERITFBUWFxgZGhscHR4fIA,3@c3:9093:AQIDBAUGBwgJCgsMDQ4PEA --strict \
-                --ignore replicas-lost";
-    let run = run_with_fixed_modes(context, line);
-    run.assert_code(3)
-        .assert_stderr_contains("[modes-unchangeable]");
-    assert!(!context.dir().join("new").exists(), "{run}");
 }
 
 /// Root cannot give the credentials away, so only an ACL lets the volume's owner read them.

@@ -286,13 +286,13 @@ fn a_dry_run_lists_the_levels_that_are_written(context: &Context) {
         let again = dry_run(context, &[&name, "data"], &[flags, &["-g"]].concat());
         assert_eq!(features(&again), [""; 0], "\n{again}");
     }
-    // With --kafka-layout, the level of kraft.version is written only together with voters.
+    // In Kafka's layout, the level of kraft.version is written only together with voters.
     let standalone = ["-s", "--controller-listener=h:9093"];
     for (quorum, level) in [
         (&["-N", "-t", CLUSTER][..], None),
         (&standalone, Some("kraft.version=1")),
     ] {
-        let flags = [quorum, &["-r", "4.1", "--kafka-layout"]].concat();
+        let flags = [quorum, &["-r", "4.1", "--kafka-version=4.4.0"]].concat();
         let listed = dry_run(context, &["kafka"], &flags);
         let mut found = features(&listed).into_iter();
         let found = found.find(|feature| feature.starts_with("kraft.version"));

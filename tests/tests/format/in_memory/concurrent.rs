@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use krabka_format_core::filesystem::{ErrorKind, Filesystem as _, Operation, join};
 use krabka_format_core::ids::ClusterId;
 use krabka_format_core::layout::Layout;
-use krabka_format_core::log_directories::{State, observe_unmarked};
 use krabka_format_core::meta_properties::MetaProperties;
+use krabka_format_formatter::log_directories::{Nesting, State, observe_unmarked};
 use krabka_format_tests::formatter::{PlanCell, SteppedFormat, hash};
 use krabka_format_tests::memory::{Content, Contents, SimulatedFilesystem};
 use krabka_format_tests::platform::{SimulatedPlatform, invocation};
@@ -430,11 +430,11 @@ fn fails_if_the_process_cannot_read_a_directory() {
     exhaust(&disk);
     let dry_run = [COMMAND, &["--dry-run"]].concat();
     assert_eq!(SimulatedPlatform::new(&disk).run(&dry_run), 4);
-    assert!(observe_unmarked(&disk, &["/d2".into()], Layout::Krabka).is_err());
+    assert!(observe_unmarked(&disk, &["/d2".into()], Layout::Krabka, Nesting::default()).is_err());
 
     let disk = two_directories();
     let nested = ["/d1".into(), "/d1/inner".into()];
-    assert!(observe_unmarked(&disk, &nested, Layout::Krabka).is_err());
+    assert!(observe_unmarked(&disk, &nested, Layout::Krabka, Nesting::default()).is_err());
     disk.before_next(Operation::Lock, exhaust);
     assert_eq!(SimulatedPlatform::new(&disk).run(COMMAND), 4);
     assert_eq!(disk.operations(), [""; 0]);
@@ -472,7 +472,8 @@ fn judges_a_leftover_by_what_is_there_when_it_is_opened() {
     let state_after = |change: fn(&SimulatedFilesystem)| {
         let disk = SimulatedFilesystem::new().file("/d1/bootstrap.json", "{\n");
         disk.before_next(Operation::Open, change);
-        let mut survey = observe_unmarked(&disk, &["/d1".into()], Layout::Krabka).unwrap();
+        let mut survey =
+            observe_unmarked(&disk, &["/d1".into()], Layout::Krabka, Nesting::default()).unwrap();
         survey.directories.remove(0).state
     };
     assert!(matches!(state_after(remove), State::Interrupted(_)));

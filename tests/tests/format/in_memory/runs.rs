@@ -87,7 +87,7 @@ pub(crate) fn all_with_kafka_storage() -> Vec<Run> {
         },
         &[
             "--log-dir=/d1,/d2",
-            "--kafka-layout",
+            "--kafka-version=4.4.0",
             "-r4.1",
             "-I",
             VOTERS,
@@ -113,7 +113,7 @@ pub(crate) fn all_with_kafka_storage() -> Vec<Run> {
         &[
             "--metadata-log-dir=/d1",
             "--log-dir=/d1/in",
-            "--kafka-layout",
+            "--kafka-version=4.4.0",
             "-r4.1",
             "-I",
             VOTERS,
@@ -408,19 +408,25 @@ fn killed() -> [Run; 3] {
     ]
 }
 
-/// Returns runs with `--kafka-layout`, which writes `bootstrap.checkpoint`.
+/// Returns runs with `--kafka-version`, which writes `bootstrap.checkpoint`.
 fn for_kafka() -> [Run; 4] {
     [
         run(
             "Kafka, static",
             two_directories,
-            &["--log-dir=/d1,/d2", "--kafka-layout", "-r4.1"],
+            &["--log-dir=/d1,/d2", "--kafka-version=4.4.0", "-r4.1"],
             &["/d1", "/d2"],
         ),
         run(
             "Kafka, a voter",
             two_directories,
-            &["--log-dir=/d1,/d2", "--kafka-layout", "-r4.1", "-I", VOTERS],
+            &[
+                "--log-dir=/d1,/d2",
+                "--kafka-version=4.4.0",
+                "-r4.1",
+                "-I",
+                VOTERS,
+            ],
             &["/d1", "/d2"],
         ),
         Run {
@@ -432,7 +438,12 @@ fn for_kafka() -> [Run; 4] {
                     .file("/d2/meta.properties", marker(2))
                     .file("/d3/meta.properties.tmp", marker(3))
             },
-            arguments: &["--log-dir=/d1,/d2,/d3", "--kafka-layout", "-r4.1", "-N"],
+            arguments: &[
+                "--log-dir=/d1,/d2,/d3",
+                "--kafka-version=4.4.0",
+                "-r4.1",
+                "-N",
+            ],
             directories: &["/d1", "/d2", "/d3"],
             leftovers: &[
                 "/d1/bootstrap.checkpoint",
@@ -442,7 +453,7 @@ fn for_kafka() -> [Run; 4] {
         },
         Run {
             name: "Kafka, after a run for krabka",
-            arguments: &["--log-dir=/d1,/d2", "--kafka-layout", "-r4.1"],
+            arguments: &["--log-dir=/d1,/d2", "--kafka-version=4.4.0", "-r4.1"],
             ..interrupted()
         },
     ]

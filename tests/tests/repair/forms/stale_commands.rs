@@ -6,10 +6,9 @@ use std::os::unix::fs::MetadataExt as _;
 
 use krabka_format_tests::command_line::run_script;
 use krabka_format_tests::doctor::{ASIDE, HOST_FORMS, doctor, findings, json, while_running};
-use krabka_format_tests::golden::{node_state, shell, unpack};
+use krabka_format_tests::golden::{node_state, shell};
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::{cases, cases_in};
-use serde_json::Value;
 
 const LOG_DIRS: [&str; 2] = ["d1", "d2"];
 const NO_PERMISSIONS: &str = "WASI shows neither permissions nor locks";
@@ -28,8 +27,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             writes_nothing_above_the_log_directories,
             sets_owner_and_mode_despite_a_strict_umask,
             succeeds_after_a_failed_copy,
-            requires_confirmation_that_a_new_disk_is_mounted,
-            a_plan_made_from_a_copy_changes_only_the_original_node
+            requires_confirmation_that_a_new_disk_is_mounted
         ]
     );
     cases_in!(
@@ -211,30 +209,4 @@ fn requires_confirmation_that_a_new_disk_is_mounted(context: &Context) {
     assert_refused(context, &command);
     assert!(run_script(context, &format!("MOUNTED=yes; {command}")));
     assert!(context.dir().join("d2/meta.properties").exists());
-}
-
-/// The first command of `quorum`'s plan moves node 1's metadata log aside, in the log directories
-/// `$KEPT`. It is refused without `KEPT`, on node 2, and if the log has grown since the copy.
-fn a_plan_made_from_a_copy_changes_only_the_original_node(context: &Context) {
-    unpack("used-disks/cl-kill.tar.gz", context.dir());
-    let script = "rm -r n?/d2/*-* n?/d1/*/*index; cp -a n1/d1 copy1; cp -a n1/d1 later";
-    shell(script, context.dir());
-    let moved = "--new-addresses=1@a:1,2@b:1,3@c:1";
-    let invocation = context.invocation(&["quorum", "--json", moved, "copy1"]);
-    let run = invocation.preopened(context.dir(), ".").run();
-    let answer: Value = serde_json::from_str(&run.stdout).unwrap();
-    let mut steps = answer["recovery"]["steps"].as_array().unwrap().iter();
-    let command = steps.find_map(|step| step["command"].as_str()).unwrap();
-    assert_refused(context, command);
-    assert_refused(context, &format!("KEPT=n2/d1,n2/d2; {command}"));
-    shell(&SIMULATE_RUN.replace("d1", "later"), context.dir());
-    assert_refused(context, &format!("KEPT=later; {command}"));
-    let on_the_node = &format!("KEPT=n1/d1,n1/d2; {command}");
-    assert!(run_script(context, on_the_node), "{command}");
-    assert_no_op(context, on_the_node);
-    let has_log = |node: &str| {
-        let directory = context.dir().join(node);
-        directory.join("__cluster_metadata-0").exists()
-    };
-    assert!(has_log("copy1") && !has_log("n1/d1"));
 }

@@ -48,7 +48,7 @@ pub(crate) struct Arguments {
 
     /// The lowest krabka version that the nodes run. Not for Apache Kafka [default:
     /// `KRABKA_VERSION`]
-    #[arg(long, value_name = "VERSION", value_parser = WithFlagId(str::parse::<KrabkaRelease>), conflicts_with = "kafka_layout", help_heading = "Target")]
+    #[arg(long, value_name = "VERSION", value_parser = WithFlagId(str::parse::<KrabkaRelease>), help_heading = "Target")]
     pub(crate) krabka_version: Option<KrabkaRelease>,
 
     /// A log directory (log.dirs); repeatable or comma-separated
@@ -152,11 +152,6 @@ pub(crate) struct Arguments {
     /// `principal=…,host=…,operation=…,permission=…,resource=TYPE:NAME[:PATTERN]`; repeatable
     #[arg(long, value_name = "SPEC", action = ArgAction::Append, allow_hyphen_values = true, help_heading = "Users and ACLs")]
     pub(crate) add_acl: Vec<String>,
-
-    /// Format for Apache Kafka without checking its version; needs --release-version or a
-    /// metadata.version in --feature
-    #[arg(long, hide = true)]
-    pub(crate) kafka_layout: bool,
 
     /// Skip directories that are already formatted. If that is all of them, only the ids are checked
     #[arg(short = 'g', long, help_heading = "Behaviour")]
@@ -277,24 +272,23 @@ pub fn format_only_command() -> Command {
 }
 
 /// Matches the arguments against `command`. After the verb `format`, no other command may follow.
-/// `more_flags` adds the flags that the program for init containers lacks.
+/// `adapt` then fits the parser of the format to the program.
 ///
 /// # Errors
 /// The help, the version, or an argument that clap rejects.
 pub fn matches(
     command: Command,
-    more_flags: fn(Command) -> Command,
+    adapt: fn(Command) -> Command,
     program: Program,
     inputs: &Inputs,
 ) -> Result<ArgMatches, Usage> {
     let command = match without_verb(&inputs.arguments) {
-        Some(_) => more_flags(Arguments::command()),
+        Some(_) => adapt(Arguments::command()),
         None => command,
     };
     let mut command = for_target(command, inputs);
     let matches = command.try_get_matches_from_mut(format_words(inputs));
-    matches.map_err(|mut error| {
-        tips::remove_hidden_suggestion(&mut error, &mut command);
+    matches.map_err(|error| {
         let slip = || describe_slip(&KnownFlags::of(&command), inputs);
         let slip = (!may_name_another_command(inputs)).then(slip).flatten();
         match slip {

@@ -10,8 +10,6 @@ mod prepare;
 mod rerun;
 mod secret;
 
-use std::convert::identity;
-
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::features::FeatureError;
 use krabka_format_formatter::format::{
@@ -30,7 +28,7 @@ use arguments::for_init;
 pub use arguments::{
     GlobalFlags, PIPE_HELP_WIDTH, command, format_only_command, matches, may_name_another_command,
 };
-pub use parsed::{ParsedFormat, is_quiet};
+pub use parsed::ParsedFormat;
 pub use prepare::{Prepared, check_first_format, has_meta_properties, prepare};
 pub use rerun::parse_without_invalid_values;
 
@@ -48,14 +46,12 @@ pub fn parse(inputs: &Inputs) -> Result<Option<ParsedFormat>, Usage> {
     ) {
         Ok(matches) => matches,
         Err(usage) => {
-            return parse_without_invalid_values(inputs, identity)
-                .map(Some)
-                .ok_or(usage);
+            return parse_without_invalid_values(inputs).map(Some).ok_or(usage);
         }
     };
     let formats = matches.subcommand().is_none();
     formats
-        .then(|| ParsedFormat::new(&matches, identity, inputs))
+        .then(|| ParsedFormat::new(&matches, inputs))
         .transpose()
 }
 

@@ -127,20 +127,16 @@ impl ParsedFormat {
         }
     }
 
-    /// Returns whether `--quiet` has an effect.
+    /// Returns whether `--quiet` has an effect. JSON and the plan of a dry run are the requested output.
     pub const fn is_quiet(&self) -> bool {
-        is_quiet(self.quiet, self.json, &self.options)
+        self.quiet && !self.json && !self.options.dry_run
     }
 
-    /// Converts the matches of [`command`](super::command), to which `more_flags` may have added.
+    /// Converts the matches of [`command`](super::command).
     ///
     /// # Errors
     /// The first invalid value that is not deferred.
-    pub fn new(
-        matches: &ArgMatches,
-        more_flags: fn(Command) -> Command,
-        inputs: &Inputs,
-    ) -> Result<Self, Usage> {
+    pub fn new(matches: &ArgMatches, inputs: &Inputs) -> Result<Self, Usage> {
         check_split_credential(&inputs.typed_words()).map_err(Usage::new)?;
         let mut arguments = Arguments::from_arg_matches(matches)
             .map_err(|error| Usage::from_clap(error, inputs))?;
@@ -152,7 +148,7 @@ impl ParsedFormat {
         parsed.scram_file = arguments.add_scram_file.take();
         parsed.acls = mem::take(&mut arguments.add_acl);
         if inputs.typed_words().iter().any(|word| may_have_slip(word)) {
-            parsed.check_slips(&more_flags(super::command()), matches, inputs)?;
+            parsed.check_slips(&super::command(), matches, inputs)?;
         }
         let version = raw_values(matches, "kafka_version").next();
         parsed
@@ -236,11 +232,6 @@ impl ParsedFormat {
     }
 }
 
-/// Returns whether `--quiet` has an effect. JSON and the plan of a dry run are the requested output.
-pub const fn is_quiet(has_quiet_flag: bool, is_json: bool, options: &RunOptions) -> bool {
-    has_quiet_flag && !is_json && !options.dry_run
-}
-
 /// Returns the values of a flag as they were typed.
 fn raw_values<'a>(matches: &'a ArgMatches, id: &str) -> impl Iterator<Item = &'a str> + use<'a> {
     let values = matches.try_get_raw(id).ok().flatten();
@@ -281,9 +272,7 @@ fn settings(arguments: &Arguments, inputs: &Inputs) -> Result<Settings, Usage> {
         .controller_listener_name
         .clone_from(&arguments.controller_listener_name);
     settings.ignore_formatted = arguments.ignore_formatted;
-    if arguments.kafka_layout {
-        settings.layout = Layout::Kafka;
-    } else if arguments.kafka_version.is_none() && inputs.has_flag("--kafka-version") {
+    if arguments.kafka_version.is_none() && inputs.has_flag("--kafka-version") {
         // The version was refused. A rerun still has to read the directories as Kafka does.
         settings.layout = Layout::Kafka;
         settings.features.default_version = Some(KafkaRelease::LATEST.latest(false));

@@ -4,7 +4,7 @@
 //! missing values are always errors.
 
 use clap::error::ContextKind;
-use clap::{Command, value_parser};
+use clap::value_parser;
 use krabka_format_formatter::format::NeededFor;
 
 use super::arguments::{self, FLAG_ID, for_target};
@@ -30,10 +30,7 @@ fn needed_for(flag_id: &str, inputs: &Inputs) -> Option<NeededFor> {
 
 /// Retries a format with `--ignore-formatted` that clap has rejected, without the invalid values.
 /// Returns `None` if the command line has any other error.
-pub fn parse_without_invalid_values(
-    inputs: &Inputs,
-    more_flags: fn(Command) -> Command,
-) -> Option<ParsedFormat> {
+pub fn parse_without_invalid_values(inputs: &Inputs) -> Option<ParsedFormat> {
     let words = arguments::format_words(inputs);
     let mut command = for_target(arguments::command(), inputs);
     let mut invalid_ids = Vec::new();
@@ -65,7 +62,7 @@ pub fn parse_without_invalid_values(
     for id in &invalid_ids {
         matches.try_clear_id(id).ok()?;
     }
-    let mut parsed = ParsedFormat::new(&matches, more_flags, inputs).ok()?;
+    let mut parsed = ParsedFormat::new(&matches, inputs).ok()?;
     parsed.invalid_arguments.splice(..0, invalid_arguments);
     parsed.settings.ignore_formatted.then_some(parsed)
 }

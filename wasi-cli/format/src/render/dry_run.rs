@@ -44,7 +44,6 @@ pub(super) fn lines(report: &Report) -> Vec<Line> {
             bootstrap_summaries
                 .map(|bootstrap_summaries| format!("To be added: {bootstrap_summaries}")),
         );
-        lines.extend(format::restored(report).map(|log| format!("To be restored: {log}")));
         lines.push(conclusion(report.planned()));
     }
     if report.foresight == Some(Foresight::Unknown) {
@@ -68,7 +67,7 @@ fn quorum(report: &Report) -> String {
 }
 
 /// Adds the feature levels of the run, in the order of `bootstrap.records.bin`, also for
-/// `--kafka-layout`. The level of kraft.version comes last, if it is written.
+/// Kafka's layout. The level of kraft.version comes last, if it is written.
 fn features(report: &Report, lines: &mut Vec<String>) {
     if report.features.is_empty() {
         lines.push("Features: kept, because the metadata log directory is formatted".to_owned());

@@ -58,18 +58,8 @@ pub(super) fn end(report: &Report) -> Vec<Line> {
     let mut lines: Vec<Line> = bootstrap_summaries(&report.seeded)
         .map(|bootstrap_summaries| Line::stdout(format!("Seeded {bootstrap_summaries}.")))
         .collect();
-    lines.extend(restored(report).map(|log| Line::stdout(format!("Restored {log}."))));
     lines.push(Line::stdout(summary(report)));
     lines
-}
-
-/// Describes the restored log, if there is one.
-pub(super) fn restored(report: &Report) -> Option<String> {
-    let log = report.restored.as_ref()?;
-    Some(format!(
-        "the metadata log of node {} up to offset {}, and a segment of epoch {}",
-        log.source_node_id, log.offset, log.epoch
-    ))
 }
 
 /// Returns the last line of a run that has formatted.

@@ -10,12 +10,14 @@ use crate::names;
 use crate::secret_arguments::check_split_credential;
 
 /// Flags that a format does not have, and what to type instead.
-const FORMAT_TIPS: [(&str, &str); 5] = [
+const FORMAT_TIPS: [(&str, &str); 7] = [
     ("--config", CONFIG),
     ("-c", CONFIG),
     ("--voters", VOTERS),
     ("--controller.quorum.voters", VOTERS),
     ("--controller-quorum-voters", VOTERS),
+    ("--kafka-layout", WHICH_KAFKA),
+    ("--restore-from", RESTORE),
 ];
 
 /// Flags of `kafka-dump-log` that `dump` does not have, and what to type instead.
@@ -89,9 +91,6 @@ const VOTERS: &str = "pass --initial-controllers ID@HOST:PORT:DIRECTORY_ID,… f
 const WHICH_KAFKA: &str = "for Apache Kafka, pass --kafka-version with the version that the \
                            nodes run; --release-version and --feature choose other levels";
 
-const LAYOUT_NEEDS_VERSION: &str =
-    "replace --kafka-layout with --kafka-version and the lowest version that the nodes run";
-
 const FLAG_AS_VALUE: &str = "the next flag was read as the value: is a shell variable empty?";
 
 const VERB_FIRST: &str = "write 'format' before the flags, or leave it out";
@@ -112,8 +111,7 @@ pub(crate) fn for_error(error: &clap::Error, inputs: &Inputs, program: Program) 
     if let Err(advice) = check_split_credential(&inputs.typed_words()) {
         return Some(advice);
     }
-    let fixed = for_invalid_argument(error, inputs, program);
-    let Some(tip) = fixed.or_else(|| for_missing_argument(error, inputs)) else {
+    let Some(tip) = for_invalid_argument(error, inputs, program) else {
         // The steps of `restore` are not commands.
         let is_step = inputs.command() == Some(names::RESTORE);
         return similar_command(error, program).filter(|_| !is_step);
@@ -150,40 +148,6 @@ fn similar_command(error: &clap::Error, program: Program) -> Option<String> {
     let names = [names::FORMAT].into_iter().chain(others.iter().copied());
     let name = names.filter(is_similar).min_by_key(distance)?;
     Some(format!("a similar command exists: '{name}'"))
-}
-
-/// Removes clap's "a similar argument exists" if it names a hidden flag of the top-level `command`.
-/// Those flags exist only for old scripts, and the help does not explain them.
-pub(crate) fn remove_hidden_suggestion(error: &mut clap::Error, command: &mut clap::Command) {
-    let suggestion = context_text(error, ContextKind::SuggestedArg);
-    let Some(long) = suggestion.and_then(|flag| flag.strip_prefix("--")) else {
-        return;
-    };
-    let is_hidden = command
-        .get_arguments()
-        .any(|flag| flag.is_hide_set() && flag.get_long() == Some(long));
-    // A subcommand may have a visible flag with the same name, such as `quorum --earlier-restores`.
-    // Only the usage text in the error shows which command rejected the argument.
-    let top_level_usage = ContextValue::StyledStr(command.render_usage());
-    if is_hidden && error.get(ContextKind::Usage) == Some(&top_level_usage) {
-        error.remove(ContextKind::SuggestedArg);
-    }
-}
-
-/// If required flags are missing, also says that `--kafka-layout` needs a version. Otherwise, the
-/// next attempt would fail on that.
-fn for_missing_argument(error: &clap::Error, inputs: &Inputs) -> Option<&'static str> {
-    let version_flags = [
-        "-r",
-        "--release-version",
-        "--kafka-version",
-        "-f",
-        "--feature",
-    ];
-    let lacks_version = inputs.has_switch("--kafka-layout")
-        && !version_flags.into_iter().any(|flag| inputs.has_flag(flag));
-    (error.kind() == ErrorKind::MissingRequiredArgument && lacks_version)
-        .then_some(LAYOUT_NEEDS_VERSION)
 }
 
 /// Returns the equivalent `kafka-storage format` command. Uses placeholders if the arguments may

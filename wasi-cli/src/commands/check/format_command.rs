@@ -2,20 +2,23 @@
 //!
 //! The real arguments decide whether the command is valid. Secrets are masked only in the message.
 
+use std::convert::identity;
+
 use krabka_format_check::cluster::CheckedNode;
 use krabka_format_check::discovery::program_name;
 use krabka_format_check::report::Finding;
 use krabka_format_check::source_mask::{HiddenWords, masked_arguments};
 use krabka_format_command::form::Inputs;
-use krabka_format_command::format;
+use krabka_format_command::format::{self, ParsedFormat};
 use krabka_format_command::secret_arguments::check_split_credential;
 use krabka_format_command::slips::KnownFlags;
+use krabka_format_command::usage::Usage;
+use krabka_format_command::usage::tips::Program;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::pasted::{Artifact, invisible_character, stray_character};
 use zeroize::Zeroizing;
 
 use crate::commands::format::check_first_format;
-use crate::commands::restore_from;
 
 type CheckResult = Result<CheckedNode, Box<Finding>>;
 
@@ -31,7 +34,7 @@ pub(super) fn check(words: &[String], line: usize) -> CheckResult {
 
 /// Lists the flags of a format.
 pub(super) fn known_flags() -> KnownFlags {
-    KnownFlags::of(&restore_from::with_flags(format::command()))
+    KnownFlags::of(&format::command())
 }
 
 /// Reports a slip that masking would hide, such as two arguments in one.
@@ -111,12 +114,22 @@ fn parse(words: &[String], line: usize) -> CheckResult {
             .collect(),
         ..Inputs::default()
     };
-    let parsed = restore_from::parse(&inputs);
+    let parsed = parse_format(&inputs);
     inputs.wipe();
     let usage = |why: &str| Finding::new(line, Code::Usage, why);
-    let invocation = parsed
+    let parsed = parsed
         .map_err(|error| usage(&error.summary()))?
         .ok_or_else(|| usage("the command does not format log directories"))?;
-    check_first_format(invocation.parsed(), line)
-        .map_err(|error| Finding::refused(line, &error).into())
+    check_first_format(parsed, line).map_err(|error| Finding::refused(line, &error).into())
+}
+
+/// Parses the command line of a format, and tolerates no invalid value. Returns `None` for another
+/// command.
+fn parse_format(inputs: &Inputs) -> Result<Option<ParsedFormat>, Usage> {
+    let command = format::format_only_command();
+    let matches = format::matches(command, identity, Program::Full, inputs)?;
+    let formats = matches.subcommand().is_none();
+    formats
+        .then(|| ParsedFormat::new(&matches, inputs))
+        .transpose()
 }

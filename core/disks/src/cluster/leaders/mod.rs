@@ -60,18 +60,6 @@ impl NewLeadership {
             self.last_known = NodeIds::from_slice(&[leader]);
         }
     }
-
-    /// Returns whether the leader or any list of candidates changes. The order within a list is
-    /// ignored.
-    pub(crate) fn differs_from(&self, old: ReplicaLists<'_>) -> bool {
-        let is_same = |new: &[i32], old: &[i32]| {
-            new.len() == old.len() && new.iter().all(|id| old.contains(id))
-        };
-        self.leader != old.leader
-            || !is_same(&self.isr, old.isr)
-            || !is_same(&self.eligible, old.eligible)
-            || !is_same(&self.last_known, old.last_known)
-    }
 }
 
 /// Chooses the leadership of a partition. `lists` is its state in the source log, and `on_disk` has

@@ -6,21 +6,17 @@ use alloc::rc::Rc;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation, ReadFile};
-use krabka_format_formatter::log_directories::InMemoryFile;
-use sha2::{Digest as _, Sha256};
 
 #[derive(Debug, Default)]
 pub(super) struct Packer {
     parts: Vec<Box<[u8]>>,
     size: u64,
-    digest: Sha256,
 }
 
 #[derive(Debug, Clone)]
 pub(crate) struct Packed {
     parts: Rc<[Box<[u8]>]>,
     pub(crate) size: u64,
-    pub(crate) sha256: [u8; 32],
 }
 
 #[derive(Debug)]
@@ -33,7 +29,6 @@ struct Unpacker {
 
 impl Packer {
     pub(super) fn add(&mut self, bytes: &[u8]) {
-        self.digest.update(bytes);
         let length = u64::try_from(bytes.len()).unwrap_or(u64::MAX);
         self.size = self.size.saturating_add(length);
         let part = lz4_flex::compress_prepend_size(bytes);
@@ -44,13 +39,12 @@ impl Packer {
         Packed {
             parts: self.parts.into(),
             size: self.size,
-            sha256: self.digest.finalize().into(),
         }
     }
 }
 
-impl InMemoryFile for Packed {
-    fn open(&self) -> Box<dyn ReadFile> {
+impl Packed {
+    pub(super) fn open(&self) -> Box<dyn ReadFile> {
         Box::new(Unpacker {
             packed: self.clone(),
             next_part: 0,
@@ -95,7 +89,6 @@ mod tests {
             packer.add(part);
         }
         let whole = packer.finish();
-        assert_eq!(whole.sha256, *Sha256::digest(parts.concat()));
         for step in [1, 4999, 6000] {
             let (mut file, mut read) = (whole.open(), alloc::vec![0; 6000]);
             let lengths = read.chunks_mut(step).map(|room| fill(file.as_mut(), room));

@@ -1,5 +1,5 @@
-//! The segment that a restore adds. Its bytes depend only on the [`RestoreInputs`], so that runs on different
-//! machines write the same log.
+//! The segment that a restore adds. Its bytes depend only on the [`RestoreInputs`], so planning twice
+//! gives the same log.
 
 use alloc::boxed::Box;
 use alloc::string::{String, ToString as _};
@@ -8,9 +8,8 @@ use core::slice;
 
 use krabka_format_formatter::features::MetadataVersion;
 use krabka_format_formatter::filesystem::ReadFile;
-use krabka_format_formatter::format::{Restored, UncleanElection, voter_record};
+use krabka_format_formatter::format::voter_record;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::log_directories::InMemoryFile as _;
 use krabka_format_formatter::records::ControlRecord;
 use krabka_format_formatter::records::kafka::EncodeError;
 
@@ -20,13 +19,14 @@ use super::changes::Resource;
 use super::counters::Counters;
 use super::error::RestoreRefusal;
 use super::marker;
-use super::unclean::{self, UNCLEAN};
-use super::writer::{Writer, Written};
+use super::packed::Packed;
+use super::unclean::{self, UncleanElection};
+use super::writer::Writer;
 use crate::cluster::forecast::{self, MetadataChange, RestoreForecast, SourcePartition};
 use crate::cluster::inputs::{InputsFingerprint, RestoreInputs};
 use crate::cluster::leaders::{Loss, NO_LEADER, NewLeadership, NodeIds};
 use crate::cluster::survivors::{SurvivingReplica, has_eligible_leaders};
-use crate::metadata_log::image::{ClusterImage, ConfigResourceType, Metadata, PartitionList};
+use crate::metadata_log::image::{ClusterImage, Metadata, PartitionList};
 use crate::node::segment_file;
 
 /// Kafka's `DirectoryId.UNASSIGNED`: the broker chooses a log directory.
@@ -39,37 +39,19 @@ const COMPACTED: [&str; 2] = ["__consumer_offsets", "__transaction_state"];
 #[derive(Debug)]
 pub(crate) struct Segment {
     pub(crate) name: String,
-    pub(crate) written: Written,
-    /// It gets the lists of the outlook when the run ends.
-    pub(crate) restored: Restored,
+    bytes: Packed,
+    /// The Raft epoch of the segment.
+    pub(crate) quorum_epoch: i32,
+    /// The leader epoch of all partitions.
+    pub(crate) leader_epoch: i32,
+    /// The settings in which `unclean.leader.election.enable` is turned off.
+    pub(crate) unclean_elections: Vec<UncleanElection>,
     pub(crate) outlook: RestoreForecast,
 }
 
 impl Segment {
     pub(crate) fn open(&self) -> Box<dyn ReadFile> {
-        self.written.bytes.open()
-    }
-}
-
-/// Whose segment it is.
-#[derive(Clone, Copy)]
-pub(crate) enum Purpose<'a> {
-    /// `--restore-from` has to write the released bytes for the id of a plan.
-    Format,
-    Kit {
-        settings: &'a [TopicSetting<'a>],
-    },
-}
-
-impl Purpose<'_> {
-    /// Returns whether the segment fences the surviving brokers too, so that Kafka must elect every
-    /// leader.
-    ///
-    /// Followers learn a leader's address only at an election. Without ELR, a broker that registers
-    /// before the controller has fenced it can stay the leader, and its followers then keep fetching
-    /// from its old address. No disk shows whether a broker's address will change.
-    fn fences_survivors(self, metadata: &Metadata) -> bool {
-        matches!(self, Self::Kit { .. }) && !has_eligible_leaders(metadata)
+        self.bytes.open()
     }
 }
 
@@ -83,7 +65,6 @@ pub(crate) struct TopicSetting<'a> {
 /// Turns the changes of the topics into records.
 struct Topics<'a> {
     writer: &'a mut Writer,
-    purpose: Purpose<'a>,
     fences_survivors: bool,
     counters: Counters,
     version: MetadataVersion,
@@ -91,7 +72,6 @@ struct Topics<'a> {
     logged_directories: Vec<Uuid>,
     /// Those of the present partition.
     directories: Vec<Uuid>,
-    changed_partitions: usize,
 }
 
 pub(crate) fn write(
@@ -99,7 +79,7 @@ pub(crate) fn write(
     fingerprint: &InputsFingerprint,
     image: &ClusterImage,
     version: MetadataVersion,
-    purpose: Purpose<'_>,
+    settings: &[TopicSetting<'_>],
 ) -> Result<Segment, RestoreRefusal> {
     let (source, metadata) = (inputs.source, &image.metadata);
     let control = control_records(inputs, image);
@@ -112,7 +92,10 @@ pub(crate) fn write(
     let first = metadata.brokers.first_key_value();
     let (id, epoch) = first.map_or((-1, -1), |(id, broker)| (*id, broker.epoch));
     writer.add(changes::producer_ids(id, epoch, counters.next_producer_id))?;
-    let fences_survivors = purpose.fences_survivors(metadata);
+    // Followers learn a leader's address only at an election. Without ELR, a broker that registers
+    // before the controller has fenced it can stay the leader, and its followers then keep fetching
+    // from its old address. No disk shows whether an address will change, so all brokers are fenced.
+    let fences_survivors = !has_eligible_leaders(metadata);
     let mut has_lost_broker = false;
     for (id, broker) in &metadata.brokers {
         let is_lost = inputs.lost.contains(id);
@@ -123,44 +106,32 @@ pub(crate) fn write(
     }
     let mut topics = Topics {
         writer: &mut writer,
-        purpose,
         fences_survivors,
         counters,
         version,
         logged_directories: metadata.topics.directory_ids(),
         directories: Vec::new(),
-        changed_partitions: 0,
     };
     let outlook = topics.write_all(inputs, metadata)?;
-    let changed_partitions = topics.changed_partitions;
     let has_short_replicas = has_lost_broker || outlook.has_lagging_replicas;
-    let unclean_elections = match purpose {
-        Purpose::Format if has_short_replicas => {
-            forbid_unclean_elections(metadata, &outlook, &mut writer)?
-        }
-        Purpose::Kit { .. } if has_short_replicas || unclean::has_legacy_markers(metadata) => {
-            unclean::suspend(metadata, &outlook, &mut writer)?
-        }
-        Purpose::Format | Purpose::Kit { .. } => Vec::new(),
+    let unclean_elections = if has_short_replicas || unclean::has_legacy_markers(metadata) {
+        unclean::suspend(metadata, &outlook, &mut writer)?
+    } else {
+        Vec::new()
     };
-    if let Purpose::Kit { settings } = purpose {
-        for TopicSetting { topic, key, value } in settings {
-            let value = value.to_string();
-            writer.add(changes::setting(Resource::Topic, topic, key, &value))?;
-        }
-        writer.add(marker::record(counters.quorum_epoch))?;
+    for TopicSetting { topic, key, value } in settings {
+        let value = value.to_string();
+        writer.add(changes::setting(Resource::Topic, topic, key, &value))?;
     }
-    let written = writer.finish(&control)?;
-    i32::try_from(written.bytes.size).or(Err(RestoreRefusal::SegmentTooLarge))?;
-    let mut restored = Restored::new(source.node_id(), offset, counters.quorum_epoch);
-    restored.leader_epoch = Some(counters.leader_epoch);
-    restored.next_producer_id = Some(counters.next_producer_id);
-    restored.changed_partitions = changed_partitions;
-    restored.unclean_elections = unclean_elections;
+    writer.add(marker::record(counters.quorum_epoch))?;
+    let bytes = writer.finish(&control)?;
+    i32::try_from(bytes.size).or(Err(RestoreRefusal::SegmentTooLarge))?;
     Ok(Segment {
         name: segment_file(offset, "log"),
-        written,
-        restored,
+        bytes,
+        quorum_epoch: counters.quorum_epoch,
+        leader_epoch: counters.leader_epoch,
+        unclean_elections,
         outlook,
     })
 }
@@ -233,8 +204,7 @@ impl Topics<'_> {
             let number = number.and_then(|number| usize::try_from(*number).ok());
             let logged = number.and_then(|number| self.logged_directories.get(number));
             // The controller elects no replica in a directory that its broker has not registered.
-            let may_lead = *id == next.leader || matches!(self.purpose, Purpose::Kit { .. });
-            let directory = if next.loss == Some(Loss::NoData) && may_lead {
+            let directory = if next.loss == Some(Loss::NoData) {
                 Some(UNASSIGNED)
             } else {
                 on_disk.and_then(|held| held.directory).or(logged.copied())
@@ -262,40 +232,6 @@ impl Topics<'_> {
         }
         let buffer = self.writer.buffer();
         let record = state.encode(self.version.feature_level(), buffer);
-        if next.differs_from(logged.lists) {
-            self.changed_partitions = self.changed_partitions.saturating_add(1);
-        }
         self.writer.add(record)
     }
-}
-
-/// An unclean election takes any live replica, so one that lacks records if it starts before the survivor. The
-/// controller reads the setting from the topic, from its own node, from the default of all brokers,
-/// and last from its file (`ConfigurationControlManager.getTopicConfig`). No disk shows that file, so
-/// the default is set in any case.
-fn forbid_unclean_elections(
-    metadata: &Metadata,
-    outlook: &RestoreForecast,
-    writer: &mut Writer,
-) -> Result<Vec<UncleanElection>, EncodeError> {
-    let mut turned_off = Vec::new();
-    let mut turn_off = |resource, owner: &str, was_stored| {
-        turned_off.push(UncleanElection::new(
-            unclean::entity_type(resource).into(),
-            owner.into(),
-            was_stored,
-        ));
-        writer.add(changes::setting(resource, owner, UNCLEAN, "false"))
-    };
-    let all = &metadata.configurations;
-    let defaults = all.get(&(ConfigResourceType::Broker, String::new()));
-    if !defaults.is_some_and(|settings| settings.contains_key(UNCLEAN)) {
-        turn_off(Resource::Broker, "", false)?;
-    }
-    for stored in unclean::stored_settings(metadata, outlook) {
-        if stored.value.trim().eq_ignore_ascii_case("true") {
-            turn_off(stored.resource, stored.owner, true)?;
-        }
-    }
-    Ok(turned_off)
 }

@@ -6,7 +6,6 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::format::UncleanElection;
 use krabka_format_formatter::records::kafka::EncodeError;
 
 use super::changes;
@@ -15,7 +14,7 @@ use super::writer::Writer;
 use crate::cluster::forecast::RestoreForecast;
 use crate::metadata_log::image::{ConfigResourceType, Metadata};
 
-pub(super) const UNCLEAN: &str = "unclean.leader.election.enable";
+const UNCLEAN: &str = "unclean.leader.election.enable";
 
 /// Kafka reads this as `false`, and shows the spelling. `UncleanElections.java` has the same value.
 const SUSPENDED_DEFAULT: &str = "FaLsE";
@@ -23,6 +22,17 @@ const SUSPENDED_DEFAULT: &str = "FaLsE";
 /// Version 0.5.0 recorded the original value in these spellings.
 const LEGACY_WAS_TRUE: &str = "fALSE";
 const LEGACY_WAS_UNSET: &str = "falSE";
+
+/// A setting [`UNCLEAN`] that a restore has turned off.
+#[derive(Debug)]
+pub(crate) struct UncleanElection {
+    /// `topics` or `brokers`: the `--entity-type` of `kafka-configs`.
+    pub(crate) entity_type: &'static str,
+    /// The topic or the broker. It is empty for the default of all brokers.
+    pub(crate) entity_name: String,
+    /// True if the metadata had the setting. Otherwise, each `server.properties` decided.
+    pub(crate) was_stored: bool,
+}
 
 /// Returns whether a restore by 0.5.0 has disabled elections that its script has yet to put back.
 pub(super) fn has_legacy_markers(metadata: &Metadata) -> bool {
@@ -61,11 +71,11 @@ pub(super) fn suspend(
             UNCLEAN,
             SUSPENDED_DEFAULT,
         ))?;
-        enabled.push(UncleanElection::new(
-            "brokers".into(),
-            String::new(),
-            default.is_some(),
-        ));
+        enabled.push(UncleanElection {
+            entity_type: entity_type(Resource::Broker),
+            entity_name: String::new(),
+            was_stored: default.is_some(),
+        });
     }
     for stored in stored_settings(metadata, outlook) {
         let is_default = stored.owner.is_empty();
@@ -75,26 +85,26 @@ pub(super) fn suspend(
                 stored.owner,
                 UNCLEAN,
             ))?;
-            enabled.push(UncleanElection::new(
-                entity_type(stored.resource).into(),
-                stored.owner.into(),
-                true,
-            ));
+            enabled.push(UncleanElection {
+                entity_type: entity_type(stored.resource),
+                entity_name: stored.owner.into(),
+                was_stored: true,
+            });
         }
     }
     Ok(enabled)
 }
 
 /// A value of [`UNCLEAN`] in the metadata.
-pub(super) struct StoredSetting<'a> {
-    pub(super) resource: Resource,
+struct StoredSetting<'a> {
+    resource: Resource,
     /// A topic's name or a broker's id. Empty for the default of all brokers.
-    pub(super) owner: &'a str,
-    pub(super) value: &'a str,
+    owner: &'a str,
+    value: &'a str,
 }
 
 /// Returns the values of [`UNCLEAN`] that still apply after the restore.
-pub(super) fn stored_settings<'a>(
+fn stored_settings<'a>(
     metadata: &'a Metadata,
     outlook: &'a RestoreForecast,
 ) -> impl Iterator<Item = StoredSetting<'a>> {
@@ -116,7 +126,7 @@ pub(super) fn stored_settings<'a>(
 }
 
 /// Returns the `--entity-type` of `kafka-configs`.
-pub(super) const fn entity_type(resource: Resource) -> &'static str {
+const fn entity_type(resource: Resource) -> &'static str {
     match resource {
         Resource::Topic => "topics",
         Resource::Broker => "brokers",

@@ -9,14 +9,12 @@ use krabka_format_formatter::records::kafka::batch::{Attributes, Record};
 use krabka_format_formatter::records::kafka::snapshot::{FileWriter, control_record};
 
 use super::packed::{Packed, Packer};
-use crate::node::LogEnd;
 
 /// With this many records, a batch stays far below the size that a follower fetches.
 const BATCH_RECORDS: usize = 2000;
 
 pub(super) struct Writer {
     file: FileWriter,
-    epoch: i32,
     packer: Packer,
     /// A node dies on a batch whose records have different times. The clock of this machine would
     /// make the logs differ.
@@ -26,18 +24,10 @@ pub(super) struct Writer {
     written: Vec<Record>,
 }
 
-/// A whole segment.
-#[derive(Debug)]
-pub(crate) struct Written {
-    pub(crate) bytes: Packed,
-    pub(crate) end: LogEnd,
-}
-
 impl Writer {
     pub(super) fn new(offset: i64, epoch: i32, time_ms: i64) -> Self {
         Self {
             file: FileWriter::starting_at(offset, epoch),
-            epoch,
             packer: Packer::default(),
             time_ms,
             open: Vec::new(),
@@ -63,19 +53,13 @@ impl Writer {
     }
 
     /// The voters come last, so that a node that knows them has the whole segment.
-    pub(super) fn finish(mut self, control: &[ControlRecord]) -> Result<Written, EncodeError> {
+    pub(super) fn finish(mut self, control: &[ControlRecord]) -> Result<Packed, EncodeError> {
         self.end_batch(Attributes::DATA)?;
         for record in control {
             self.open.push(control_record(record)?);
         }
         self.end_batch(Attributes::CONTROL)?;
-        Ok(Written {
-            bytes: self.packer.finish(),
-            end: LogEnd {
-                epoch: self.epoch,
-                offset: self.file.next_offset,
-            },
-        })
+        Ok(self.packer.finish())
     }
 
     fn end_batch(&mut self, kind: Attributes) -> Result<(), EncodeError> {

@@ -125,7 +125,6 @@ impl<'a, 'b> Simulation<'a, 'b> {
                 | Action::RenameAside { .. }
                 | Action::Write { .. }
                 | Action::AddDirectory { .. }
-                | Action::Restore { .. }
                 | Action::ChangeOwner { .. }
                 | Action::RunKafkaTool(_)
                 | Action::DumpRecords { .. } => {}

@@ -59,7 +59,6 @@ pub(super) fn check(logs: &LiveLogs<'_>, actions: &[Action]) -> Proof {
             | Action::Replace(_)
             | Action::Return { .. }
             | Action::AddDirectory { .. }
-            | Action::Restore { .. }
             | Action::ChangeOwner { .. }
             | Action::RunKafkaTool(_)
             | Action::DumpRecords { .. } => {}

@@ -74,7 +74,6 @@ fn affected_entries(action: &Action) -> Vec<&Target> {
         | Action::Rename { .. }
         | Action::RenameAside { .. }
         | Action::AddDirectory { .. }
-        | Action::Restore { .. }
         | Action::ChangeOwner { .. }
         | Action::RunKafkaTool(_)
         | Action::DumpRecords { .. } => Vec::new(),

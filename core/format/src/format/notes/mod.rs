@@ -57,8 +57,6 @@ pub use differences::Difference;
 pub use lists::ListNote;
 use name_list::NameList;
 pub use on_plan::notes_on_plan;
-#[doc(hidden)]
-pub use on_plan::notes_on_supplied_log;
 pub(super) use on_plan::review_plan;
 pub use on_refusal::{RefusedValue, note_on_refusal};
 #[doc(hidden)]
@@ -187,8 +185,8 @@ note_enum! {
              the volume only in containers that may read credentials, or format with the native image."
         )]
         ModesNotSet,
-        /// A new node is formatted without `--kafka-version`, `--kafka-layout` or
-        /// `--krabka-version`. It is printed only with `--strict`, or on a terminal.
+        /// A new node is formatted without `--kafka-version` or `--krabka-version`.
+        /// It is printed only with `--strict`, or on a terminal.
         #[note(Warning, FormattedFor)]
         #[display("{}", formatted_for(*_0))]
         FormattedFor(Layout),
@@ -263,11 +261,6 @@ note_enum! {
         List(ListNote),
         Self::List(note) => note.kind();
 
-        /// About a restore.
-        #[display("{}", _0.message)]
-        Restore(Remark),
-        Self::Restore(remark) => NoteKind::from_remark(remark);
-
         /// A note or a warning that has only a code and a message.
         #[display("{}", _0.message)]
         Other(Remark),
@@ -341,9 +334,6 @@ const fn formatted_for(layout: Layout) -> &'static str {
             "this format is for krabka. Apache Kafka needs --kafka-version, or it may not start, or \
              start with other feature levels. For krabka, --krabka-version silences this warning."
         }
-        Layout::Kafka => {
-            "this format is for Apache Kafka. For krabka, omit --kafka-version and \
-             --kafka-layout."
-        }
+        Layout::Kafka => "this format is for Apache Kafka. For krabka, omit --kafka-version.",
     }
 }

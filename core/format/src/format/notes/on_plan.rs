@@ -212,25 +212,6 @@ fn note_on_orphans(request: &Request, plan: &Plan, finding: Finding) -> Note {
     }
 }
 
-/// Returns the notes on a plan whose caller supplies the metadata log. The log has the cluster's
-/// own values, so only the directories are reviewed.
-#[doc(hidden)]
-pub fn notes_on_supplied_log(
-    request: &Request,
-    survey: &Survey,
-    plan: &Plan,
-    filesystem: &dyn Filesystem,
-) -> Vec<Note> {
-    let node = NodeFacts::observe(survey, Depth::Seed);
-    let mut notes = check_directories(request, survey, plan, &node);
-    let planned_log = plan.formats_metadata().then_some(TopicSource::Supplied);
-    let orphans = partitions::check(&node, planned_log);
-    add_findings(&mut notes, &node, orphans.map(Note::Finding));
-    notes.extend(Outcomes::predict(survey, plan).warnings());
-    notes.extend(check_file_modes(plan, filesystem));
-    notes
-}
-
 fn check_values(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Note> {
     let mut notes = Vec::new();
     for value in &request.deferred.values {

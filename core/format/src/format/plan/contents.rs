@@ -34,12 +34,6 @@ use crate::records::{
 };
 use crate::voters::{Voter, VoterSet};
 
-/// A callback that stages the metadata log directory with the caller's own log, as a restore does.
-/// It receives the bytes of `meta.properties`, and returns the files of the directory.
-#[doc(hidden)]
-pub type StageLog<'a> =
-    &'a mut dyn FnMut(&mut Steps, Place, &[u8]) -> Result<Vec<PlannedFile>, FormatError>;
-
 /// Creates the plan of a run that has passed all checks.
 pub(super) fn build_plan(
     request: &Request,
@@ -47,7 +41,6 @@ pub(super) fn build_plan(
     ids: &Ids,
     seed: Vec<MetadataRecord>,
     now_ms: i64,
-    mut stage_log: Option<StageLog<'_>>,
 ) -> Result<Plan, FormatError> {
     let mut plan = Plan::new(request, survey, ids, seed);
     let mut steps = Steps::default();
@@ -74,38 +67,29 @@ pub(super) fn build_plan(
             MetaProperties::spelled(&plan.cluster_id_text, request.node_id, assigned.id);
         let meta_properties =
             properties.write_spelled(now_ms.div_euclid(1000), &plan.cluster_id_text);
-        let mut metadata_log = Some(Readers::Everybody);
-        let files = if let Some(stage_log) = stage_log.as_mut().filter(|_| assigned.index == 0) {
-            plan.voters = request.voters(assigned.id);
-            stage_log(&mut steps, place, &meta_properties)?
-        } else {
-            // An existing metadata log needs no bootstrap records, so write only `meta.properties`.
-            let has_log = directory.kept == Some(KeptContent::MetadataLog);
-            if has_log {
-                plan.seed.clear();
-            }
-            let content_kind = if has_log { DirectoryKind::Data } else { kind };
-            let mut contents =
-                Contents::new(content_kind, request, &properties, &plan.seed, now_ms)?;
-            contents.meta_properties = meta_properties;
-            if kind != DirectoryKind::Data {
-                plan.voters.clone_from(&contents.voters);
-                plan.seed_records = contents.seed_records;
-            }
-            let interrupted_publish = survey
-                .unfinished_publication()
-                .filter(|_| assigned.index == 0);
-            contents.clean_and_stage(&mut steps, place, directory, interrupted_publish);
-            metadata_log = contents.metadata_log();
-            contents.files()
-        };
+        // An existing metadata log needs no bootstrap records, so write only `meta.properties`.
+        let has_log = directory.kept == Some(KeptContent::MetadataLog);
+        if has_log {
+            plan.seed.clear();
+        }
+        let content_kind = if has_log { DirectoryKind::Data } else { kind };
+        let mut contents = Contents::new(content_kind, request, &properties, &plan.seed, now_ms)?;
+        contents.meta_properties = meta_properties;
+        if kind != DirectoryKind::Data {
+            plan.voters.clone_from(&contents.voters);
+            plan.seed_records = contents.seed_records;
+        }
+        let interrupted_publish = survey
+            .unfinished_publication()
+            .filter(|_| assigned.index == 0);
+        contents.clean_and_stage(&mut steps, place, directory, interrupted_publish);
         plan.directories.push(PlannedDirectory {
             path: directory.path.clone(),
             kind,
             directory_id: assigned.id,
             id_source: assigned.source,
-            files,
-            metadata_log,
+            metadata_log: contents.metadata_log(),
+            files: contents.files(),
             place,
         });
         staged.push((kind, place));

@@ -25,8 +25,6 @@ use alloc::vec::Vec;
 
 use super::error::FormatError;
 use super::request::{Request, Seed};
-use super::restore_report::RestoreError;
-use crate::Code;
 use crate::diagnostics;
 use crate::ids::{ClusterId, Entropy, EntropyError, Uuid};
 use crate::layout::Layout;
@@ -35,7 +33,7 @@ use crate::records::{AccessControlEntry, MetadataRecord};
 
 pub use super::planned_file::PlannedFile;
 #[doc(hidden)]
-pub use contents::{StageLog, voter_record};
+pub use contents::voter_record;
 pub use planned::{IdSource, Plan, PlannedDirectory};
 
 /// Creates the plan of a run.
@@ -56,12 +54,6 @@ pub fn plan(
     entropy: &mut dyn Entropy,
     now_ms: i64,
 ) -> Result<Plan, FormatError> {
-    if request.restores {
-        return Err(FormatError::Restore(RestoreError {
-            code: Code::Usage,
-            message: "This function cannot restore.".into(),
-        }));
-    }
     let stored_cluster_id = check_directories(request, survey)?;
     let ids = ids::choose(request, survey, stored_cluster_id, entropy)?;
     let seed = if ids.directories.iter().any(|assigned| assigned.index == 0) {
@@ -69,20 +61,7 @@ pub fn plan(
     } else {
         Vec::new()
     };
-    contents::build_plan(request, survey, &ids, seed, now_ms, None)
-}
-
-/// Creates the plan of a run whose caller supplies the metadata log.
-pub(super) fn plan_with_log(
-    request: &Request,
-    survey: &Survey,
-    entropy: &mut dyn Entropy,
-    now_ms: i64,
-    stage_log: StageLog<'_>,
-) -> Result<Plan, FormatError> {
-    let stored_cluster_id = check_directories(request, survey)?;
-    let ids = ids::choose(request, survey, stored_cluster_id, entropy)?;
-    contents::build_plan(request, survey, &ids, Vec::new(), now_ms, Some(stage_log))
+    contents::build_plan(request, survey, &ids, seed, now_ms)
 }
 
 /// Refuses directories that the run must not format. Returns the cluster id of the formatted ones.

@@ -15,7 +15,7 @@ use super::notes::{
     notes_on_request, review_plan,
 };
 use super::options::RunOptions;
-use super::plan::{Plan, StageLog, plan, plan_with_log};
+use super::plan::{Plan, plan};
 use super::platform::{Event, Platform};
 use super::remark::Remark;
 use super::report::{FailedRun, Report, RunResult};
@@ -54,11 +54,6 @@ fn format(run: &mut Run<'_>, platform: &mut dyn Platform) -> Result<(), FormatEr
     run.review(&plan, notes, platform)?;
     run.apply(&plan, &survey, platform)
 }
-
-/// A check that runs after all files are written, and before any `meta.properties` gets its final
-/// name.
-#[doc(hidden)]
-pub type StagedCheck<'a> = &'a mut dyn FnMut(&dyn Filesystem) -> Result<(), FormatError>;
 
 /// The steps of a run, and its report so far. A command that adds a step of its own calls them in
 /// the same order as [`run`].
@@ -192,21 +187,6 @@ impl<'a> Run<'a> {
             .map_err(|error| self.handle_plan_error(error, survey))
     }
 
-    /// Step 2 of a run whose caller supplies the metadata log.
-    ///
-    /// # Errors
-    /// As for [`Self::plan`].
-    pub fn plan_with_log(
-        &mut self,
-        survey: &Survey,
-        platform: &mut dyn Platform,
-        stage_log: StageLog<'_>,
-    ) -> Result<Plan, FormatError> {
-        let now_ms = self.now_ms(platform);
-        plan_with_log(&self.request, survey, platform, now_ms, stage_log)
-            .map_err(|error| self.handle_plan_error(error, survey))
-    }
-
     /// Returns the notes and warnings to pass to [`Self::review`], for a plan from [`Self::plan`].
     pub fn notes_on_plan(
         &self,
@@ -262,20 +242,6 @@ impl<'a> Run<'a> {
         survey: &Survey,
         platform: &dyn Platform,
     ) -> Result<(), FormatError> {
-        self.apply_with_check(plan, survey, platform, &mut |_| Ok(()))
-    }
-
-    /// Step 4 of a run whose caller verifies the staged files.
-    ///
-    /// # Errors
-    /// A step or the check has failed.
-    pub fn apply_with_check(
-        &mut self,
-        plan: &Plan,
-        survey: &Survey,
-        platform: &dyn Platform,
-        check: StagedCheck<'_>,
-    ) -> Result<(), FormatError> {
         let mut outcomes = Outcomes::predict(survey, plan);
         if !platform.filesystem().sets_modes() || outcomes.shares_credentials() {
             self.report.mark_credentials_shared();
@@ -290,7 +256,7 @@ impl<'a> Run<'a> {
         for path in &plan.skipped {
             (self.emit)(Event::Skipped(path));
         }
-        let new_durability = self.execute_steps(plan, survey, &mut outcomes, platform, check)?;
+        let new_durability = self.execute_steps(plan, survey, &mut outcomes, platform)?;
         self.emit_notes(outcomes.notes());
         if existing_durability == Durability::Durable && new_durability == Durability::Durable {
             self.report.durability = Some(Durability::Durable);
@@ -401,13 +367,12 @@ impl<'a> Run<'a> {
         survey: &Survey,
         outcomes: &mut Outcomes<'_>,
         platform: &dyn Platform,
-        check: StagedCheck<'_>,
     ) -> Result<Durability, FormatError> {
         let mut walk = Walk::new(&plan.steps, &plan.places, survey);
         let mut result = self
             .create_directories(&mut walk, plan, outcomes)
             .and_then(|()| self.stage(&mut walk))
-            .and_then(|()| self.publish(&mut walk, platform, check));
+            .and_then(|()| self.publish(&mut walk));
         self.report.changed = walk.has_changed();
         if let Err(FormatError::Warnings { .. }) = result {
             match walk.take_back() {
@@ -453,15 +418,7 @@ impl<'a> Run<'a> {
         Ok(())
     }
 
-    fn publish(
-        &mut self,
-        walk: &mut Walk<'_>,
-        platform: &dyn Platform,
-        check: StagedCheck<'_>,
-    ) -> Result<(), FormatError> {
-        if walk.next_step().is_some() {
-            check(platform.filesystem())?;
-        }
+    fn publish(&mut self, walk: &mut Walk<'_>) -> Result<(), FormatError> {
         let generated_id = self.generated_id.take();
         self.emit_notes(generated_id);
         while walk.take_step(&mut self.journal())? {}
@@ -494,9 +451,6 @@ fn observe(request: &Request, platform: &dyn Platform) -> Result<Survey, SurveyE
         survey.adopt_foreign(Adoption::ParentsOfLogDirectories);
     } else if request.adds_kafka_checkpoint() {
         survey.adopt_foreign(Adoption::KafkaCheckpoint);
-    }
-    if request.restores {
-        survey.accept_unfinished_restore();
     }
     Ok(survey)
 }

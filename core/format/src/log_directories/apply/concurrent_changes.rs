@@ -31,9 +31,8 @@ impl Executor<'_> {
     /// use the log directory as its metadata log directory. No node starts with a metadata log in
     /// a data directory.
     fn refuse_another_metadata_log(&mut self, place: Place) -> Result<(), StepError> {
-        let directories = self.written.iter().map(|file| file.directory);
+        let mut directories = self.written.iter().map(|file| file.directory);
         let has_written_log = directories
-            .chain(self.copy_destinations.iter().copied())
             .any(|directory| directory != place && self.log_directory(directory) == Some(place));
         if self.keeps_metadata_log(place)
             || has_written_log

@@ -85,12 +85,6 @@ impl<'a> DryRun<'a> {
                 name,
                 u64::try_from(bytes.len()).unwrap_or(u64::MAX),
             ),
-            Step::CopyFile {
-                directory,
-                name,
-                size,
-                ..
-            } => self.simulate_new_file(*directory, name, *size),
             Step::RemoveFile { directory, name } => {
                 let size = self.leftover_size(*directory, name)?;
                 self.simulate_change(Operation::Remove, *directory, name, |space| {

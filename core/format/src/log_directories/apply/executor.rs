@@ -7,9 +7,7 @@ use alloc::vec::Vec;
 
 use super::confirm::ignore_read_only;
 use super::error::{StepError, file_error, missing_handle_error};
-use crate::filesystem::{
-    Directory, Durability, ErrorKind, Fault, FsError, Operation, Readers, join,
-};
+use crate::filesystem::{Directory, Durability, ErrorKind, Fault, FsError, Operation, join};
 use crate::layout::METADATA_PARTITION;
 use crate::log_directories::progress::Journal;
 use crate::log_directories::steps::{HandleSource, Place, PlaceOrigin, Role, Step};
@@ -42,8 +40,6 @@ pub(crate) struct Executor<'a> {
     /// must not use them.
     failed: Vec<(Place, StepError)>,
     pub(super) written: Vec<WrittenFile<'a>>,
-    /// The directories into which this run has copied a file.
-    pub(super) copy_destinations: Vec<Place>,
     /// The log directories whose metadata log this run has made private.
     pub(super) with_private_log: Vec<Place>,
     /// The directories that this run has created, in that order.
@@ -62,7 +58,6 @@ impl<'a> Executor<'a> {
             opened: places.iter().map(|_| None).collect(),
             failed: Vec::new(),
             written: Vec::new(),
-            copy_destinations: Vec::new(),
             with_private_log: Vec::new(),
             created: Vec::new(),
             durability: Durability::Durable,
@@ -113,7 +108,6 @@ impl<'a> Executor<'a> {
             Step::Announce(_)
             | Step::RestrictMetadataLog { .. }
             | Step::WriteFile { .. }
-            | Step::CopyFile { .. }
             | Step::Rename { .. }
             | Step::Publish { .. }
             | Step::RemoveFile { .. }
@@ -146,16 +140,6 @@ impl<'a> Executor<'a> {
                     name,
                     bytes,
                 });
-                self.inject_failure(*directory, name, journal)
-            }
-            Step::CopyFile {
-                directory,
-                name,
-                size,
-                readers,
-            } => {
-                self.copy(*directory, name, *size, *readers)?;
-                self.copy_destinations.push(*directory);
                 self.inject_failure(*directory, name, journal)
             }
             Step::Rename {
@@ -270,32 +254,6 @@ impl<'a> Executor<'a> {
                 HandleSource::Child { .. } => None,
             });
         surveyed.is_some_and(|directory| directory.kept == Some(KeptContent::MetadataLog))
-    }
-
-    /// Copies a file from the source of a restore. A read error names the source's path.
-    fn copy(
-        &mut self,
-        to: Place,
-        name: &str,
-        size: u64,
-        readers: Readers,
-    ) -> Result<(), StepError> {
-        self.require_unchanged_meta_properties(to)?;
-        let source = self.survey.source.as_ref();
-        let source = source.ok_or_else(|| missing_handle_error(self.path(to)))?;
-        let read_error = |fault| file_error(fault, join(&source.path, name));
-        let mut from = if name == source.new_segment_name {
-            source.new_segment.open()
-        } else {
-            source.directory.open_file(name).map_err(read_error)?
-        };
-        let copy = |handle: &dyn Directory| handle.copy_file(name, from.as_mut(), size, readers);
-        match self.with_handle(to, name, copy) {
-            Err(StepError::File(error)) if error.fault.operation == Operation::Read => {
-                Err(read_error(error.fault))
-            }
-            copied => copied,
-        }
     }
 
     /// Removes a harmless file of an interrupted run, if this user may change its directory.
@@ -444,15 +402,11 @@ fn has_changed_disk(step: &Step, error: Option<&StepError>) -> bool {
         | Step::SyncDirectory { .. }
         | Step::SyncParent { .. }
         | Step::Lock { .. } => false,
-        Step::WriteFile { .. } | Step::CopyFile { .. } => {
+        Step::WriteFile { .. } => {
             let Some(StepError::File(error)) = error else {
                 return has_finished;
             };
-            // A read error counts too: the source is read only after the copy was created.
-            matches!(
-                error.fault.operation,
-                Operation::Read | Operation::Write | Operation::Sync
-            )
+            matches!(error.fault.operation, Operation::Write | Operation::Sync)
         }
         Step::CreateDirectory { .. }
         | Step::RestrictMetadataLog { .. }

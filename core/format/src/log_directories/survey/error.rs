@@ -204,7 +204,7 @@ impl fmt::Display for ForeignDirectory {
             );
         }
         if self.may_be_restore {
-            return f.write_str(". If a restore was interrupted, run its command again.");
+            return f.write_str(". A restore may have been interrupted: run krabka-format doctor.");
         }
         f.write_str(", which krabka-format did not write. ")?;
         match &self.broker_data {

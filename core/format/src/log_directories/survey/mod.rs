@@ -15,7 +15,7 @@ use alloc::vec::Vec;
 use super::unfinished;
 use crate::filesystem::{
     self, Directory, Entry, EntryKind, ErrorKind, Fault, Filesystem, FsError, Holder, Identity,
-    Lock, Opened, ReadFile,
+    Lock, Opened,
 };
 use crate::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_RECORDS, BROKER_LOCK, LEGACY_META_PROPERTIES, Layout,
@@ -45,7 +45,6 @@ pub use misplaced::{LogRemedy, MisplacedLog, PathSource};
 pub use nesting::{AllowedParents, Nesting, refuse_nested_paths};
 use subdirectories::Subdirectories;
 pub use unmarked::observe_unmarked;
-pub(crate) use unmarked::observe_unmarked_nested;
 
 /// The maximum number of entries that are read from a directory. An unfinished run leaves only a
 /// few entries, so a directory with this many entries is foreign in any case.
@@ -63,28 +62,6 @@ pub struct Survey {
     pub(crate) path_source: PathSource,
     /// The policy for formatting foreign directories. `None` if all of them are refused.
     adoption: Option<Adoption>,
-    /// True if the files of an unfinished restore count as those of an interrupted run.
-    accepts_unfinished_restore: bool,
-    #[doc(hidden)]
-    pub source: Option<Source>,
-}
-
-/// The metadata log from which a restore copies files.
-#[derive(Debug)]
-#[doc(hidden)]
-pub struct Source {
-    pub path: String,
-    pub directory: Box<dyn Directory>,
-    /// The name of the segment that the restore adds, which is copied like the others.
-    pub new_segment_name: String,
-    /// The content of that segment.
-    pub new_segment: Box<dyn InMemoryFile>,
-}
-
-/// A file that exists only in memory.
-#[doc(hidden)]
-pub trait InMemoryFile: core::fmt::Debug {
-    fn open(&self) -> Box<dyn ReadFile>;
 }
 
 /// A log directory and its state.
@@ -173,7 +150,7 @@ pub struct Leftovers {
     /// `None` if the directory of the metadata log does not exist. Otherwise, true if the
     /// zero checkpoint is in it.
     pub metadata_partition: Option<bool>,
-    /// The other leftovers in that directory, from Kafka's formatter or from a restore.
+    /// The other leftovers in that directory, from Kafka's formatter.
     pub(crate) in_metadata_partition: Vec<String>,
 }
 
@@ -210,8 +187,6 @@ impl Survey {
             layout,
             path_source: PathSource::Flags,
             adoption: None,
-            accepts_unfinished_restore: false,
-            source: None,
         };
         survey.list_subdirectories();
         survey
@@ -277,9 +252,6 @@ impl Survey {
         self.list_subdirectories();
         if let Some(adoption) = self.adoption {
             self.adopt_foreign(adoption);
-        }
-        if self.accepts_unfinished_restore {
-            self.accept_unfinished_restore();
         }
         self.detect_temporary_files();
         Ok(())

@@ -1,20 +1,13 @@
-//! Recognises the files of an interrupted restore.
+//! Recognises the files of an interrupted `--restore-from`, a flag of versions 0.2.0 to 0.9.0.
 //!
-//! They look like a real metadata log, which no run may remove (INV-3). So a restore first writes a
+//! They look like a real metadata log, but may be only a part of one. That restore first wrote a
 //! *marker*: a `meta.properties.tmp` that begins with a comment which no other program writes. Its
-//! last step renames that file to `meta.properties`, so a marker proves that no node has run on the
-//! directory.
-//!
-//! Only a restore replaces these files. Any other run refuses the directory as foreign, and so
-//! never marks an incomplete log as formatted.
+//! last step renamed that file to `meta.properties`, so a marker proves that no node has run on the
+//! directory. A format refuses the directory as foreign, and so never marks such a log as formatted.
 
-use alloc::string::String;
-use alloc::vec::Vec;
-
-use super::{Leftovers, MAX_SURVEYED_ENTRIES, State, Survey, SurveyedDirectory};
+use super::{MAX_SURVEYED_ENTRIES, State, Survey, SurveyedDirectory};
 use crate::filesystem::{Directory, Entry, EntryKind, Fault, fill};
-use crate::layout::{METADATA_PARTITION, ZERO_CHECKPOINT, is_snapshot_or_segment};
-use crate::log_directories::unfinished::is_leftover;
+use crate::layout::{METADATA_PARTITION, is_snapshot_or_segment};
 use crate::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
 
 /// The first line of the `meta.properties` of a restored metadata log directory.
@@ -23,16 +16,12 @@ pub const MARKER_COMMENT: &[u8; 30] = b"#restored from a metadata log\n";
 /// The maximum number of files that a restore copies.
 pub const MAX_FILES: usize = 10_000;
 
-/// Returns the files of an interrupted restore, if the directory has a marker. Only the marker and
-/// the metadata log are inspected.
-///
-/// # Errors
-/// Those of reading the directory.
-fn restore_leftovers(directory: &dyn Directory) -> Result<Option<Leftovers>, Fault> {
+/// Returns whether the directory has a marker, and at most the copied files in its metadata log.
+fn has_unfinished_restore(directory: &dyn Directory) -> Result<bool, Fault> {
     if directory.lookup(FILE_NAME)?.is_some()
         || directory.lookup(TEMPORARY_FILE_NAME)? != Some(EntryKind::File)
     {
-        return Ok(None);
+        return Ok(false);
     }
     let mut prefix = [0; MARKER_COMMENT.len()];
     let mut marker = directory.open_file(TEMPORARY_FILE_NAME)?;
@@ -41,101 +30,42 @@ fn restore_leftovers(directory: &dyn Directory) -> Result<Option<Leftovers>, Fau
     let pairs = prefix.iter().zip(MARKER_COMMENT);
     let mut rest = pairs.skip_while(|(found, expected)| found == expected);
     if rest.any(|(found, _)| *found != 0) {
-        return Ok(None);
+        return Ok(false);
     }
-    let mut leftovers = Leftovers::default();
-    leftovers.files.push(TEMPORARY_FILE_NAME.into());
     match directory.lookup(METADATA_PARTITION)? {
-        None => return Ok(Some(leftovers)),
-        Some(EntryKind::Directory) => leftovers.metadata_partition = Some(false),
-        Some(_) => return Ok(None),
+        None => return Ok(true),
+        Some(EntryKind::Directory) => {}
+        Some(_) => return Ok(false),
     }
     let log = directory.open_directory(METADATA_PARTITION)?;
     let entries = log.list(MAX_FILES.saturating_add(MAX_SURVEYED_ENTRIES))?;
-    // The marker is synced before the first file is copied, so copies require a complete marker.
-    let is_restored_file = |entry: &Entry| {
-        prefix == *MARKER_COMMENT
-            && entry.kind == EntryKind::File
-            && is_snapshot_or_segment(&entry.name)
-    };
-    if !entries.iter().all(is_restored_file) {
-        return Ok(None);
-    }
-    let mut names: Vec<String> = entries.into_iter().map(|entry| entry.name).collect();
-    names.sort_unstable();
-    leftovers.in_metadata_partition = names;
-    Ok(Some(leftovers))
-}
-
-/// Returns the files that a restore must remove before it writes its metadata log here. Returns
-/// `None` if it must not write: the directory has another log, or cannot be read.
-pub fn files_to_replace(directory: &dyn Directory) -> Option<Unfinished> {
-    if let Some(leftovers) = restore_leftovers(directory).ok()? {
-        return Some(Unfinished {
-            has_marker: true,
-            files: leftovers.in_metadata_partition,
-        });
-    }
-    if directory.lookup(METADATA_PARTITION).ok()?.is_some() {
-        // An unfinished format leaves at most one file there.
-        let log = directory.open_directory(METADATA_PARTITION).ok()?;
-        let is_leftover_checkpoint = |entry: &Entry| {
-            entry.name == ZERO_CHECKPOINT
-                && is_leftover("", log.as_ref(), ZERO_CHECKPOINT) == Ok(true)
-        };
-        if !log.list(2).ok()?.iter().all(is_leftover_checkpoint) {
-            return None;
-        }
-    }
-    Some(Unfinished::default())
-}
-
-/// The files that an interrupted restore left in a metadata log directory.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Unfinished {
-    /// True if `meta.properties.tmp` is that of a restore.
-    pub has_marker: bool,
-    /// The snapshot and the segments.
-    pub files: Vec<String>,
+    let is_copy =
+        |entry: &Entry| entry.kind == EntryKind::File && is_snapshot_or_segment(&entry.name);
+    // The marker was synced before the first file was copied, so copies require a complete marker.
+    Ok(entries.is_empty() || prefix == *MARKER_COMMENT && entries.iter().all(is_copy))
 }
 
 impl Survey {
-    /// Reclassifies the metadata log directory as interrupted if it holds only an unfinished
-    /// restore.
-    pub(crate) fn accept_unfinished_restore(&mut self) {
-        self.accepts_unfinished_restore = true;
-        let metadata = self.directories.first();
-        if let Some(leftovers) = metadata.and_then(|metadata| self.interrupted_restore_in(metadata))
-            && let Some(metadata) = self.directories.first_mut()
-        {
-            metadata.state = State::Interrupted(leftovers);
-        }
-    }
-
     /// Returns the path of a log directory that has only an unfinished restore.
-    #[doc(hidden)]
     pub fn unfinished_restore(&self) -> Option<&str> {
         let mut directories = self.directories.iter();
-        let found = directories.find(|directory| self.interrupted_restore_in(directory).is_some());
+        let found = directories.find(|directory| self.has_only_unfinished_restore(directory));
         found.map(|directory| directory.path.as_str())
     }
 
-    fn interrupted_restore_in(&self, directory: &SurveyedDirectory) -> Option<Leftovers> {
+    fn has_only_unfinished_restore(&self, directory: &SurveyedDirectory) -> bool {
         let (State::Foreign { entries, .. }, Some((_, opened))) =
             (&directory.state, &directory.opened)
         else {
-            return None;
+            return false;
         };
         let is_expected = |entry: &Entry| {
             let first = entry.name.split('/').next();
             matches!(first, Some(TEMPORARY_FILE_NAME | METADATA_PARTITION))
                 || self.leads_to_log_directory(directory, entry)
         };
-        if !entries.iter().all(is_expected) {
-            return None;
-        }
         // A directory that cannot be read stays foreign.
-        restore_leftovers(opened.directory.as_ref()).ok()?
+        entries.iter().all(is_expected)
+            && has_unfinished_restore(opened.directory.as_ref()) == Ok(true)
     }
 }

@@ -18,18 +18,6 @@ pub fn observe_unmarked(
     filesystem: &dyn Filesystem,
     paths: &[String],
     layout: Layout,
-) -> Result<Survey, SurveyError> {
-    observe_unmarked_nested(filesystem, paths, layout, Nesting::default())
-}
-
-/// Surveys log directories as [`observe_unmarked`] does, but accepts some that are inside others.
-///
-/// # Errors
-/// The same as [`observe_unmarked`].
-pub(crate) fn observe_unmarked_nested(
-    filesystem: &dyn Filesystem,
-    paths: &[String],
-    layout: Layout,
     nesting: Nesting,
 ) -> Result<Survey, SurveyError> {
     let opened = open_distinct(filesystem, paths);

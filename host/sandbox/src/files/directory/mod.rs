@@ -435,9 +435,7 @@ impl WasiDir for GuestDirectory {
     async fn unlink_file(&self, path: &str) -> Result<(), Error> {
         self.require_change(path, Operation::Remove)?;
         let removed = (path.to_owned(), self.require_regular_file(path)?);
-        if !self.grant.allows(path, Operation::RemoveUnchecked) {
-            self.require_leftover(path)?;
-        }
+        self.require_leftover(path)?;
         self.directory.remove_file(path).map_err(error)?;
         // A later file can get the same identity. Also, the set must not grow without limit if the
         // guest creates and removes many files.

@@ -9,7 +9,7 @@ use serde_json::json;
 use super::start_order::PAST_TIMEOUTS;
 use super::steps::{self, RestoreResult};
 use super::{Disaster, Order};
-use crate::base::{Baseline, run_quorum};
+use crate::base::Baseline;
 use crate::cluster::{Cluster, Quorum, Roles, VOTERS};
 use crate::ledger::History;
 use crate::segments::{self, LOG};
@@ -58,20 +58,12 @@ impl Baseline {
         format!("lost {lost}, as expected")
     }
 
-    /// Appends records to the log of node 2, which `restore plan` and `--restore-from` must refuse.
+    /// Appends records to the log of node 2, which `restore plan` must refuse.
     fn assert_refused(&self, records: &[&[u8]], cause: &str) -> String {
         segments::append(&format!("{}/{LOG}", self.cluster.directory(2)), records);
         steps::run_json(&self.cluster, "collect aside/kit -c node-2.properties");
         let answer = steps::run_json(&self.cluster, "plan aside/kit");
         assert!(answer["error"].to_string().contains(cause), "{answer:#}");
-        let restore = "krabka-format --kafka-layout --restore-from n2/d1 --node-id 1 \
-                       --log-dir aside/new --lost-nodes 1,3";
-        let output = self.cluster.home.bash(restore);
-        assert!(
-            output.exit != 0 && output.stderr.contains(cause),
-            "{output:?}"
-        );
-        self.cluster.run("test ! -e aside/new");
         "refused".into()
     }
 
@@ -122,23 +114,6 @@ impl Baseline {
             partitions.keys().eq(&self.ledger.partitions),
             "{partitions:?}"
         );
-        self.assert_recovered(None)
-    }
-
-    /// A script runs the commands in `quorum --json`.
-    fn with_steps_of_quorum_json(&mut self) -> String {
-        steps::lose_disks(&self.cluster, Disaster::OnlySurvivor(2));
-        let answer = run_quorum(&self.cluster, "--log-dir n2/d1,n2/d2");
-        self.cluster.home.write("aside/2.json", answer.to_string());
-        for step in answer["recovery"]["steps"].as_array().unwrap() {
-            if let Some(command) = step["command"].as_str() {
-                let id = &step["nodes"][0];
-                self.cluster.run(&format!(
-                    "FROM=n2/d1 REPORTS=aside DIR=n{id}/d1,n{id}/d2; {command}"
-                ));
-            }
-        }
-        self.start_in(Order::SurvivorsFirst, &[1, 3]);
         self.assert_recovered(None)
     }
 
@@ -251,7 +226,6 @@ fn handles_unusual_sources_a_rollback_and_a_second_restore() {
     );
     base.trial("OnlySnapshot", Baseline::with_only_a_snapshot);
     base.trial("WayBack", Baseline::roll_back);
-    base.trial("ReleasedSteps", Baseline::with_steps_of_quorum_json);
     base.trial("Twice", Baseline::restore_twice);
     base.assert_passed();
 }

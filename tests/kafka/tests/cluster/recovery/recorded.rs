@@ -123,6 +123,20 @@ fn a_torn_or_lagging_replica_does_not_lead() {
     }
 }
 
+/// The remedy of `doctor` for node 2, on which `--restore-from` was interrupted.
+#[test]
+#[ignore = "make test-nodes SUITE=recovery"]
+fn a_restore_takes_over_from_an_interrupted_restore_from() {
+    let follow_remedy = |cluster: &Cluster| {
+        let doctor = cluster.home.bash("krabka-format doctor n2/d1");
+        doctor.assert_output(3, "move its contents out of the log directories");
+        cluster.run("mkdir partial-copy; mv n2/d1/* partial-copy");
+    };
+    trial_after("restore-from", 120, follow_remedy, |_, report| {
+        assert_eq!(report.forecast["losses"], json!([]));
+    });
+}
+
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
 fn a_damaged_replica_does_not_lead() {

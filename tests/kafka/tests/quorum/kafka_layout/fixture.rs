@@ -50,7 +50,12 @@ impl Fixture {
         let log_directories = format!("--log-dir={}", paths.join(","));
         let node_id = format!("--node-id={}", settings.id());
         let release_version = format!("--release-version={}", self.release_version);
-        let mut arguments = vec!["--kafka-layout", CLUSTER_ID, &node_id, &log_directories];
+        let mut arguments = vec![
+            "--kafka-version=4.4.0",
+            CLUSTER_ID,
+            &node_id,
+            &log_directories,
+        ];
         arguments.extend([release_version.as_str(), ACL]);
         arguments.extend(USERS);
         arguments.extend(mode);

@@ -1,4 +1,4 @@
-//! Starts nodes of each release on log directories that `--kafka-layout` formatted. The metadata
+//! Starts nodes of each release on log directories that `--kafka-version` formatted. The metadata
 //! log must begin with the same records as after Kafka's own formatter. The nodes must enforce the
 //! seeded credentials and access control entries.
 //!

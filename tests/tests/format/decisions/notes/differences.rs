@@ -296,7 +296,7 @@ fn compares_a_directory_that_kafka_formatted(context: &Context) {
             assert_differences(
                 context,
                 release,
-                &[flags, &["--kafka-layout"]].concat(),
+                &[flags, &["--kafka-version=4.4.0"]].concat(),
                 notes,
             );
         };

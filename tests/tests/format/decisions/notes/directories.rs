@@ -45,9 +45,9 @@ fn names_unreadable_directories_beside_formatted_ones(context: &Context) {
 
 /// Checks two spellings of a log directory. Kafka's broker compares paths as text, and stops with
 /// "Duplicate directory ID". krabka's broker starts with both spellings, so without
-/// `--kafka-layout` there is no note.
+/// `--kafka-version` there is no note.
 fn names_two_spellings_that_stop_kafkas_broker(context: &Context) {
-    let kafka = ["-t", CLUSTER, "--kafka-layout", "-r4.1", "-g"];
+    let kafka = ["-t", CLUSTER, "--kafka-version=4.4.0", "-r4.1", "-g"];
     let parts = format!("{} and {} are", context.path("a"), context.path("a/"));
     // The first run formats the directory, and the second one finds it formatted.
     for _ in 0..2 {

@@ -1,5 +1,4 @@
-//! Tests the losses that a recovery plan predicts, and its notes about them. `execute_plan` asserts
-//! that the restore itself reports the same.
+//! Tests the losses that `restore plan` predicts, its notes about them, and the log that it writes.
 
 use std::fs;
 
@@ -11,10 +10,8 @@ use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
 use super::disasters::{BACKUP, TORN, WITH_BROKERS, restore_from_backup};
-use super::operator::{
-    ExecutedPlan, command_of, execute_plan, partitions, run, state, unpack_disaster,
-};
-use super::{quorum, quorum_json};
+use super::operator::{Restore, partitions, plan, restore, state, unpack_disaster};
+use super::quorum_json;
 
 pub(super) fn cases(suite: Suite) -> Suite {
     cases!(
@@ -24,7 +21,7 @@ pub(super) fn cases(suite: Suite) -> Suite {
             plan_names_replicas_that_were_out_of_sync,
             plan_keeps_topics_that_only_disks_have,
             plan_names_topics_that_it_does_not_keep,
-            plan_says_which_brokers_it_has_not_seen,
+            plan_refuses_a_part_of_a_broker,
             plan_refuses_a_broker_that_does_not_start,
             quorum_answers_for_all_directories_of_a_node
         ]
@@ -32,8 +29,8 @@ pub(super) fn cases(suite: Suite) -> Suite {
 }
 
 #[track_caller]
-fn assert_notes(executed: &ExecutedPlan, code: &str, beginnings: &[&str]) {
-    let notes = executed.notes(code);
+fn assert_notes(done: &Restore, code: &str, beginnings: &[&str]) {
+    let notes = done.notes(code);
     assert_eq!(notes.len(), beginnings.len(), "{notes:#?}");
     for (note, beginning) in notes.iter().zip(beginnings) {
         assert!(note.starts_with(beginning), "{note}");
@@ -46,15 +43,12 @@ fn plan_names_partitions_without_an_intact_replica(context: &Context) {
     let script = "rm -r n?/t-0 n[46]/t-1; truncate -s -5 n5/t-1/*.log
         printf '0\\n1\\nt 1 20\\n' > n5/replication-offset-checkpoint";
     shell(script, context.dir());
-    let executed = execute_plan(context, &WITH_BROKERS);
+    let done = restore(context, &WITH_BROKERS);
     let expected = [
         "topic t, partition 0: no replica is left. The records are lost",
         "topic t, partition 1: the replica on node 5 leads, although it has lost records",
     ];
-    assert_notes(&executed, "replicas-lost", &expected);
-    let text = quorum(context, &WITH_BROKERS).stdout;
-    let (before_steps, _) = text.split_once("To restore the cluster").unwrap();
-    assert!(expected.iter().all(|note| before_steps.contains(note)));
+    assert_notes(&done, "replicas-lost", &expected);
     let state = state(context, "new2");
     assert_eq!(partitions(&state, "t")[0]["leader"], 4);
     assert_eq!(partitions(&state, "t")[1]["isr"], json!([5]));
@@ -71,18 +65,10 @@ fn plan_names_replicas_that_were_out_of_sync(context: &Context) {
         &[&[1, 5, 0, 0, 0, 0, 0], &id.as_bytes()[..], &isr_of_4].concat(),
     );
     shell("truncate -s -1 n5/t-0/*.log", context.dir());
-    let executed = execute_plan(context, &["n1", "n5", "n6", "--lost-brokers=4"]);
+    let done = restore(context, &["n1", "n5", "n6", "--lost-brokers=4"]);
     let expected = "topic t, partition 0: no intact in-sync replica is left. The replica on node 6";
-    assert_notes(&executed, "replicas-lost", &[expected]);
+    assert_notes(&done, "replicas-lost", &[expected]);
     assert_eq!(partitions(&state(context, "new2"), "t")[0]["leader"], 6);
-
-    // A command without the reports cannot compare the replicas.
-    let command = command_of(&executed.plan, 2).replace("--reports \"${REPORTS:-$FROM}\"", "");
-    let (command, _) = command.split_once(" --plan").unwrap();
-    run(context, command, "blind", "")
-        .assert_code(0)
-        .assert_stderr_contains("the replicas on nodes 5, 6 are left, and none was in sync");
-    assert_eq!(partitions(&state(context, "blind"), "t")[0]["leader"], -1);
 }
 
 fn topic_id(context: &Context, topic: &str) -> Uuid {
@@ -92,8 +78,8 @@ fn topic_id(context: &Context, topic: &str) -> Uuid {
 
 fn plan_keeps_topics_that_only_disks_have(context: &Context) {
     let more = "for node in n4 n5; do cp -r $node/t-2 $node/t-4; done";
-    let executed = restore_from_backup(context, more);
-    let notes = executed.notes("topic-kept");
+    let done = restore_from_backup(context, more);
+    let notes = done.notes("topic-kept");
     let note = |beginning: &str| {
         *notes
             .iter()
@@ -106,7 +92,7 @@ fn plan_keeps_topics_that_only_disks_have(context: &Context) {
     );
     assert!(!note("topic t, partitions 3, 4: found only on the disks").contains("Retention"));
     assert_notes(
-        &executed,
+        &done,
         "replicas-lost",
         &["topic t, partition 3: no replica is left"],
     );
@@ -123,8 +109,8 @@ fn plan_keeps_topics_that_only_disks_have(context: &Context) {
     assert_eq!(restored["configurations"]["topic late"], no_retention);
 
     // The topic `t` was deleted and created again.
-    let executed = restore_from_backup(context, &set_topic_id("n?/t-?", OTHER_ID));
-    assert_eq!(executed.plan["losses"], json!([]));
+    let done = restore_from_backup(context, &set_topic_id("n?/t-?", OTHER_ID));
+    assert_eq!(done.plan["forecast"]["losses"], json!([]));
     assert_eq!(state(context, "new2")["topics"]["t"]["id"], OTHER_ID);
 }
 
@@ -136,11 +122,11 @@ fn set_topic_id(partitions: &str, id: &str) -> String {
 
 fn plan_names_topics_that_it_does_not_keep(context: &Context) {
     let huge = "for node in n4 n5 n6; do mv $node/late-0 $node/late-2000000000; done";
-    let executed = restore_from_backup(
+    let done = restore_from_backup(
         context,
         &format!("{huge}; {}", set_topic_id("n4/t-0", OTHER_ID)),
     );
-    let notes = executed.notes("topic-not-kept");
+    let notes = done.notes("topic-not-kept");
     assert_eq!(notes.len(), 2, "{notes:#?}");
     assert!(notes[0].starts_with("topic late ") && notes[0].contains("not one that Kafka creates"));
     assert!(notes[1].starts_with(&format!("topic t with the id {OTHER_ID}")));
@@ -151,10 +137,10 @@ fn plan_names_topics_that_it_does_not_keep(context: &Context) {
     unpack_disaster(context, BACKUP);
     let id = topic_id(context, "late");
     append_record(context, &[&[1, 9, 0], &id.as_bytes()[..], &[0]].concat());
-    let executed = execute_plan(context, &WITH_BROKERS);
+    let done = restore(context, &WITH_BROKERS);
     let stray = json!([{"topic": "late", "topicId": id}]);
-    assert_eq!(executed.plan["strayTopics"], stray);
-    assert!(executed.notes("topic-not-kept")[0].contains("the source has deleted it"));
+    assert_eq!(done.plan["forecast"]["strayTopics"], stray);
+    assert!(done.notes("topic-not-kept")[0].contains("the source has deleted it"));
     assert_eq!(state(context, "new2")["topics"]["late"], Value::Null);
 }
 
@@ -188,18 +174,10 @@ fn unpack_two_directories(context: &Context) {
     shell("rm n?/d?/*/*index", context.dir());
 }
 
-fn plan_says_which_brokers_it_has_not_seen(context: &Context) {
+fn plan_refuses_a_part_of_a_broker(context: &Context) {
     unpack_two_directories(context);
-    let executed = execute_plan(context, &["n1/d1"]);
-    let expected = ["not all partitions of broker 1 were read. If an unread replica has lost"];
-    assert_notes(&executed, "replicas-not-compared", &expected);
-    let answer = quorum(context, &["--json", "n1/d2", "n1/d1"]).stdout;
-    context.write("n1/d1.json", answer);
-    assert_notes(
-        &execute_plan(context, &["n1/d1.json"]),
-        "replicas-not-compared",
-        &[],
-    );
+    assert_eq!(plan(context, &["n1/d1"])["error"]["code"], "node-unfit");
+    assert_eq!(restore(context, &["n1"]).nodes, [1, 2, 3]);
 }
 
 fn plan_refuses_a_broker_that_does_not_start(context: &Context) {
@@ -207,15 +185,7 @@ fn plan_refuses_a_broker_that_does_not_start(context: &Context) {
     shell("mkdir n5/lost+found", context.dir());
     let (answer, _) = quorum_json(context, &WITH_BROKERS, 3);
     assert_eq!(answer["findings"][0]["path"], "n5/lost+found");
-    assert_eq!(answer["recovery"]["steps"], json!([]));
-
-    shell("rm -r n5/lost+found n5/__cluster_metadata-0", context.dir());
-    let run = quorum(context, &["n1", "n4", "n5", "n6", "--lost-brokers=5"]);
-    assert!(!run.stdout.contains("--restore-from"), "{run}");
-    assert!(
-        run.stdout.contains("has partitions, but no metadata"),
-        "{run}"
-    );
+    assert_eq!(plan(context, &WITH_BROKERS)["error"]["code"], "node-unfit");
 }
 
 fn quorum_answers_for_all_directories_of_a_node(context: &Context) {

@@ -1,31 +1,29 @@
 //! Chooses the voters after a restore: their node ids, endpoints and directory ids.
 //!
-//! New directory ids are derived from the plan, so planning twice prints the same commands.
+//! New directory ids are derived from the plan, so planning twice gives the same plan.
 
 use alloc::collections::BTreeSet;
-use alloc::format;
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::voters::{
-    ControllerListener, Endpoint, ListenerName, Voter, VoterSet,
-};
+use krabka_format_formatter::voters::{ControllerListener, Endpoint, ListenerName, Voter};
 use sha2::{Digest as _, Sha256};
 
-use super::{Circumstances, PlanRefusal, RecoveryPlanner, join_id_set};
-use crate::cluster::Quorum;
-use crate::node::{RecordedVoter, Replica};
+use super::options::PlanOptions;
+use super::refusal::PlanRefusal;
+use crate::cluster::{Quorum, join_ids};
+use crate::node::RecordedVoter;
 
 /// Returns the node ids of the new voters.
-pub(crate) fn new_voter_ids(
+pub(super) fn new_voter_ids(
     quorum: &Quorum<'_>,
     known_to_source: &BTreeSet<i32>,
     survivors: &BTreeSet<i32>,
-    circumstances: &Circumstances,
+    options: &PlanOptions,
 ) -> Result<BTreeSet<i32>, PlanRefusal> {
     let old = quorum.voter_ids();
-    let Some(addresses) = &circumstances.new_addresses else {
+    let Some(addresses) = &options.new_addresses else {
         return Ok(old);
     };
     let new: BTreeSet<i32> = addresses.0.keys().copied().collect();
@@ -35,68 +33,29 @@ pub(crate) fn new_voter_ids(
     // unknown, `old` has the registered controllers, some of which may have been removed long ago.
     let is_shorter = new.len() < quorum.voters.len();
     if is_shorter || !left_out.is_disjoint(survivors) {
-        return Err(PlanRefusal::VotersLeftOut(join_id_set(&left_out)));
+        return Err(PlanRefusal::VotersLeftOut(join_ids(left_out.into_iter())));
     }
     if !added.is_empty() && !(&old | known_to_source).is_disjoint(survivors) {
-        return Err(PlanRefusal::NewVoters(join_id_set(&added)));
+        return Err(PlanRefusal::NewVoters(join_ids(added.into_iter())));
     }
     Ok(new)
 }
 
-/// Sets the plan's voters for a dynamic quorum. If too many surviving voters change their address,
-/// also marks their logs for replacement.
-pub(super) fn choose(
-    plan: &mut RecoveryPlanner<'_>,
-    quorum: &Quorum<'_>,
-    circumstances: &Circumstances,
-) -> Result<(), PlanRefusal> {
-    let records = quorum.voter_records();
-    let mut voters = with_addresses(quorum, &plan.voter_ids, circumstances)?;
-    let listener = voter_listener(records, circumstances)?;
-    let surviving = voters
-        .iter()
-        .filter(|voter| plan.survivor(voter.node_id).is_some());
-    let keeps_address = |voter: &&Voter| {
-        recorded_endpoint(records, voter.node_id, &listener)
-            .is_some_and(|old| old.address() == voter.endpoint.address())
-    };
-    let surviving_count = surviving.clone().count();
-    let unmoved_count = surviving.clone().filter(keeps_address).count();
-    // If a majority keeps its addresses, it elects a leader, and the moved voters update theirs
-    // (`UpdateRaftVoter`). A sole voter needs no address. Otherwise, no voter may keep a log with
-    // the old addresses.
-    if unmoved_count < surviving_count && unmoved_count < quorum.majority() && records.len() != 1 {
-        let moved: Vec<i32> = surviving.map(|voter| voter.node_id).collect();
-        plan.replaced.extend(moved);
-    }
-    let plan_digest = hash_plan(plan, &voters);
-    for voter in &mut voters {
-        let kept = plan.survivor(voter.node_id);
-        let kept = kept.filter(|_| !plan.replaced.contains(&voter.node_id));
-        voter.directory_id = kept.map_or_else(
-            || derive_directory_id(plan_digest.clone(), voter.node_id),
-            Replica::directory_id,
-        );
-    }
-    plan.voters = Some(VoterSet::new(voters)?);
-    Ok(())
-}
-
 /// Returns the voters of a dynamic quorum, still without directory ids.
-pub(crate) fn with_addresses(
+pub(super) fn with_addresses(
     quorum: &Quorum<'_>,
     ids: &BTreeSet<i32>,
-    circumstances: &Circumstances,
+    options: &PlanOptions,
 ) -> Result<Vec<Voter>, PlanRefusal> {
     let records = quorum.voter_records();
-    if records.is_empty() && circumstances.new_addresses.is_none() {
+    if records.is_empty() && options.new_addresses.is_none() {
         return Err(PlanRefusal::AddressesNotKnown);
     }
-    let listener = voter_listener(records, circumstances)?;
+    let listener = voter_listener(records, options)?;
     let old = |node_id| recorded_endpoint(records, node_id, &listener);
     let mut voters = Vec::new();
     for &node_id in ids {
-        let given = circumstances.new_addresses.as_ref();
+        let given = options.new_addresses.as_ref();
         let given = given.and_then(|addresses| addresses.0.get(&node_id));
         let endpoint = given.map(|address| address.endpoint(&listener));
         let endpoint = endpoint.or_else(|| old(node_id));
@@ -108,9 +67,9 @@ pub(crate) fn with_addresses(
 
 fn voter_listener(
     records: &[RecordedVoter],
-    circumstances: &Circumstances,
+    options: &PlanOptions,
 ) -> Result<ListenerName, PlanRefusal> {
-    let given = circumstances.listener_name.clone();
+    let given = options.listener_name.clone();
     given
         .or_else(|| common_listener(records))
         .ok_or(PlanRefusal::ListenerNotKnown)
@@ -148,28 +107,9 @@ fn recorded_endpoint(
     Some(endpoint)
 }
 
-/// Hashes the inputs from which the new directory ids are derived.
-fn hash_plan(plan: &RecoveryPlanner<'_>, voters: &[Voter]) -> Sha256 {
-    let mut digest = Sha256::new();
-    digest.update(plan.source.cluster_id().unwrap_or_default());
-    digest.update(format!("\n{}\n", join_id_set(&plan.lost)));
-    if plan.earlier_restores > 0 {
-        digest.update([plan.earlier_restores]);
-    }
-    for survivor in &plan.survivors {
-        let state = survivor.survivor();
-        let id = survivor.directory_id();
-        digest.update(format!("{state} {id}\n"));
-    }
-    for voter in voters {
-        digest.update(format!("{voter} {}\n", voter.endpoint.listener));
-    }
-    digest
-}
-
 /// Derives a voter's new directory id. The id must change, so that a lost disk cannot vote if it
 /// reappears.
-pub(crate) fn derive_directory_id(plan_digest: Sha256, node_id: i32) -> Uuid {
+pub(super) fn derive_directory_id(plan_digest: Sha256, node_id: i32) -> Uuid {
     let digest = plan_digest.chain_update(node_id.to_be_bytes()).finalize();
     let mut bytes = digest.first_chunk::<16>().copied().unwrap_or_default();
     // Fix the top two bits, so that the id is not reserved and its text does not begin with a dash.
