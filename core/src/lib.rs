@@ -7,7 +7,7 @@
 
 #[doc(hidden)]
 pub use krabka_format_disks::explain::troubleshooting;
-pub use krabka_format_formatter::{Code, Error, ExitCode, Finding, NoExitCode, Retry};
+pub use krabka_format_formatter::{Code, Error, ExitCode, Finding, NoExitCode, Note, Retry};
 
 // Re-exported whole: the module has no internal item, and its documentation is the guide for
 // brokers.
@@ -58,8 +58,8 @@ pub mod doctor {
 /// and reports the faults in the log.
 pub mod dump {
     pub use krabka_format_disks::dump::{
-        CONTROL_TYPES, Contents, Diagnosis, Dump, Extent, FileState, Filter, Findings, Form,
-        GivenTime, LeftOut, NotRead, Options, Output, State, Verdict, Verified, VerifiedFile, Wait,
+        CONTROL_TYPES, Contents, Dump, Extent, FileState, Filter, Findings, Form, GivenTime,
+        LeftOut, NotRead, Options, Output, State, Verdict, Verified, VerifiedFile, Wait,
         parse_time, reads_directory, reads_file, sort_paths,
     };
     #[doc(hidden)]
@@ -98,11 +98,10 @@ pub mod filesystem {
 /// run computes a [`Plan`](crate::format::Plan), which it then applies.
 pub mod format {
     pub use krabka_format_formatter::format::{
-        ClusterIdNote, Difference, DirectoryReport, DirectoryState, Event, FailedRun, Failure,
-        FormatError, IdSource, ListNote, Note, Plan, PlannedDirectory, PlannedFile, Platform,
-        Quorum, QuorumMode, QuorumSettings, Refusal, RefusedValue, Remark, Report, Request,
-        RunOptions, RunResult, SCHEMA, Seed, SeedNote, Seeded, SeededCredential, Settings,
-        VoterNote, check_outside, note_on_refusal, notes_on_plan, notes_on_request, plan, run,
+        DirectoryReport, DirectoryState, Event, FailedRun, Failure, FormatError, IdSource, Plan,
+        PlannedDirectory, PlannedFile, Platform, Quorum, QuorumMode, QuorumSettings, Refusal,
+        Report, Request, RunOptions, RunResult, SCHEMA, Seed, Seeded, SeededCredential, Settings,
+        check_outside, note_on_refusal, notes_on_plan, notes_on_request, plan, run,
     };
 }
 

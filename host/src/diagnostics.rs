@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use krabka_format_check::cluster::OutsideName;
 use krabka_format_check::discovery::{Request, Selector};
-use krabka_format_cli::{InputFiles as _, Line, check_silently, examine_node};
+use krabka_format_cli::{Line, check_silently, examine_node};
 use krabka_format_core::Code;
 use krabka_format_core::check::Checked;
 use krabka_format_core::doctor::{Examination, Question};

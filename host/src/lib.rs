@@ -72,10 +72,9 @@ pub mod process;
 
 pub use krabka_format_core::features::{Feature, FeatureSettings, MetadataVersion, TargetKafka};
 pub use krabka_format_core::format::{
-    ClusterIdNote, Difference, DirectoryReport, DirectoryState, Event, FailedRun, Failure,
-    FormatError, IdSource, Note, PlannedFile, Platform, Quorum, QuorumMode, QuorumSettings,
-    RefusedValue, Remark, Report, Request, RunOptions, RunResult, Seed, SeedNote, Seeded,
-    SeededCredential, Settings, VoterNote,
+    DirectoryReport, DirectoryState, Event, FailedRun, Failure, FormatError, IdSource, PlannedFile,
+    Platform, Quorum, QuorumMode, QuorumSettings, Report, Request, RunOptions, RunResult, Seed,
+    Seeded, SeededCredential, Settings,
 };
 pub use krabka_format_core::ids::{
     ClusterId, DirectoryId, Entropy, EntropyError, GivenClusterId, NodeId, Uuid,
@@ -88,7 +87,7 @@ pub use krabka_format_core::meta_properties::MetaProperties;
 pub use krabka_format_core::records::MetadataRecord;
 pub use krabka_format_core::seed::{AclSpecification, ScramSpecification};
 pub use krabka_format_core::voters::{ControllerListener, InitialController, ListenerName};
-pub use krabka_format_core::{Code, Error, ExitCode, Retry};
+pub use krabka_format_core::{Code, Error, ExitCode, Note, Retry};
 #[doc(inline)]
 pub use krabka_format_core::{
     boot, check, doctor, features, filesystem, ids, log_directories, memory, meta_properties,

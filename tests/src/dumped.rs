@@ -3,8 +3,9 @@
 use std::mem;
 
 use krabka_format_cli::render;
-use krabka_format_core::dump::{Diagnosis, Dump, Form, Options, Output, Verdict};
+use krabka_format_core::dump::{Dump, Form, Options, Output, Verdict};
 use krabka_format_core::filesystem::{Directory, ErrorKind, Fault, Operation, ReadFile};
+use krabka_format_formatter::Note;
 
 /// Output of a dump.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -67,7 +68,7 @@ impl Output for CapturedDump {
         self.lines.push(verdict.to_string());
     }
 
-    fn diagnosis(&mut self, diagnosis: &Diagnosis) {
+    fn diagnosis(&mut self, diagnosis: &Note) {
         self.diagnosis
             .push(render::diagnosis(diagnosis).text().to_owned());
     }

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::{Refuses, Rule, Severity};
 use krabka_format_disks::definitions::typos::is_within_edit_distance;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::format::{self, declared_warnings};
+use krabka_format_formatter::format::declared_warnings;
 
 use crate::discovery::selector::Selector;
 use crate::properties::Refusal;
@@ -323,7 +323,7 @@ pub fn warning_list() -> String {
     let mut warnings = declared_warnings();
     warnings.sort_by_key(|warning| warning.code.name());
     for warning in warnings {
-        let is_unsafe = warning.severity == format::Severity::Refusal;
+        let is_unsafe = warning.severity == krabka_format_formatter::Severity::Refusal;
         let mark = if is_unsafe { "Yes" } else { "No" };
         let code = warning.code.name();
         page.extend(["| `", code, "` | ", mark, " | ", warning.meaning, " |\n"]);

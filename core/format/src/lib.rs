@@ -90,6 +90,7 @@ pub mod log_directories;
 pub mod mask;
 pub mod memory;
 pub mod meta_properties;
+mod note;
 pub mod partition_name;
 #[doc(hidden)]
 pub mod pasted;
@@ -104,4 +105,5 @@ pub use code::Code;
 pub use diagnostics::Finding;
 pub use error::Error;
 pub use exit_code::{ExitCode, NoExitCode};
+pub use note::{Note, Severity};
 pub use retry::Retry;

@@ -137,7 +137,7 @@ pub(super) fn seeds(bytes: &[u8]) {
     check_encodings(&text);
     check_flag_file(bytes);
     if let Some(note) = GivenTime::until(&text).and_then(GivenTime::note) {
-        assert_printable(&note.text);
+        assert_printable(&note.message);
     }
     if let Err(error) = ScramSpecification::parse(&text) {
         assert_printable(&error.to_string());

@@ -5,7 +5,8 @@
 //! password with it.
 
 use clap::Command;
-use krabka_format_formatter::format::{Note, joined_argument};
+use krabka_format_formatter::Note;
+use krabka_format_formatter::format::joined_argument;
 use krabka_format_formatter::pasted::{NamedCharacter, is_typographic_dash};
 
 use crate::secret_arguments::is_credential;

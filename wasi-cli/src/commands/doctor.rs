@@ -8,9 +8,8 @@ use krabka_format_command::form::Form;
 use krabka_format_command::names;
 use krabka_format_command::usage::Usage;
 use krabka_format_disks::doctor::{self, Examination, Question, examine};
-use krabka_format_formatter::format::Note;
 use krabka_format_formatter::layout::Layout;
-use krabka_format_formatter::{Code, ExitCode};
+use krabka_format_formatter::{Code, ExitCode, Note};
 
 use super::configuration::{ConfigurationArguments, NodeOptions, kafka_version};
 use super::directories::DirectoryArguments;

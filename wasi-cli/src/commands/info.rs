@@ -92,7 +92,7 @@ pub(crate) fn run(
 ) -> ExitCode {
     let info = Info::look(form.filesystem(), &invocation.paths);
     for note in &info.notes {
-        console.print(&render::remark(note));
+        console.print(&render::note(note));
     }
     if invocation.json {
         console.print(&render::data(info.to_json()));

@@ -7,11 +7,10 @@ use krabka_format_command::console::Console;
 use krabka_format_command::exit::finish;
 use krabka_format_command::form::{Form, Inputs};
 use krabka_format_command::names;
-use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::Fault;
-use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::json::{encoded, object};
 use krabka_format_formatter::voters::{Voter, VoterSet};
+use krabka_format_formatter::{ExitCode, Note};
 
 use super::configuration::{CommandContext, NodeOptions, kafka_version, load};
 use super::json_result::JsonResult;
@@ -89,7 +88,7 @@ impl InitialControllersInvocation {
                 let mut controllers = InitialControllers::default();
                 let voters = self.collect_voters(&mut controllers, context);
                 for note in controllers.notes() {
-                    context.console.print(&render::remark(note));
+                    context.console.print(&render::note(note));
                 }
                 Ok(print(&voters?, controllers.notes(), context))
             },
@@ -114,7 +113,7 @@ impl InitialControllersInvocation {
     }
 }
 
-fn print(voters: &VoterSet, notes: &[Remark], context: &mut CommandContext<'_>) -> ExitCode {
+fn print(voters: &VoterSet, notes: &[Note], context: &mut CommandContext<'_>) -> ExitCode {
     let entries: Vec<String> = voters.iter().map(Voter::to_string).collect();
     let value = entries.join(",");
     if !context.is_json {

@@ -219,7 +219,7 @@ pub(crate) fn run(
         console.print_all(&render::repair_result(&report));
     }
     for note in &report.notes {
-        console.print(&render::remark(note));
+        console.print(&render::note(note));
     }
     match &report.error {
         Some(failure) => finish_with_error(

@@ -10,10 +10,10 @@ use krabka_format_command::format::{Prepared, finish_success, has_meta_propertie
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_disks::doctor::PlannedFormat;
 use krabka_format_formatter::format::{
-    Event, FormatError, Note, Plan, Remark, Report, Run, note_on_product, note_on_refusal,
+    Event, FormatError, Plan, Report, Run, note_on_product, note_on_refusal,
 };
 use krabka_format_formatter::json::{encoded, with_exit_code};
-use krabka_format_formatter::{Code, ExitCode};
+use krabka_format_formatter::{Code, ExitCode, Note};
 
 use super::format_output::{error_message, lines};
 use super::{help, missing_flags};
@@ -29,7 +29,7 @@ struct ValidatedFormat {
     /// True if the user gave a release or a feature level.
     has_levels: bool,
     /// Notes about the errors that were tolerated because the node is already formatted.
-    waived: Vec<Remark>,
+    waived: Vec<Note>,
 }
 
 /// Lists the missing flags of a format that lacks a required one. Other errors are ignored here.
@@ -80,10 +80,10 @@ pub(super) fn run(
     let config_notes: Vec<_> = configuration
         .findings
         .iter()
-        .map(|finding| finding.format_remark(configuration.has_new_paths))
+        .map(|finding| finding.format_note(configuration.has_new_paths))
         .collect();
     let mut validated = validated.map_err(|error| {
-        let notes = config_notes.iter().map(render::remark);
+        let notes = config_notes.iter().map(render::note);
         context.console.print_all(&notes.collect::<Vec<_>>());
         missing_flags::print(&error.missing_flags, context);
         with_hint(error.refusal)
@@ -91,7 +91,7 @@ pub(super) fn run(
 
     let options = &mut validated.prepared.options;
     let early_notes = config_notes.iter().chain(&validated.waived).cloned();
-    options.notes.splice(..0, early_notes.map(Note::Other));
+    options.notes.splice(..0, early_notes);
     let Prepared {
         request, options, ..
     } = &validated.prepared;
@@ -297,12 +297,12 @@ fn format(
         };
         let mut question = config.question_with(review);
         config.name_kafka(kafka, &mut question);
-        notes.extend(check_installed_jars(&config, &plan, prepared, context).map(Note::Other));
+        notes.extend(check_installed_jars(&config, &plan, prepared, context));
         let form = &*context.form;
         notes = doctor::review_format(&question, planned, notes, form, context.console);
         if plan.formats_metadata() {
-            let remarks = config.notes_on_first_format(&prepared.request, &plan);
-            notes.extend(remarks.into_iter().map(Note::Other));
+            let others = config.notes_on_first_format(&prepared.request, &plan);
+            notes.extend(others);
         }
         notes.extend(note_on_installed_product(context));
     }
@@ -327,7 +327,7 @@ fn check_installed_jars(
     plan: &Plan,
     prepared: &Prepared,
     context: &CommandContext<'_>,
-) -> Option<Remark> {
+) -> Option<Note> {
     let named = context
         .node
         .kafka_version
@@ -350,7 +350,7 @@ fn print_result(
         .notes
         .retain(|note| validated.has_levels || note.code != Code::FeatureLevelDiffers);
     for note in &report.notes {
-        context.console.print(&render::remark(note));
+        context.console.print(&render::note(note));
     }
     if context.is_json {
         let exit_code = context.syntax.exit_code(report.exit_code());

@@ -5,9 +5,8 @@ use krabka_format_check::properties::Refusal;
 use krabka_format_command::exit::finish;
 use krabka_format_disks::mask::{self, known::is_harmless};
 use krabka_format_formatter::filesystem::{Directory, EntryKind, Fault, Owner, Readers};
-use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::shown::Shown;
-use krabka_format_formatter::{Code, ExitCode};
+use krabka_format_formatter::{Code, ExitCode, Note};
 
 use crate::commands::configuration::{CommandContext, kafka_version, load};
 use crate::kafka_arguments::{Arguments, Flag};
@@ -79,19 +78,19 @@ fn write_atomically(
             is_withheld,
             directory.was_owner_refused(),
         );
-        context.console.print(&render::remark(&note));
+        context.console.print(&render::note(&note));
     }
     if !context.form.filesystem().sets_modes() {
         let text = format!(
             "{path} may hold secrets, but this runtime sets no file mode. Run it with umask 077."
         );
-        let note = Remark::new(Code::ModesNotSet, text);
-        context.console.print(&render::remark(&note));
+        let note = Note::new(Code::ModesNotSet, text);
+        context.console.print(&render::note(&note));
     }
     Ok(())
 }
 
-fn note_on_owner(path: Shown<'_>, owner: Owner, is_withheld: bool, is_refused: bool) -> Remark {
+fn note_on_owner(path: Shown<'_>, owner: Owner, is_withheld: bool, is_refused: bool) -> Note {
     let Owner { user, group, .. } = owner;
     let reason = if is_withheld {
         "it may hold a password, and any user could have created its directory"
@@ -99,13 +98,13 @@ fn note_on_owner(path: Shown<'_>, owner: Owner, is_withheld: bool, is_refused: b
         "the file system refuses to change its owner"
     } else {
         let text = format!("root gives {path} to user {user} and group {group}.");
-        return Remark::new(Code::NewOwner, text);
+        return Note::new(Code::NewOwner, text);
     };
     let text = format!(
         "user {user} cannot read {path}: {reason}. If that is the node's user, chown the file, or \
          run this command as that user."
     );
-    Remark::new(Code::OwnerMismatch, text).into_warning()
+    Note::new(Code::OwnerMismatch, text).into_warning()
 }
 
 fn replace(

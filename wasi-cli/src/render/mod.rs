@@ -24,7 +24,7 @@ pub use krabka_format_command::render::{
     Line, Screen, Stream, end, ending, event, findings, json, note, printed, progress,
     refused_json, usage, whole,
 };
-pub(crate) use krabka_format_command::render::{dumped, format_summary, remark};
+pub(crate) use krabka_format_command::render::{dumped, format_summary};
 
 pub(crate) use annotations::annotations;
 pub(crate) use check::{CheckLayout, check_result, check_result_on_screen, finding_at};
@@ -42,7 +42,7 @@ pub(crate) use terminal::{coloured, on_terminal};
 pub(crate) use tiers::with_tiers;
 
 use krabka_format_command::render::Label;
-use krabka_format_disks::dump::Diagnosis;
+use krabka_format_formatter::Note;
 use krabka_format_formatter::shown::noun;
 
 /// Returns the line that names the command which the user may have meant.
@@ -77,6 +77,6 @@ pub(crate) fn help_text(text: &str, screen: Option<Screen>) -> Line {
 }
 
 /// Returns the line for a diagnosis of a dump.
-pub fn diagnosis(diagnosis: &Diagnosis) -> Line {
-    Line::note_or_error(diagnosis.code, &diagnosis.text)
+pub fn diagnosis(diagnosis: &Note) -> Line {
+    Line::note_or_error(diagnosis.code, &diagnosis.message)
 }

@@ -33,7 +33,7 @@ pub(crate) fn restore_result(answer: &Answer, layout: RestoreLayout) -> Vec<Line
     for note in answer.shown_notes() {
         // What root says about owners goes to standard error, as in a format.
         if note.warning || note.code == Code::NewOwner {
-            lines.push(super::remark(note));
+            lines.push(super::note(note));
             continue;
         }
         let line = Line::stdout_note(note.code, &Shown(&note.message).to_string());

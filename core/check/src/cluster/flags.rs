@@ -9,16 +9,16 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::Code;
 use krabka_format_formatter::features::Feature;
 use krabka_format_formatter::format::{
-    KafkaSupport, Note, Quorum, Request, RunOptions, how_to_accept, note_on_sample_id,
+    KafkaSupport, Quorum, Request, RunOptions, how_to_accept, note_on_sample_id,
     notes_on_first_format, notes_on_request,
 };
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::log_directories::refuse_nested_paths;
 use krabka_format_formatter::shown::Shown;
 use krabka_format_formatter::voters::VoterSet;
+use krabka_format_formatter::{Code, Note};
 
 use crate::report::result::{Checked, Finding};
 
@@ -77,7 +77,7 @@ impl CheckedNode {
 
     /// Returns an error if a first format would be refused for this note.
     fn refusal(&self, note: &Note) -> Option<Finding> {
-        let code = note.code();
+        let code = note.code;
         let options = self.options.as_ref()?;
         if !options.refuses(code, note.severity()) {
             return None;
@@ -142,7 +142,7 @@ impl Checked {
             findings = compare(nodes);
         }
         let note_to_finding = |line, note: Note| {
-            let code = match note.code() {
+            let code = match note.code {
                 // Other nodes can reach only one of these voters.
                 Code::VotersSameAddress => Code::VoterAddressRepeated,
                 code => code,
@@ -165,7 +165,7 @@ impl Checked {
             for note in argument_notes.chain(notes_on_request(&node.request)) {
                 // Voters with one address are an error of their own, also with `--ignore`.
                 let is_strict = node.options.as_ref().is_some_and(|options| options.strict);
-                let has_own_error = note.code() == Code::VotersSameAddress && !is_strict;
+                let has_own_error = note.code == Code::VotersSameAddress && !is_strict;
                 let refusal = node.refusal(&note).filter(|_| !has_own_error);
                 findings.push(refusal.unwrap_or_else(|| note_to_finding(node.line, note)));
             }

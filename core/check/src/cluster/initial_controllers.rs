@@ -8,9 +8,7 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::ids::{Entropy, NodeId, Uuid};
 use krabka_format_formatter::pasted;
 use krabka_format_formatter::shown::{Refused, Shown};
@@ -18,6 +16,7 @@ use krabka_format_formatter::voters::reachability::{
     Destination, HostKind, expand_short_ipv4, is_valid_host,
 };
 use krabka_format_formatter::voters::{ListenerName, VoterSet, parse_initial_controllers};
+use krabka_format_formatter::{Code, Note};
 
 use super::node::{ClusterNode, controllers};
 use super::rules;
@@ -62,7 +61,7 @@ declare_rules! {
 pub struct InitialControllers {
     nodes: Vec<ClusterNode>,
     addresses: Vec<ControllerAddress>,
-    notes: Vec<Remark>,
+    notes: Vec<Note>,
 }
 
 #[derive(Debug)]
@@ -111,7 +110,7 @@ impl InitialControllers {
             .findings
             .iter()
             .filter(|found| config.as_ref().err() != Some(found));
-        self.notes.extend(others.map(ConfigFinding::remark));
+        self.notes.extend(others.map(ConfigFinding::to_note));
         let config = config.map_err(|found| refusal(&found))?;
         if config.quorum.is_static() {
             return Err(refusal(&file.finding(VOTERS, static_quorum())));
@@ -134,7 +133,7 @@ impl InitialControllers {
             _ => {
                 let text = format!("{} is a broker, so it is not in the list.", Shown(path));
                 self.notes
-                    .push(Remark::new(Code::VotersWithoutThisNode, text));
+                    .push(Note::new(Code::VotersWithoutThisNode, text));
             }
         }
         self.nodes.push(ClusterNode::from_config(config));
@@ -173,7 +172,7 @@ impl InitialControllers {
     }
 
     /// Returns the notes on the operands so far. They may explain a refusal.
-    pub fn notes(&self) -> &[Remark] {
+    pub fn notes(&self) -> &[Note] {
         &self.notes
     }
 
@@ -202,7 +201,7 @@ impl InitialControllers {
 
     /// Returns a note if only some controllers have a loopback address. A proxy on each machine
     /// could make that work.
-    fn loopback_note(&self) -> Option<Remark> {
+    fn loopback_note(&self) -> Option<Note> {
         let with_kind = |kind| {
             self.addresses
                 .iter()
@@ -214,12 +213,12 @@ impl InitialControllers {
             "{local} is a different machine on each node, but {remote} is not. Unless all nodes run \
              on one machine, use hosts that every node can resolve."
         );
-        Some(Remark::new(Code::VotersOnOwnMachine, text))
+        Some(Note::new(Code::VotersOnOwnMachine, text))
     }
 
     /// Returns a note for each bootstrap server that is not in the list. It may be a forgotten
     /// controller, but also a load balancer or a controller that joins later.
-    fn unlisted_server_notes(&self) -> Vec<Remark> {
+    fn unlisted_server_notes(&self) -> Vec<Note> {
         let listed: BTreeSet<Destination> = self
             .addresses
             .iter()
@@ -233,7 +232,7 @@ impl InitialControllers {
                 "controller.quorum.bootstrap.servers has {server}, which is not in the list. If it \
                  is an initial controller, pass its file too."
             );
-            Remark::new(Code::NotChecked, text)
+            Note::new(Code::NotChecked, text)
         };
         servers.difference(&listed).map(note).collect()
     }
@@ -300,7 +299,7 @@ fn malformed(value: &str) -> Refusal {
 }
 
 fn refusal(found: &ConfigFinding) -> Refusal {
-    Refusal::new(found.code(), found.remark().message)
+    Refusal::new(found.code(), found.to_note().message)
 }
 
 fn bootstrap_destinations(node: &ClusterNode) -> BTreeSet<Destination> {

@@ -95,7 +95,7 @@ fn check_log_directories(node: &ClusterNode) -> Vec<ConfigFinding> {
     let nested = nested.map(FormatError::from);
     let nested = nested.map(|error| ConfigProblem::from_error(error.code(), &error));
     let notes = notes_on_request(&request).into_iter();
-    let notes = notes.map(|note| ConfigProblem::from_error(note.code(), &note));
+    let notes = notes.map(|note| ConfigProblem::from_error(note.code, &note));
     let to_finding = |problem| node.finding(node.config.storage.log_dirs_key, problem);
     nested.into_iter().chain(notes).map(to_finding).collect()
 }

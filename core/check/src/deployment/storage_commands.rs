@@ -9,9 +9,9 @@ use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place, PlannedBootstrap};
 use krabka_format_disks::definitions::typos::is_within_edit_distance;
-use krabka_format_formatter::Code;
-use krabka_format_formatter::format::{RunOptions, Severity, parse_ignore_variable};
+use krabka_format_formatter::format::{RunOptions, parse_ignore_variable};
 use krabka_format_formatter::seed::ScramSpecification;
+use krabka_format_formatter::{Code, Severity};
 use zeroize::Zeroizing;
 
 use super::command::{Launch, StartMethod};

@@ -4,7 +4,7 @@
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::format::Remark;
+use krabka_format_formatter::Note;
 
 use super::dialect::Dialect;
 use super::node::NodeConfig;
@@ -33,7 +33,7 @@ pub struct Directories {
     /// The directories.
     pub storage: Storage,
     /// A note about a configuration error that this command tolerates.
-    pub waived: Option<Remark>,
+    pub waived: Option<Note>,
 }
 
 impl ParsedConfig {

@@ -5,8 +5,7 @@ use alloc::string::{String, ToString as _};
 use core::fmt::Display;
 
 use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
-use krabka_format_formatter::Code;
-use krabka_format_formatter::format::Remark;
+use krabka_format_formatter::{Code, Note};
 
 use super::dialect::Dialect;
 
@@ -59,9 +58,9 @@ impl Refusal {
     }
 
     /// Turns the refusal into a note that the command continues anyway, for the reason `why`.
-    pub fn waived(&self, why: &str) -> Remark {
+    pub fn waived(&self, why: &str) -> Note {
         let text = self.text.trim_end_matches('.');
-        Remark::new(
+        Note::new(
             Code::RefusalWaived,
             format!("{text}. The command continues, since {why}."),
         )

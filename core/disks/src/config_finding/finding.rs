@@ -5,9 +5,8 @@ use alloc::format;
 use alloc::sync::Arc;
 use core::fmt::Display;
 
-use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Consequence;
-use krabka_format_formatter::format::{self, Remark};
+use krabka_format_formatter::{Code, Note, Severity as NoteSeverity};
 
 use super::place::Place;
 use super::problem::ConfigProblem;
@@ -108,29 +107,29 @@ impl ConfigFinding {
 
     /// Returns the severity in a format. `has_new_paths` is false if the node has run on the paths that
     /// the configuration's mistakes have changed.
-    pub fn format_severity(&self, has_new_paths: bool) -> format::Severity {
+    pub fn format_severity(&self, has_new_paths: bool) -> NoteSeverity {
         let rule = self.original_problem().rule();
         let is_warning = self.is_format_warning();
         match rule.map_or(Refuses::NoFormat, |rule| rule.refuses) {
             // A restatement as a note means that the finding depends on something unknown.
-            Refuses::AnyFormat if is_warning => format::Severity::Refusal,
-            Refuses::NewPath if self.0.changes_path && has_new_paths => format::Severity::Refusal,
+            Refuses::AnyFormat if is_warning => NoteSeverity::Refusal,
+            Refuses::NewPath if self.0.changes_path && has_new_paths => NoteSeverity::Refusal,
             Refuses::NoFormat | Refuses::AnyFormat | Refuses::NewPath if is_warning => {
-                format::Severity::Warning
+                NoteSeverity::Warning
             }
-            Refuses::NoFormat | Refuses::AnyFormat | Refuses::NewPath => format::Severity::Note,
+            Refuses::NoFormat | Refuses::AnyFormat | Refuses::NewPath => NoteSeverity::Note,
         }
     }
 
     /// Returns the finding as a note or a warning of a command that formats nothing.
-    pub fn remark(&self) -> Remark {
-        self.format_remark(false)
+    pub fn to_note(&self) -> Note {
+        self.format_note(false)
     }
 
     /// Returns the finding as a note of a format, with its [severity](Self::format_severity).
-    pub fn format_remark(&self, has_new_paths: bool) -> Remark {
-        let remark = Remark::new(self.code(), format!("{}: {}", self.place(), self.text()));
-        remark.with_severity(self.format_severity(has_new_paths))
+    pub fn format_note(&self, has_new_paths: bool) -> Note {
+        let note = Note::new(self.code(), format!("{}: {}", self.place(), self.text()));
+        note.with_severity(self.format_severity(has_new_paths))
     }
 
     /// Sets whether the mistake changes the path of a log directory.

@@ -3,9 +3,9 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::Filesystem;
-use krabka_format_formatter::format::{Note, Plan, Remark, Severity};
+use krabka_format_formatter::format::Plan;
+use krabka_format_formatter::{Code, Note, Severity};
 
 use super::examination::{Effect, Entry};
 use super::preview::Preview;
@@ -38,26 +38,24 @@ pub fn review_format(
 ) -> Vec<Note> {
     let Some(preview) = Preview::new(format.plan, filesystem) else {
         let text = "doctor cannot preview this format. Run kafka-storage doctor afterwards.";
-        let remark = Remark::new(Code::NotChecked, text.into());
-        notes.push(Note::Other(remark.into_warning()));
+        let note = Note::new(Code::NotChecked, text);
+        notes.push(note.into_warning());
         return notes;
     };
     let result = examine_for_repair(question, &preview, open_linked, output);
     let findings = &result.examination.findings;
-    let warnings: Vec<Remark> = findings
+    let warnings: Vec<Note> = findings
         .iter()
         .filter_map(|entry| warning(entry, format, &notes))
         .collect();
-    let revised = notes.into_iter().filter_map(|note| match note.code() {
+    let revised = notes.into_iter().filter_map(|note| match note.code {
         Code::NewDirectory => result.replicas.revise(note, findings),
         _ => Some(note),
     });
-    revised
-        .chain(warnings.into_iter().map(Note::Other))
-        .collect()
+    revised.chain(warnings).collect()
 }
 
-fn warning(entry: &Entry, format: PlannedFormat<'_>, on_plan: &[Note]) -> Option<Remark> {
+fn warning(entry: &Entry, format: PlannedFormat<'_>, on_plan: &[Note]) -> Option<Note> {
     if let Some(finding) = &entry.config_finding {
         // Many configuration rules share a code, so the whole problems are compared.
         let is_new = !format.config_findings.iter().any(|earlier| {
@@ -75,12 +73,12 @@ fn warning(entry: &Entry, format: PlannedFormat<'_>, on_plan: &[Note]) -> Option
         // More brokers may follow. Until then, consumer groups do not work.
         let lacks_brokers = finding.code() == Code::TooFewBrokers
             && finding.severity() == config_finding::Severity::StrictNote;
-        let remark = finding.format_remark(format.has_new_paths);
-        return (is_new && (remark.warning || may_fail || lacks_brokers)).then_some(remark);
+        let note = finding.format_note(format.has_new_paths);
+        return (is_new && (note.warning || may_fail || lacks_brokers)).then_some(note);
     }
     let is_prediction = !matches!(entry.consequence, Effect::Note | Effect::Unknown);
     let mut notes = format.input_notes.iter().chain(on_plan);
-    if !is_prediction || notes.any(|note| note.is_warning() && note.code() == entry.code) {
+    if !is_prediction || notes.any(|note| note.warning && note.code == entry.code) {
         return None;
     }
     // A command would refer to files that do not exist yet.
@@ -94,10 +92,10 @@ fn warning(entry: &Entry, format: PlannedFormat<'_>, on_plan: &[Note]) -> Option
     let mut warning = if new_disks::loses_records(entry) {
         let advice = "Mount the disk that has these records. Otherwise, the node erases them from the \
                       other replicas too.";
-        entry.remark(advice).with_severity(Severity::Refusal)
+        entry.to_note(advice).with_severity(Severity::Refusal)
     } else {
         let advice = remedy.unwrap_or("Run kafka-storage doctor for the fix.");
-        entry.remark(advice).into_warning()
+        entry.to_note(advice).into_warning()
     };
     warning
         .message

@@ -6,11 +6,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::{Consequence, Finding, Remedy};
-use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::json::encoded;
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::shown::Shown;
-use krabka_format_formatter::{Code, ExitCode};
+use krabka_format_formatter::{Code, ExitCode, Note};
 use serde::Serialize;
 
 use crate::remedy::command;
@@ -208,10 +207,10 @@ impl Examination {
 impl Entry {
     /// Returns the message as a note, followed by the sentence `advice`.
     #[doc(hidden)]
-    pub fn remark(&self, advice: &str) -> Remark {
+    pub fn to_note(&self, advice: &str) -> Note {
         let message = alloc::format!("{}. {advice}", self.message.trim_end_matches('.'));
         let code = self.code;
-        Remark::new(code, message)
+        Note::new(code, message)
     }
 
     /// Returns the configuration line that the finding refers to, if any.

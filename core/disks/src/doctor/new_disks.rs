@@ -3,8 +3,7 @@
 //! Both are empty directories of a node that has run. But the metadata log assigns replicas only to
 //! the second, and `doctor` reports those as missing.
 
-use krabka_format_formatter::Code;
-use krabka_format_formatter::format::{Note, Severity};
+use krabka_format_formatter::{Code, Note, Severity};
 
 use super::examination::{Effect, Entry};
 use crate::node::LoadedLog;

@@ -4,13 +4,12 @@
 use alloc::format;
 use alloc::string::String;
 
-use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::Directory;
 use krabka_format_formatter::layout::{BROKER_FILES, METADATA_PARTITION, OBSERVER, SEEDED_FILES};
 use krabka_format_formatter::meta_properties::FILE_NAME;
 use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::{Code, Note};
 
-use crate::metadata_log::Diagnosis;
 use crate::metadata_log::file_name::FileKind;
 use crate::metadata_log::order::list;
 
@@ -35,7 +34,7 @@ impl StateInputs {
     }
 
     /// Returns the reason why there is no state, if only data disks were given.
-    pub(super) fn refusal(&self) -> Option<Diagnosis> {
+    pub(super) fn refusal(&self) -> Option<Note> {
         if self.has_other_input {
             return None;
         }
@@ -44,7 +43,7 @@ impl StateInputs {
              that contains {METADATA_PARTITION}: metadata.log.dir, or the first of log.dirs.",
             Shown(self.first_data_disk.as_ref()?)
         );
-        Some(Diagnosis::new(Code::NothingInIt, text))
+        Some(Note::new(Code::NothingInIt, text))
     }
 }
 

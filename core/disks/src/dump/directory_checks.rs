@@ -5,21 +5,21 @@ use alloc::format;
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::{
     Consequence, DirectoryFacts, Finding, NodeFacts, bootstrap, placement,
 };
+use krabka_format_formatter::{Code, Note};
 
 use crate::diagnostics::identity;
 use crate::metadata_log::damage::Damage;
-use crate::metadata_log::output::{Diagnosis, Output};
+use crate::metadata_log::output::Output;
 use crate::metadata_log::tally::Tally;
 use crate::metadata_log::verdict::NotRead;
 use crate::startup::bootstrap_agreement;
 
 /// Prints a finding with its remedy.
 pub(super) fn emit(finding: &Finding, output: &mut dyn Output) {
-    output.diagnosis(&Diagnosis::new(finding.code(), finding.to_string()));
+    output.diagnosis(&Note::new(finding.code(), finding.to_string()));
 }
 
 /// Checks one log directory. A finding about a single file changes the directory's verdict only if
@@ -91,7 +91,7 @@ pub(super) fn check_across_directories(
             emit(&finding, output);
         } else if node.directories.len() > 1 {
             let text = format!("If these are the log directories of one node: {finding}");
-            output.diagnosis(&Diagnosis::new(finding.code(), text));
+            output.diagnosis(&Note::new(finding.code(), text));
         }
     }
     if node
@@ -101,7 +101,7 @@ pub(super) fn check_across_directories(
     {
         let text = "Valid files do not prove that the node starts: run krabka-format doctor to check \
              that.";
-        output.diagnosis(&Diagnosis::new(Code::StartNotChecked, text));
+        output.diagnosis(&Note::new(Code::StartNotChecked, text));
     }
     has_error
 }

@@ -27,7 +27,7 @@ use crate::metadata_log::{Purpose, Scan, Sink, Totals};
 pub use crate::metadata_log::content::CONTROL_TYPES;
 pub use crate::metadata_log::left_out::LeftOut;
 pub use crate::metadata_log::order::{reads_file, sort_paths};
-pub use crate::metadata_log::output::{Both, Diagnosis, Output};
+pub use crate::metadata_log::output::{Both, Output};
 pub use crate::metadata_log::scan::Wait;
 pub use crate::metadata_log::verdict::{Contents, Extent, Findings, NotRead, State, Verdict};
 pub use filter::{Filter, GivenTime};

@@ -3,12 +3,11 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::format::{Remark, SCHEMA};
+use krabka_format_formatter::format::SCHEMA;
 use krabka_format_formatter::json::encoded;
-use krabka_format_formatter::{Code, ExitCode};
+use krabka_format_formatter::{Code, ExitCode, Note};
 use serde::{Deserialize, Serialize};
 
-use crate::metadata_log::Diagnosis;
 use crate::metadata_log::verdict::{Contents, State, Verdict};
 
 /// The verdicts on files and directories.
@@ -24,7 +23,7 @@ pub struct Verified {
     pub files: Vec<VerifiedFile>,
     /// The messages of standard error, with the codes and remedies that `info` has too.
     #[serde(default)]
-    pub findings: Vec<Remark>,
+    pub findings: Vec<Note>,
 }
 
 /// The result for a file or a directory.
@@ -75,10 +74,10 @@ impl Verified {
     }
 
     /// Adds a message to the findings.
-    pub fn add_finding(&mut self, diagnosis: &Diagnosis) {
+    pub fn add_finding(&mut self, diagnosis: &Note) {
         let code = diagnosis.code;
-        let message = diagnosis.text.clone();
-        self.findings.push(Remark::new(code, message));
+        let message = diagnosis.message.clone();
+        self.findings.push(Note::new(code, message));
     }
 
     /// Returns the verdicts as JSON, on one line and without control characters.

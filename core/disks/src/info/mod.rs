@@ -12,7 +12,7 @@ use krabka_format_formatter::diagnostics::{
     Consequence, Depth, DirectoryFacts, Finding, NodeFacts, bootstrap, partitions, placement,
 };
 use krabka_format_formatter::filesystem::Filesystem;
-use krabka_format_formatter::format::{Remark, SCHEMA};
+use krabka_format_formatter::format::SCHEMA;
 use krabka_format_formatter::ids::DirectoryId;
 use krabka_format_formatter::json::encoded;
 use krabka_format_formatter::layout::Layout;
@@ -20,7 +20,7 @@ use krabka_format_formatter::log_directories::{
     AllowedParents, DirectoryState, Nesting, SurveyError, observe, observe_nested,
 };
 use krabka_format_formatter::meta_properties::MetaProperties;
-use krabka_format_formatter::{Code, ExitCode};
+use krabka_format_formatter::{Code, ExitCode, Note};
 use serde::{Deserialize, Serialize};
 
 use crate::diagnostics::identity;
@@ -52,7 +52,7 @@ pub struct Info {
     /// Findings that do not affect the result: files too large to read or compare, and conditions
     /// that are a problem only for certain node roles.
     #[serde(default)]
-    pub notes: Vec<Remark>,
+    pub notes: Vec<Note>,
 }
 
 /// The overall result for a set of log directories, from best to worst.
@@ -187,7 +187,7 @@ impl Info {
         let code = finding.code();
         let message = finding.to_string();
         let result = match finding.consequence() {
-            Consequence::Note => return self.notes.push(Remark::new(code, message)),
+            Consequence::Note => return self.notes.push(Note::new(code, message)),
             Consequence::NeedsFormat => InfoResult::NotFormatted,
             Consequence::Unknown => InfoResult::Unreadable,
             Consequence::Degraded | Consequence::MayNotStart | Consequence::Fails => {

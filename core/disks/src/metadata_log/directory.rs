@@ -3,16 +3,15 @@
 use alloc::format;
 use alloc::string::String;
 
-use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{Directory, EntryKind, join};
 use krabka_format_formatter::layout::{METADATA_PARTITION, OBSERVER};
 use krabka_format_formatter::records::kafka::log::Log;
 use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::{Code, Note};
 
 use super::Purpose;
 use super::file_name::{FileKind, is_segment};
 use super::order::{files, files_to_read, list, open_metadata_partition};
-use super::output::Diagnosis;
 use super::recognition::log_kind_from_listing;
 use super::scan::Scan;
 
@@ -55,8 +54,7 @@ impl Scan<'_> {
                  snapshot or metadata log segment",
                 Shown(path)
             );
-            self.output
-                .diagnosis(&Diagnosis::new(Code::NothingInIt, note));
+            self.output.diagnosis(&Note::new(Code::NothingInIt, note));
         } else if let Some(wait) = self.wait.filter(|_| !is_followed) {
             self.await_segment(path, directory, wait);
         }
@@ -92,7 +90,7 @@ impl Scan<'_> {
                 Shown(&path)
             );
             self.output
-                .diagnosis(&Diagnosis::new(Code::ObserverLeftOut, text));
+                .diagnosis(&Note::new(Code::ObserverLeftOut, text));
             return 0;
         }
         let opened = directory.open_directory(OBSERVER);

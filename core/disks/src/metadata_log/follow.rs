@@ -6,17 +6,16 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{
     Directory, ErrorKind, Fault, Filesystem, Operation, ReadFile, join,
 };
 use krabka_format_formatter::layout::METADATA_PARTITION;
 use krabka_format_formatter::records::kafka::log::{Window, to_u64};
 use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::{Code, Note};
 
 use super::file_name::{file_name, is_segment};
 use super::order::{files, open_metadata_partition};
-use super::output::Diagnosis;
 use super::scan::{Scan, Wait};
 
 /// A function that opens the followed segment again.
@@ -165,7 +164,7 @@ impl Scan<'_> {
                  leader changes. The segment is printed again.",
                 Shown(path)
             );
-            self.output.diagnosis(&Diagnosis::new(Code::Changed, text));
+            self.output.diagnosis(&Note::new(Code::Changed, text));
             return segment_after_truncation(directory, name).map(Some);
         }
         next_segment(directory, name)

@@ -31,8 +31,8 @@ mod sink;
 pub(crate) mod tally;
 pub(crate) mod verdict;
 
+pub(crate) use output::Output;
 pub(crate) use output::Silent;
-pub(crate) use output::{Diagnosis, Output};
 pub(crate) use report::Report;
 pub(crate) use scan::{Purpose, Scan};
 pub(crate) use sink::{BootstrapEntry, Event, Payload, Sink, Totals};

@@ -2,26 +2,9 @@
 
 use alloc::string::String;
 
-use krabka_format_formatter::Code;
+use krabka_format_formatter::Note;
 
 use super::verdict::Verdict;
-
-/// A line for standard error: an error, or a note on something that was skipped.
-#[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Diagnosis {
-    /// The code of the cause.
-    pub code: Code,
-    /// The text, which names the file.
-    pub text: String,
-}
-
-impl Diagnosis {
-    pub(crate) fn new(code: Code, text: impl Into<String>) -> Self {
-        let text = text.into();
-        Self { code, text }
-    }
-}
 
 /// Runs two closures, possibly in parallel, and returns when both have finished, like
 /// `rayon::join`. Only the first may run on another thread.
@@ -49,7 +32,7 @@ pub trait Output {
     fn verdict(&mut self, verdict: &Verdict);
 
     /// Receives an error, or a note on something that was skipped.
-    fn diagnosis(&mut self, diagnosis: &Diagnosis);
+    fn diagnosis(&mut self, diagnosis: &Note);
 
     /// Returns false once the reader of standard output has closed it. The dump then stops.
     fn is_read(&self) -> bool {
@@ -90,5 +73,5 @@ impl Output for Silent {
 
     fn verdict(&mut self, _: &Verdict) {}
 
-    fn diagnosis(&mut self, _: &Diagnosis) {}
+    fn diagnosis(&mut self, _: &Note) {}
 }

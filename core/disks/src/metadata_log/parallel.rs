@@ -12,13 +12,14 @@ use alloc::vec::Vec;
 use core::mem;
 use core::ops::Range;
 
+use krabka_format_formatter::Note;
 use krabka_format_formatter::filesystem::Fault;
 use krabka_format_formatter::records::kafka::batch::{BatchHeader, HEADER_LENGTH};
 use krabka_format_formatter::records::kafka::log::{
     Batch, ExpectedBatch, Records, Visitor, Window, read_until, to_u64,
 };
 
-use super::output::{Both, Diagnosis, Output};
+use super::output::{Both, Output};
 use super::report::Report;
 use super::sink::{Event, Payload, Sink};
 use super::verdict::Verdict;
@@ -230,5 +231,5 @@ impl Output for LineBuffer {
 
     fn verdict(&mut self, _: &Verdict) {}
 
-    fn diagnosis(&mut self, _: &Diagnosis) {}
+    fn diagnosis(&mut self, _: &Note) {}
 }

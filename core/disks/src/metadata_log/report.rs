@@ -4,12 +4,12 @@ use alloc::format;
 use alloc::string::String;
 use core::fmt;
 
-use krabka_format_formatter::Code;
 use krabka_format_formatter::records::kafka::log::{Batch, ReadEnd, Unread};
 use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::{Code, Note};
 
 use super::damage::Damage;
-use super::output::{Diagnosis, Output};
+use super::output::Output;
 use super::tally::Tally;
 use super::verdict::{Contents, NotRead, State};
 
@@ -122,7 +122,7 @@ impl<'a> Report<'a> {
     /// Prints an error or a note, unless only the verdict is wanted.
     pub(crate) fn diagnosis(&mut self, code: Code, text: String) {
         if self.emits_diagnostics {
-            self.output.diagnosis(&Diagnosis::new(code, text));
+            self.output.diagnosis(&Note::new(code, text));
         }
     }
 }

@@ -4,13 +4,14 @@
 use alloc::format;
 use alloc::string::{String, ToString as _};
 
+use krabka_format_formatter::Note;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, FsError};
 use krabka_format_formatter::records::kafka::log::Log;
 use krabka_format_formatter::shown::Shown;
 
 use super::file_name::file_name;
 use super::left_out::LeftOut;
-use super::output::{Diagnosis, Output};
+use super::output::Output;
 use super::sink::{Sink, Totals};
 use super::verdict::{NotRead, State, Verdict};
 
@@ -52,7 +53,7 @@ impl Scan<'_> {
 
     /// Reports that a file or a directory cannot be read.
     pub(crate) fn unreadable(&mut self, error: &FsError) {
-        let diagnosis = Diagnosis::new(error.fault.code(), error.to_string());
+        let diagnosis = Note::new(error.fault.code(), error.to_string());
         self.output.diagnosis(&diagnosis);
         self.emit_verdict(error.path.clone(), State::Unreadable(error.fault.clone()));
     }
@@ -74,7 +75,7 @@ impl Scan<'_> {
         let why = NotRead::Removed;
         if self.purpose != Purpose::Verify {
             let text = format!("{}: not read: {why}", Shown(path));
-            self.output.diagnosis(&Diagnosis::new(why.code(), text));
+            self.output.diagnosis(&Note::new(why.code(), text));
         }
         self.emit_verdict(path.into(), State::NotRead(why));
         false

@@ -7,8 +7,8 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::Note;
 use krabka_format_formatter::filesystem::{Filesystem, FsError, join};
-use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::layout::METADATA_PARTITION;
 use krabka_format_formatter::meta_properties::FILE_NAME;
 
@@ -123,7 +123,7 @@ impl<'a> LockedNode<'a> {
     }
 
     /// Returns the notes and warnings about the owner of the new files.
-    pub(crate) fn owner_notes(&self, filesystem: &dyn Filesystem) -> Vec<Remark> {
+    pub(crate) fn owner_notes(&self, filesystem: &dyn Filesystem) -> Vec<Note> {
         let mut notes = owner_notes::on_links(&self.disks, filesystem);
         notes.extend(owner_notes::on_new_files(&self.disks));
         notes

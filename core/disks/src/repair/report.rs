@@ -5,11 +5,11 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::diagnostics::Transfer;
 use krabka_format_formatter::filesystem::{Owner, join, join_all};
-use krabka_format_formatter::format::{Failure, Remark, SCHEMA};
+use krabka_format_formatter::format::{Failure, SCHEMA};
 use krabka_format_formatter::json::encoded;
+use krabka_format_formatter::{ExitCode, Note};
 use serde::Serialize;
 
 use super::plan::Plan;
@@ -44,7 +44,7 @@ pub struct Report {
     pub owner: Option<Owner>,
     /// The notes and warnings about owners.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub notes: Vec<Remark>,
+    pub notes: Vec<Note>,
     /// Why the run was refused, or has failed.
     pub error: Option<Failure>,
 }

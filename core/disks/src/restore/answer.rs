@@ -5,9 +5,9 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::format::{Failure, Remark, SCHEMA};
+use krabka_format_formatter::format::{Failure, SCHEMA};
 use krabka_format_formatter::json::encoded;
-use krabka_format_formatter::{Code, ExitCode};
+use krabka_format_formatter::{Code, ExitCode, Note};
 use serde::Serialize;
 
 use super::Step;
@@ -37,10 +37,10 @@ pub struct Answer {
     /// The paragraphs of the human-readable result.
     pub summary: Vec<String>,
     /// Losses and warnings.
-    pub notes: Vec<Remark>,
+    pub notes: Vec<Note>,
     /// The notes for a terminal, if they may be too many for one screen.
     #[serde(skip)]
-    pub(super) abridged_notes: Option<Vec<Remark>>,
+    pub(super) abridged_notes: Option<Vec<Note>>,
     /// What to do now.
     pub next: Vec<NextStep>,
     /// Why the command was refused, or has failed.
@@ -83,7 +83,7 @@ impl Answer {
     }
 
     /// Returns the notes to print as text.
-    pub fn shown_notes(&self) -> &[Remark] {
+    pub fn shown_notes(&self) -> &[Note] {
         self.abridged_notes.as_ref().unwrap_or(&self.notes)
     }
 
@@ -97,7 +97,7 @@ impl Answer {
     }
 
     pub(super) fn add_note(&mut self, code: Code, text: impl Into<String>) {
-        self.notes.push(Remark::new(code, text.into()));
+        self.notes.push(Note::new(code, text));
     }
 
     pub(super) fn add_next_step(&mut self, text: impl Into<String>, command: Option<String>) {

@@ -7,12 +7,11 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{FsError, join};
-use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::layout::{METADATA_PARTITION, QUORUM_STATE, is_snapshot_or_segment};
 use krabka_format_formatter::meta_properties::FILE_NAME;
 use krabka_format_formatter::shown::{Shown, counted};
+use krabka_format_formatter::{Code, Note};
 
 use super::answer::{Answer, restore_command};
 use super::checksums::checksum_file;
@@ -104,17 +103,17 @@ fn new_report(directories: &LogDirectories<'_>, node: &Node) -> Result<NodeRepor
     };
     let node_id = node.id.unwrap_or(meta_properties.node_id());
     directories.require_node(node_id)?;
-    let remark = |path| {
+    let note = |path| {
         let text = format!(
             "on node {node_id}, {path} is empty, and counts as a lost disk. Check the mount."
         );
-        Remark::new(Code::DiskMissing, text)
+        Note::new(Code::DiskMissing, text)
     };
     Ok(NodeReport {
         node_id,
         cluster_id: meta_properties.cluster_id_text().into(),
         fingerprint: directories.fingerprint()?,
-        notes: empty_paths.into_iter().map(remark).collect(),
+        notes: empty_paths.into_iter().map(note).collect(),
         is_unprivileged: directories.is_unprivileged(),
         ..NodeReport::default()
     })

@@ -5,10 +5,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use krabka_format_formatter::Code;
-use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::layout::ASIDE;
 use krabka_format_formatter::shown::{Shown, counted};
+use krabka_format_formatter::{Code, Note};
 
 use super::forecast::{Forecast, SetAsideLog};
 use super::replica_selection::SetAsideReplica;
@@ -35,7 +34,7 @@ struct RankedNote {
     rank: Rank,
     /// The number of partitions or offsets, which orders the notes of one rank.
     extent: i64,
-    note: Remark,
+    note: Note,
 }
 
 #[derive(Default)]
@@ -45,8 +44,8 @@ struct RankedNotes(Vec<RankedNote>);
 pub(super) fn worst_first(
     forecast: &Forecast,
     outlook: &RestoreForecast,
-    warnings: Vec<Remark>,
-) -> Vec<Remark> {
+    warnings: Vec<Note>,
+) -> Vec<Note> {
     let mut all = RankedNotes::default();
     for warning in warnings
         .into_iter()
@@ -63,7 +62,7 @@ pub(super) fn worst_first(
 
 impl RankedNotes {
     fn add(&mut self, rank: Rank, extent: i64, code: Code, text: String) {
-        let note = Remark::new(code, text);
+        let note = Note::new(code, text);
         self.0.push(RankedNote { rank, extent, note });
     }
 

@@ -9,9 +9,8 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::mem;
 
-use krabka_format_formatter::Code;
-use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::shown::{Shown, counted, joined};
+use krabka_format_formatter::{Code, Note};
 
 use super::answer::Answer;
 use super::forecast::Forecast;
@@ -133,7 +132,7 @@ impl Forecast {
         )
     }
 
-    fn cluster_warnings(&self) -> Vec<Remark> {
+    fn cluster_warnings(&self) -> Vec<Note> {
         let mut warnings = Vec::new();
         // A coordinator with an incomplete log would reuse producer epochs.
         if self
@@ -143,13 +142,13 @@ impl Forecast {
         {
             let text = "transaction state may be incomplete. Give each transactional producer a \
                         new transactional.id before the cluster starts.";
-            warnings.push(Remark::new(Code::ReplicasLost, text.into()));
+            warnings.push(Note::new(Code::ReplicasLost, text));
         }
         for log in &self.incomplete_group_logs {
-            warnings.push(Remark::new(Code::ReplicasLost, log.warning()));
+            warnings.push(Note::new(Code::ReplicasLost, log.warning()));
         }
         if let Some(text) = deleted_records::warning(&self.probable_starts) {
-            warnings.push(Remark::new(Code::OffsetCheckpoint, text));
+            warnings.push(Note::new(Code::OffsetCheckpoint, text));
         }
         if !self.quick_nodes.is_empty() {
             let text = format!(
@@ -157,7 +156,7 @@ impl Forecast {
                  batches may become the leader.",
                 format_nodes(self.quick_nodes.iter().copied())
             );
-            warnings.push(Remark::new(Code::ReplicasNotCompared, text));
+            warnings.push(Note::new(Code::ReplicasNotCompared, text));
         }
         if self.cleanup_suspended {
             let text = "the metadata may be out of date, and no survivor shows which records, \
@@ -166,7 +165,7 @@ impl Forecast {
                         disks fill until you run finish.sh --release. Pause topic operators, \
                         which would revert the suspension. Review users and ACLs: revoked ones \
                         may be back.";
-            warnings.push(Remark::new(Code::CleanupHeld, text.into()));
+            warnings.push(Note::new(Code::CleanupHeld, text));
         }
         warnings
     }
@@ -186,7 +185,7 @@ pub(super) fn full_text(plan_id: &str, answer: &Answer) -> String {
 }
 
 /// Returns the first notes, and a pointer to `file` if anything is left out.
-fn one_screen(notes: &[Remark], file: &str) -> Vec<Remark> {
+fn one_screen(notes: &[Note], file: &str) -> Vec<Note> {
     let mut shown = Vec::new();
     let mut lines = 0_usize;
     let mut omitted_code = None;
@@ -200,7 +199,7 @@ fn one_screen(notes: &[Remark], file: &str) -> Vec<Remark> {
         if text != note.message {
             omitted_code = Some(note.code);
         }
-        shown.push(Remark::new(note.code, text));
+        shown.push(Note::new(note.code, text));
     }
     if let Some(code) = omitted_code {
         let text = format!(
@@ -209,7 +208,7 @@ fn one_screen(notes: &[Remark], file: &str) -> Vec<Remark> {
             notes.len(),
             Shown(file)
         );
-        shown.push(Remark::new(code, text));
+        shown.push(Note::new(code, text));
     }
     shown
 }

@@ -8,14 +8,13 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::{Consequence, Depth, Finding, NodeFacts, Target};
 use krabka_format_formatter::filesystem::join;
-use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::layout::{Layout, METADATA_PARTITION};
 use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
 use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::{Code, Note};
 
 use super::directories::LogDirectories;
 use super::error::KitError;
@@ -356,7 +355,7 @@ fn check_misplaced_records(
         let text = format!(
             "on node {id}, {message}. The restore does not use such entries, and doctor lists them."
         );
-        report.notes.push(Remark::new(entry.code, text));
+        report.notes.push(Note::new(entry.code, text));
     }
     Ok(())
 }

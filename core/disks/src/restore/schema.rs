@@ -7,7 +7,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::format::Remark;
+use krabka_format_formatter::Note;
 use krabka_format_formatter::ids::Uuid;
 use serde::{Deserialize, Serialize};
 
@@ -39,7 +39,7 @@ pub(super) struct NodeReport {
     /// Keyed by partition directory name.
     pub(super) details: BTreeMap<String, ReplicaDetails>,
     /// Warnings that `plan` repeats.
-    pub(super) notes: Vec<Remark>,
+    pub(super) notes: Vec<Note>,
     /// True if the node is known to run as another user than root.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub(super) is_unprivileged: bool,

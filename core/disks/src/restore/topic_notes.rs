@@ -5,9 +5,8 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::Code;
-use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::shown::{Shown, noun};
+use krabka_format_formatter::{Code, Note};
 
 use crate::cluster::forecast::{KeptPartitions, Stray, StrayCause};
 use crate::cluster::join_ids;
@@ -28,7 +27,7 @@ pub(crate) fn format_partitions(numbers: &[i32]) -> String {
     format!("{noun} {}", texts.collect::<Vec<_>>().join(", "))
 }
 
-pub(crate) fn unread_brokers(brokers: &BTreeSet<i32>) -> Option<Remark> {
+pub(crate) fn unread_brokers(brokers: &BTreeSet<i32>) -> Option<Note> {
     if brokers.is_empty() {
         return None;
     }
@@ -38,7 +37,7 @@ pub(crate) fn unread_brokers(brokers: &BTreeSet<i32>) -> Option<Remark> {
          directories of that node, and plan again.",
         with_noun("broker", &join_ids(brokers.iter().copied()))
     );
-    Some(Remark::new(Code::ReplicasNotCompared, text))
+    Some(Note::new(Code::ReplicasNotCompared, text))
 }
 
 pub(crate) fn describe_loss(group: &LossGroup<'_>) -> String {

@@ -11,6 +11,7 @@ use crate::Code;
 use crate::diagnostics::problem::Problem;
 use crate::diagnostics::remedy::Remedy;
 use crate::filesystem::FsError;
+use crate::note::{Note, Severity};
 use crate::shown::Shown;
 
 /// An actual or possible problem on a node's disks. It displays as the message and then the remedy.
@@ -169,5 +170,18 @@ impl fmt::Display for Finding {
         f.write_str(&self.message())?;
         let mut remedy = self.remedy.iter();
         remedy.try_for_each(|remedy| write!(f, ". {}", Remedy::fill_path(remedy.advice(), None)))
+    }
+}
+
+/// The severity follows from the finding's consequence for the node.
+impl From<Finding> for Note {
+    fn from(finding: Finding) -> Self {
+        let severity = match finding.consequence() {
+            Consequence::Degraded | Consequence::MayNotStart | Consequence::Fails => {
+                Severity::Warning
+            }
+            Consequence::Note | Consequence::NeedsFormat | Consequence::Unknown => Severity::Note,
+        };
+        Self::new(finding.code(), alloc::format!("{finding}")).with_severity(severity)
     }
 }

@@ -6,10 +6,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::options::RunOptions;
-use super::remark::{Remark, Severity};
-use crate::Code;
 use crate::ids::NodeId;
 use crate::shown::Refused;
+use crate::{Code, Note, Severity};
 
 /// The environment variable that the programs read as a value of `--ignore`.
 pub const IGNORE_VARIABLE: &str = "KRABKA_FORMAT_IGNORE";
@@ -66,7 +65,7 @@ impl RunOptions {
     pub(super) fn unaccepted<'a>(
         &self,
         node_id: NodeId,
-        notes: impl IntoIterator<Item = &'a Remark>,
+        notes: impl IntoIterator<Item = &'a Note>,
     ) -> Vec<Code> {
         let mut codes = Vec::new();
         for note in notes {

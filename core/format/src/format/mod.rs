@@ -16,7 +16,7 @@
 // | `run`, `options`, `platform` | one run, from the request to the report |
 // | `host_check` | the checks that the sandbox's guest cannot make |
 // | `report` | the result of a run, as a value |
-// | `planned_file`, `remark` | parts of a report |
+// | `planned_file` | a part of a report |
 // | `error` | the reasons why a run fails |
 
 mod bootstrap_deadline;
@@ -32,7 +32,6 @@ mod options;
 mod plan;
 mod planned_file;
 mod platform;
-mod remark;
 mod report;
 mod request;
 mod run;
@@ -45,25 +44,19 @@ pub use consent::{IGNORE_VARIABLE, UnknownCode, how_to_accept, parse_ignore_vari
 pub use deferred::{Deferred, NeededFor};
 pub use error::FormatError;
 pub use host_check::check_outside;
-pub use notes::{
-    ClusterIdNote, Difference, ListNote, Note, RefusedValue, SeedNote, VoterNote, note_on_refusal,
-    notes_on_plan, notes_on_request,
-};
 #[doc(hidden)]
 pub use notes::{
-    DeclaredWarning, declared_warnings, note_on_later_krabka, note_on_refused_text, note_on_syntax,
+    Declaration, declared_warnings, note_on_later_krabka, note_on_refused_text, note_on_syntax,
     notes_on_first_format,
 };
 #[doc(hidden)]
 pub use notes::{foreign_link, joined_argument, note_on_product, note_on_sample_id};
+pub use notes::{note_on_refusal, notes_on_plan, notes_on_request, scram_file_exposed};
 pub use options::RunOptions;
 #[doc(hidden)]
 pub use plan::voter_record;
 pub use plan::{IdSource, Plan, PlannedDirectory, PlannedFile, plan};
 pub use platform::{Event, Platform};
-pub use remark::Remark;
-#[doc(hidden)]
-pub use remark::Severity;
 pub use report::{
     DirectoryReport, FailedRun, Failure, QuorumMode, Refusal, Report, RunResult, SCHEMA, Seeded,
     SeededCredential,

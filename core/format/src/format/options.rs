@@ -3,9 +3,8 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::notes::Note;
-use crate::Code;
 use crate::ids::NodeId;
+use crate::{Code, Note};
 
 /// The options of a run that do not depend on what it formats. The defaults are those of the command
 /// line.
@@ -29,7 +28,7 @@ pub struct RunOptions {
     /// The nodes that may format a new disk, or one that replaces a lost disk. After
     /// `found_until_ms`, no other node formats any directory.
     pub replaced_nodes: Option<Vec<NodeId>>,
-    /// True if every [warning](Note::is_warning) refuses the run before anything is written. Otherwise,
+    /// True if every [warning](Note::warning) refuses the run before anything is written. Otherwise,
     /// only those about a silently wrong result do. A run that has nothing to format is never refused
     /// for a warning.
     pub strict: bool,

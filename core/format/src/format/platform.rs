@@ -1,6 +1,6 @@
 //! The services that a run needs from its caller, and the events that it reports back.
 
-use super::notes::Note;
+use crate::Note;
 use crate::filesystem::Filesystem;
 use crate::ids::Entropy;
 use crate::log_directories::{Progress, Unreadable};

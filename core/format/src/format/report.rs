@@ -9,11 +9,8 @@ use core::fmt;
 use serde::{Deserialize, Serialize};
 
 use super::error::FormatError;
-use super::notes::Note;
 use super::plan::{IdSource, Plan, PlannedFile};
-use super::remark::Remark;
 use super::request::{Quorum, Request};
-use crate::Code;
 use crate::btree;
 use crate::exit_code::ExitCode;
 use crate::features::{Feature, MetadataVersion};
@@ -24,6 +21,7 @@ use crate::layout::{DirectoryKind, Layout, ZERO_CHECKPOINT};
 use crate::log_directories::{DirectoryState, Foresight, State, Survey, Unreadable};
 use crate::records::MetadataRecord;
 use crate::voters::Voter;
+use crate::{Code, Note};
 
 /// The version of the JSON form of a report. It increases if a field is removed or changes its
 /// meaning, but not if a field is added.
@@ -77,7 +75,7 @@ pub struct Report {
     /// The extent to which a dry run could check the steps. `None` for a real run.
     pub foresight: Option<Foresight>,
     /// The notes, in the order in which they were reported.
-    pub notes: Vec<Remark>,
+    pub notes: Vec<Note>,
     /// The reason why the run ended, if it did not succeed.
     pub error: Option<Failure>,
 }
@@ -379,18 +377,18 @@ impl Report {
 
     /// Adds a note.
     pub(super) fn add_note(&mut self, note: &Note) {
-        self.notes.push(note.remark());
+        self.notes.push(note.clone());
     }
 
     /// Prepends notes that were emitted before this report was created.
     pub fn add_notes_before(&mut self, notes: &[Note]) {
-        self.notes.splice(..0, notes.iter().map(Note::remark));
+        self.notes.splice(..0, notes.iter().cloned());
     }
 
     /// Adds the reason why a log directory cannot be read.
     pub(super) fn add_unreadable(&mut self, cause: &Unreadable) {
-        let remark = Remark::new(Code::LogDirectoryUnreadable, cause.to_string());
-        self.notes.push(remark);
+        let note = Note::new(Code::LogDirectoryUnreadable, cause.to_string());
+        self.notes.push(note);
     }
 
     /// Ends the report on a run that succeeded.

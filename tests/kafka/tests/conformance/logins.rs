@@ -70,7 +70,7 @@ fn a_user_has_a_warning_exactly_if_it_cannot_log_in() {
         let notes = notes_on_first_format(&request, &RunOptions::default(), false);
         let has_warning = notes
             .iter()
-            .any(|note| note.code() == Code::CredentialUnusable);
+            .any(|note| note.code == Code::CredentialUnusable);
         comparison.equal(
             format_args!("{release}: a warning about {question}"),
             &!logs_in,
@@ -127,7 +127,7 @@ fn a_principal_has_a_note_exactly_if_java_spells_it_differently() {
         let notes = notes_on_request(&request(Seed::default().with_acl(acl)));
         let has_note = notes
             .iter()
-            .any(|note| note.code() == Code::PrincipalSpelling);
+            .any(|note| note.code == Code::PrincipalSpelling);
         comparison.equal(format_args!("a note about {name}"), &differs, &has_note);
     }
     assert!(

@@ -10,12 +10,12 @@ mod prepare;
 mod rerun;
 mod secret;
 
-use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::features::FeatureError;
 use krabka_format_formatter::format::{
-    self, Event, FailedRun, FormatError, Note, QuorumSettings, Report, note_on_refusal,
+    self, Event, FailedRun, FormatError, QuorumSettings, Report, note_on_refusal,
 };
 use krabka_format_formatter::records::MetadataRecord;
+use krabka_format_formatter::{ExitCode, Note};
 
 use crate::console::{Console, Stdout, Styled};
 use crate::exit::{Ended, finish, finish_with_format_error, print_usage};

@@ -5,7 +5,9 @@
 //! Any other run is a *first format*.
 
 use krabka_format_formatter::filesystem::{Fault, join};
-use krabka_format_formatter::format::{FormatError, Note, Request, RunOptions, Seed, Settings};
+use krabka_format_formatter::format::{
+    FormatError, Request, RunOptions, Seed, Settings, scram_file_exposed,
+};
 use krabka_format_formatter::meta_properties::FILE_NAME;
 use krabka_format_formatter::records::MetadataRecord;
 use krabka_format_formatter::seed::{AclSpecification, ScramSpecification, parse_scram_file};
@@ -79,7 +81,7 @@ pub fn prepare(
         && files.is_input_file_exposed(path)
     {
         let path = path.clone();
-        options.notes.push(Note::ScramFileExposed { path });
+        options.notes.push(scram_file_exposed(&path));
     }
     // In place of an unreadable file, the sandbox's guest gets an empty one.
     let scram_file = scram_file

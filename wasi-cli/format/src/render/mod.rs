@@ -14,9 +14,9 @@ pub use screen::Screen;
 use std::fmt::Display;
 
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
-use krabka_format_formatter::format::{Event, Failure, Note, Refusal, Remark, Report};
+use krabka_format_formatter::format::{Event, Failure, Refusal, Report};
 use krabka_format_formatter::shown::Shown;
-use krabka_format_formatter::{Code, ExitCode};
+use krabka_format_formatter::{Code, ExitCode, Note};
 
 use crate::usage::Usage;
 use crate::usage::overview::OVERVIEW;
@@ -34,17 +34,12 @@ pub fn usage(usage: &Usage) -> Line {
 
 /// Returns the line for a note.
 pub fn note(note: &Note) -> Line {
-    Line::labelled(Label::new(note.is_warning()), note.code(), note)
-}
-
-/// Returns the line for a note that is plain text.
-pub fn remark(remark: &Remark) -> Line {
-    let Remark { code, message, .. } = remark;
+    let Note { code, message, .. } = note;
     // The message may come from a guest.
     let message = Shown(message);
     match code {
         Code::LogDirectoryUnreadable => Line::with_code(*code, message),
-        _ => Line::labelled(Label::new(remark.warning), *code, message),
+        _ => Line::labelled(Label::new(note.warning), *code, message),
     }
 }
 
@@ -102,7 +97,7 @@ pub fn ending(code: Code, error: &dyn Display) -> Vec<Line> {
 /// A failed run's report does not say which directories were started. So the lines name all planned
 /// directories if the run changed anything, and otherwise none.
 pub fn whole(report: &Report) -> Vec<Line> {
-    let mut lines: Vec<Line> = report.notes.iter().map(remark).collect();
+    let mut lines: Vec<Line> = report.notes.iter().map(note).collect();
     if report.dry_run {
         lines.extend(dry_run::lines(report));
     } else {

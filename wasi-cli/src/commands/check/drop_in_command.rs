@@ -201,7 +201,7 @@ fn with_notes(mut refusal: Refusal, file: &ServerProperties<'_>) -> Refusal {
         refusal.text = format!(
             "{}. {}",
             refusal.text.trim_end_matches('.'),
-            note.remark().message
+            note.to_note().message
         );
     }
     refusal

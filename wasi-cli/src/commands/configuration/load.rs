@@ -143,7 +143,7 @@ pub(crate) fn storage(context: &mut CommandContext<'_>) -> Result<Storage, Refus
     let dialect = kafka_version::detect(context)?.dialect;
     let directories = parsed_config(context, dialect)?.into_directories()?;
     if let Some(note) = &directories.waived {
-        context.console.print(&render::remark(note));
+        context.console.print(&render::note(note));
     }
     Ok(directories.storage)
 }

@@ -3,7 +3,8 @@
 use clap::error::ErrorKind;
 use clap::{ArgAction, CommandFactory as _, Parser};
 use krabka_format_command::names;
-use krabka_format_disks::dump::{CONTROL_TYPES, Diagnosis, GivenTime};
+use krabka_format_disks::dump::{CONTROL_TYPES, GivenTime};
+use krabka_format_formatter::Note;
 use krabka_format_formatter::records::kafka::schema::METADATA_TYPE_NAMES;
 
 use super::help;
@@ -116,7 +117,7 @@ pub(crate) struct DumpArguments {
 
 impl DumpArguments {
     /// Returns the notes on how the times are understood.
-    pub(crate) fn notes(&self) -> impl Iterator<Item = Diagnosis> {
+    pub(crate) fn notes(&self) -> impl Iterator<Item = Note> {
         let times = self.since.into_iter().chain(self.until);
         times.filter_map(GivenTime::note)
     }
@@ -145,7 +146,7 @@ impl DumpArguments {
             (_, Some((since, until))) if since.ms() > until.ms() => {
                 let text = "'--since' is after '--until': no record is shown".to_owned();
                 let notes = self.notes();
-                Some(notes.fold(text, |text, note| text + "\n\n  tip: " + &note.text))
+                Some(notes.fold(text, |text, note| text + "\n\n  tip: " + &note.message))
             }
             _ => None,
         }

@@ -4,9 +4,9 @@ use std::mem;
 
 use krabka_format_command::console::Console;
 use krabka_format_command::form;
-use krabka_format_disks::dump::{Diagnosis, Filter, Form, GivenTime, Options, sort_paths};
-use krabka_format_formatter::ExitCode;
+use krabka_format_disks::dump::{Filter, Form, GivenTime, Options, sort_paths};
 use krabka_format_formatter::records::kafka::log::Log;
+use krabka_format_formatter::{ExitCode, Note};
 
 use super::arguments::DumpArguments;
 use crate::commands::config_files::{
@@ -30,7 +30,7 @@ pub struct DumpInvocation {
     /// True if the program waits for more records after the last record.
     pub follow: bool,
     /// The notes on the arguments.
-    pub(super) notes: Vec<Diagnosis>,
+    pub(super) notes: Vec<Note>,
     configs: ConfigFiles,
 }
 

@@ -3,10 +3,10 @@
 use std::mem;
 
 use krabka_format_command::console::{Console, Stdout};
-use krabka_format_disks::dump::{Diagnosis, Output, Verdict, Verified};
-use krabka_format_formatter::Code;
+use krabka_format_disks::dump::{Output, Verdict, Verified};
 use krabka_format_formatter::format::Platform;
 use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::{Code, Note};
 
 use crate::render;
 
@@ -117,7 +117,7 @@ impl Output for Printer<'_> {
     }
 
     /// Flushes first, so that the diagnosis appears after the lines that precede it.
-    fn diagnosis(&mut self, diagnosis: &Diagnosis) {
+    fn diagnosis(&mut self, diagnosis: &Note) {
         if let Some(verdicts) = &mut self.verdicts
             && diagnosis.code != Code::StartNotChecked
         {

@@ -1,10 +1,9 @@
 //! The errors and warnings of `--kafka-version`.
 
-use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::features::{FinalizedFeatures, KafkaVersionError};
-use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::shown::Refused;
+use krabka_format_formatter::{Code, Note};
 
 use super::levels::several_directories;
 use super::settings::cluster_id_malformed;
@@ -73,12 +72,12 @@ impl NodeConfig {
         features: &FinalizedFeatures,
         named: &str,
         installed: Dialect,
-    ) -> Option<Remark> {
+    ) -> Option<Note> {
         let (feature, level) = installed
             .release
             .unsupported_level(features, self.is_unstable)?;
         let installed = StaticText(installed.release.name());
         let problem = version_not_installed(named, installed, &feature.at(level));
-        Some(Remark::new(problem.code(), problem.text().into()).into_warning())
+        Some(Note::new(problem.code(), problem.text()).into_warning())
     }
 }

@@ -2,28 +2,28 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_formatter::Code;
-use krabka_format_formatter::format::{IdSource, Plan, Remark, Request};
+use krabka_format_formatter::format::{IdSource, Plan, Request};
+use krabka_format_formatter::{Code, Note};
 
 use crate::properties::NodeConfig;
 use crate::properties::listeners::Protocol;
 
 impl NodeConfig {
     /// Returns the notes on a plan that formats the metadata log directory.
-    pub fn notes_on_first_format(&self, request: &Request, plan: &Plan) -> Vec<Remark> {
+    pub fn notes_on_first_format(&self, request: &Request, plan: &Plan) -> Vec<Note> {
         let mut notes = Vec::new();
         if plan.cluster_id_source == IdSource::Generated && self.quorum.lists_several_controllers()
         {
             let text = "controller.quorum.bootstrap.servers lists several controllers, but this format \
                         starts a new cluster. Format the other nodes with this node's --cluster-id \
                         and --no-initial-controllers.";
-            notes.push(Remark::new(Code::ClusterIdGenerated, text.into()));
+            notes.push(Note::new(Code::ClusterIdGenerated, text));
         }
         // A controller stores the users of brokers whose listeners it does not know.
         if self.roles.is_broker && !request.seed().credentials.is_empty() && !self.has_sasl() {
             let text = "this format creates a SCRAM user, but no listener uses SASL, so clients connect \
                         without that login. Set the protocol SASL_SSL or SASL_PLAINTEXT.";
-            notes.push(Remark::new(Code::LoginNotRequired, text.into()));
+            notes.push(Note::new(Code::LoginNotRequired, text));
         }
         notes
     }

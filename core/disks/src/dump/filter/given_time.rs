@@ -3,10 +3,8 @@
 use alloc::format;
 use core::ops::Range;
 
-use krabka_format_formatter::Code;
 use krabka_format_formatter::date_time::{IsoTime, Spelling, parse_spelled};
-
-use crate::metadata_log::Diagnosis;
+use krabka_format_formatter::{Code, Note};
 
 /// The time from the beginning of a day to its last millisecond.
 const TO_END_OF_DAY_MS: i64 = 86_399_999;
@@ -49,7 +47,7 @@ impl GivenTime {
     }
 
     /// Returns a note if the user may have meant another time.
-    pub fn note(self) -> Option<Diagnosis> {
+    pub fn note(self) -> Option<Note> {
         let Self { flag, ms, spelling } = self;
         let time = IsoTime(ms);
         let (code, text) = match spelling {
@@ -82,6 +80,6 @@ impl GivenTime {
             }
             Spelling::Number | Spelling::WithZone => return None,
         };
-        Some(Diagnosis::new(code, text))
+        Some(Note::new(code, text))
     }
 }

@@ -7,14 +7,14 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::Code;
 use krabka_format_formatter::records::kafka::log::{Batch, Log, Record};
 use krabka_format_formatter::records::kafka::metadata;
 use krabka_format_formatter::seed::is_mistaken_for_comma;
 use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::{Code, Note};
 
+use crate::metadata_log::BootstrapEntry;
 use crate::metadata_log::content::{Content, encoded_metadata};
-use crate::metadata_log::{BootstrapEntry, Diagnosis};
 
 pub use given_time::GivenTime;
 pub(super) use topic::TopicIds;
@@ -86,7 +86,7 @@ impl Filter {
 }
 
 /// Returns the note for a topic that no record has created.
-pub(super) fn topic_not_found(topic: &str) -> Diagnosis {
+pub(super) fn topic_not_found(topic: &str) -> Note {
     let advice = if topic.contains(',') || topic.contains(is_mistaken_for_comma) {
         "--topic takes one name: run one dump for each topic."
     } else {
@@ -97,5 +97,5 @@ pub(super) fn topic_not_found(topic: &str) -> Diagnosis {
          shown. {advice}",
         Shown(topic)
     );
-    Diagnosis::new(Code::TopicNotFound, text)
+    Note::new(Code::TopicNotFound, text)
 }

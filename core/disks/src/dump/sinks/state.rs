@@ -4,9 +4,9 @@ use alloc::format;
 use alloc::string::ToString as _;
 use core::ops::Range;
 
-use krabka_format_formatter::Code;
 use krabka_format_formatter::records::kafka::log::{Batch, Log, Record, Unread};
 use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::{Code, Note};
 
 use super::state_tree::{print, print_topic_names};
 use crate::dump::options::Options;
@@ -14,7 +14,7 @@ use crate::metadata_log::content::{Content, encoded_metadata};
 use crate::metadata_log::damage::Damage;
 use crate::metadata_log::image::Replay;
 use crate::metadata_log::verdict::{NotRead, State, Verdict};
-use crate::metadata_log::{Diagnosis, Event, Output, Payload, Report, Sink, Totals};
+use crate::metadata_log::{Event, Output, Payload, Report, Sink, Totals};
 
 /// The maximum number of bytes to replay from compressed batches. No node compresses its metadata
 /// log, and a compressed batch of a few KB can expand to many GB.
@@ -125,12 +125,12 @@ impl Sink for StateSink {
                     "{cause}. Pass --topic to load only the partitions of one \
                                     topic."
                 );
-                return output.diagnosis(&Diagnosis::new(Code::StateTooLarge, text));
+                return output.diagnosis(&Note::new(Code::StateTooLarge, text));
             }
         };
         if let Some(missing) = self.replay.missing_tail().filter(|_| !totals.stopped_early) {
             totals.found_damage = true;
-            output.diagnosis(&Diagnosis::new(Code::FilesDisagree, missing.to_string()));
+            output.diagnosis(&Note::new(Code::FilesDisagree, missing.to_string()));
         }
         let json_exit_code = self.options.state_as_json.then(|| totals.exit_code());
         if self.options.topic_names {
@@ -142,7 +142,7 @@ impl Sink for StateSink {
                 "the state has no topic {}. --topic takes one name.",
                 Shown(name)
             );
-            output.diagnosis(&Diagnosis::new(Code::TopicNotFound, text));
+            output.diagnosis(&Note::new(Code::TopicNotFound, text));
         }
         print(image, topic, json_exit_code, output);
     }

@@ -8,9 +8,9 @@ use alloc::vec::Vec;
 
 use super::declare::declare_notes;
 use super::{Note, logins, seed};
+use crate::Severity;
 use crate::features::check_suffix;
 use crate::format::options::RunOptions;
-use crate::format::remark::Severity;
 use crate::format::request::{Quorum, Request};
 use crate::ids::{DirectoryId, Uuid, id_in_pasted_text};
 use crate::layout::Layout;
@@ -18,6 +18,13 @@ use crate::pasted::{self, Artifact, Field};
 use crate::shown::Refused;
 
 declare_notes! {
+    /// A new node is formatted without `--kafka-version` or `--krabka-version`. It is printed only
+    /// with `--strict`, or on a terminal.
+    #[note(Warning, FormattedFor)]
+    fn formatted_for_krabka() =
+        "this format is for krabka. Apache Kafka needs --kafka-version, or it may not start, or \
+         start with other feature levels. For krabka, --krabka-version silences this warning.";
+
     /// The cluster id of a sole voter is empty, or stands for a missing value. On other nodes, and for
     /// other pasted text, this is a warning.
     #[note(Refusal, ClusterIdMalformed)]
@@ -129,7 +136,7 @@ pub(super) fn check_bootstrap_values(
     let mut warnings = Vec::new();
     // krabka's specification has no version flag, so its scripts must not get this warning.
     if request.names_no_broker() && (options.strict || options.is_interactive) {
-        warnings.push(Note::FormattedFor(Layout::Krabka));
+        warnings.push(formatted_for_krabka());
     }
     let release = request.feature_settings.release.as_deref();
     let several = release.filter(|text| check_suffix(text).is_err());

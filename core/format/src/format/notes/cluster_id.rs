@@ -1,11 +1,11 @@
 //! Notes about a cluster id that is respelled, generated, copied from documentation, or not a UUID.
 
-use alloc::borrow::ToOwned as _;
 use alloc::format;
 use alloc::string::{String, ToString as _};
 
 use super::Note;
-use super::declare::{declare_notes, note_enum};
+use super::declare::declare_notes;
+use crate::Code;
 use crate::format::plan::{IdSource, Plan};
 use crate::format::request::{Quorum, Request};
 use crate::ids::{ClusterId, GivenClusterId, NotAnId};
@@ -29,82 +29,46 @@ const SAMPLES: [&str; 10] = [
     "Nk018hRAQFytWskYqtQduw",
 ];
 
-note_enum! {
-    /// A note about the id of the cluster.
-    #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
-    #[non_exhaustive]
-    pub enum ClusterIdNote {
-        /// The id is not written in the spelling in which it was given.
-        #[note(Note, ClusterIdRespelled)]
-        #[display(
-            "cluster id {} is written as {id}. Kafka compares cluster ids as text: format all Kafka \
-             nodes with {id}. This node will not join nodes that kafka-storage formatted with the \
-             given text.",
-            Shown(&given.text),
-            id = given.id
-        )]
-        Respelled {
-            /// The id, and its text.
-            given: GivenClusterId,
-        },
-        /// The formatted directories spell the cluster id differently from the new ones, which
-        /// stops Kafka.
-        #[note(Warning, ClusterIdRespelled)]
-        #[display(
-            "the cluster id is {found} in the formatted directories, but {written} in the new ones. \
-             Kafka does not start with two spellings: for Kafka, set cluster.id={found} in the new \
-             meta.properties files."
-        )]
-        SpelledTwice {
-            /// The text in the formatted directories.
-            found: String,
-            /// The text in the new directories.
-            written: String,
-        },
-        /// `--cluster-id` is missing, although the quorum has other nodes.
-        #[note(Warning, ClusterIdGenerated)]
-        #[display(
-            "without --cluster-id, {}: nodes of different clusters cannot form a quorum.",
-            generated_id_advice(*id)
-        )]
-        Generated {
-            /// The id. `None` in a dry run.
-            id: Option<ClusterId>,
-        },
-        /// A new cluster gets an id that many other clusters have.
-        #[note(Note, ClusterIdSample)]
-        #[display(
-            "cluster id {id} is a sample from documentation, so many clusters have it. For a new \
-             cluster, generate one with krabka-format random-uuid."
-        )]
-        Sample {
-            /// The id.
-            id: ClusterId,
-        },
-        /// A new node gets a cluster id that is not a UUID.
-        #[note(Note, ClusterIdText)]
-        #[non_exhaustive]
-        #[display(
-            "the cluster id is written as given, and every node needs the same text. If you meant a \
-             UUID: {cause}."
-        )]
-        Text {
-            /// The reason why the text is not a UUID.
-            cause: NotAnId,
-        },
-    }
-}
-
 declare_notes! {
+    /// The id is not written in the spelling in which it was given.
+    #[note(Note, ClusterIdRespelled)]
+    fn respelled(given: &GivenClusterId) =
+        "cluster id {} is written as {}. Kafka compares cluster ids as text: format all Kafka \
+         nodes with {1}. This node will not join nodes that kafka-storage formatted with the \
+         given text.",
+        Shown(&given.text),
+        given.id;
+
+    /// The formatted directories spell the cluster id differently from the new ones, which
+    /// stops Kafka.
+    #[note(Warning, ClusterIdRespelled)]
+    fn spelled_twice(found: &str, written: &str) =
+        "the cluster id is {found} in the formatted directories, but {written} in the new ones. \
+         Kafka does not start with two spellings: for Kafka, set cluster.id={found} in the new \
+         meta.properties files.";
+
+    /// `--cluster-id` is missing, although the quorum has other nodes.
+    #[note(Warning, ClusterIdGenerated)]
+    pub(super) fn generated(id: Option<ClusterId>) =
+        "without --cluster-id, {}: nodes of different clusters cannot form a quorum.",
+        generated_id_advice(id);
+
+    /// A new cluster gets an id that many other clusters have.
+    #[note(Note, ClusterIdSample)]
+    fn sample(id: Shown<'_>) =
+        "cluster id {id} is a sample from documentation, so many clusters have it. For a new \
+         cluster, generate one with krabka-format random-uuid.";
+
+    /// A new node gets a cluster id that is not a UUID.
+    #[note(Note, ClusterIdText)]
+    fn not_a_uuid(cause: &NotAnId) =
+        "the cluster id is written as given, and every node needs the same text. If you meant a \
+         UUID: {cause}.";
+
     /// The id is not written in the spelling in which it was given, and the broker is krabka.
     #[note(Note, ClusterIdRespelled)]
     fn respelled_for_krabka(text: Shown<'_>, id: ClusterId) = "cluster id {text} is written as {id}.";
 
-    /// A new cluster gets a sample id in another spelling, which Kafka's layout keeps.
-    #[note(Note, ClusterIdSample)]
-    fn sample_as_typed(text: Shown<'_>) =
-        "cluster id {text} is a sample from documentation, so many clusters have it. For a new \
-         cluster, generate one with krabka-format random-uuid.";
 }
 
 fn generated_id_advice(id: Option<ClusterId>) -> String {
@@ -126,9 +90,7 @@ pub(super) fn check_respelling(request: &Request) -> Option<Note> {
     if request.feature_settings.krabka.is_some() {
         return Some(respelled_for_krabka(Shown(&given.text), given.id));
     }
-    Some(Note::ClusterId(ClusterIdNote::Respelled {
-        given: given.clone(),
-    }))
+    Some(respelled(given))
 }
 
 /// Returns a note if the requested id is not a UUID, which may be a typing error.
@@ -138,7 +100,7 @@ pub(super) fn check_is_uuid(request: &Request) -> Option<Note> {
         .filter(|_| !request.like_kafka_storage)?
         .free_form_error()?
         .0;
-    Some(Note::ClusterId(ClusterIdNote::Text { cause }))
+    Some(not_a_uuid(&cause))
 }
 
 /// Returns a note if the run adds directories in which the id has another spelling than in the
@@ -147,23 +109,28 @@ pub(super) fn check_stored_spelling(survey: &Survey, plan: &Plan) -> Option<Note
     let (_, first) = survey.formatted().next()?;
     let found = first.cluster_id_text();
     let differs = !plan.directories.is_empty() && found != plan.cluster_id_text;
-    differs.then(|| {
-        Note::ClusterId(ClusterIdNote::SpelledTwice {
-            found: found.to_owned(),
-            written: plan.cluster_id_text.clone(),
-        })
-    })
+    differs.then(|| spelled_twice(found, &plan.cluster_id_text))
 }
 
 /// Returns a note if the id is generated and other nodes need it. A kept id needs no note: the run
 /// that generated the id printed the note.
 pub(super) fn check_generated(request: &Request, plan: &Plan) -> Option<Note> {
     let is_generated = plan.cluster_id_source == IdSource::Generated;
-    (is_generated && has_other_nodes(request)).then_some(Note::ClusterId(
-        ClusterIdNote::Generated {
-            id: Some(plan.cluster_id),
-        },
-    ))
+    (is_generated && has_other_nodes(request)).then(|| generated(Some(plan.cluster_id)))
+}
+
+/// Returns whether this is the warning of [`check_generated`].
+pub(crate) fn names_generated_id(note: &Note) -> bool {
+    note.code == Code::ClusterIdGenerated && note.warning
+}
+
+/// Returns the note for a run that writes no generated id. The next run would generate another.
+pub(crate) fn without_generated_id(note: Note) -> Note {
+    if names_generated_id(&note) {
+        generated(None)
+    } else {
+        note
+    }
 }
 
 /// Returns whether the request shows that the quorum has other nodes.
@@ -186,12 +153,7 @@ pub fn note_on_sample_id(request: &Request) -> Option<Note> {
     if !SAMPLES.contains(&id.to_string().as_str()) {
         return None;
     }
-    let stored = request.new_cluster_id_text(given);
-    Some(if stored == id.to_string() {
-        Note::ClusterId(ClusterIdNote::Sample { id })
-    } else {
-        sample_as_typed(Shown(&stored))
-    })
+    Some(sample(Shown(&request.new_cluster_id_text(given))))
 }
 
 #[cfg(test)]

@@ -1,99 +1,64 @@
 //! Warns about a value that was probably meant as a list, such as `/d1;/d2`, but counts as one
 //! item.
 
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Note;
-use super::declare::note_enum;
+use super::declare::declare_notes;
 use crate::filesystem::split_drive;
 use crate::format::request::Request;
 use crate::seed::is_mistaken_for_comma;
 use crate::shown::{Refused, Shown};
 
-note_enum! {
-    /// A note about a value that looks like a list, but counts as one thing.
-    #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
-    #[non_exhaustive]
-    pub enum ListNote {
-        /// The path of a log directory looks like several paths.
-        #[note(Refusal, ListAsOneValue)]
-        #[non_exhaustive]
-        #[display(
-            "'{}' is treated as one log directory. Separate multiple paths with commas.",
-            Shown(path)
-        )]
-        Paths {
-            /// The path.
-            path: String,
-        },
-        /// The principal or the resource of an ACL looks like several names.
-        #[note(Refusal, ListAsOneValue)]
-        #[non_exhaustive]
-        #[display(
-            "'{}' of --add-acl number {number} is treated as one literal name. Pass one --add-acl \
-             per name, without surrounding spaces.",
-            Refused(name)
-        )]
-        Names {
-            /// The position of the entry on the command line, from 1.
-            number: usize,
-            /// The principal, or the name of the resource.
-            name: String,
-        },
-        /// A credential has different values for one key.
-        #[note(Refusal, KeyRepeated)]
-        #[non_exhaustive]
-        #[display(
-            "the SCRAM credential of {} repeats '{key}', and only the last value counts. Give each \
-             credential its own --add-scram, or its own line in the file.",
-            Refused(user)
-        )]
-        CredentialKey {
-            /// The user.
-            user: String,
-            /// The key.
-            key: &'static str,
-        },
-        /// An ACL has different values for one key.
-        #[note(Refusal, KeyRepeated)]
-        #[non_exhaustive]
-        #[display(
-            "--add-acl number {number} repeats '{key}', and only the last value counts. Pass one \
-             --add-acl per value."
-        )]
-        EntryKey {
-            /// The position of the entry on the command line, from 1.
-            number: usize,
-            /// The key.
-            key: &'static str,
-        },
-    }
+declare_notes! {
+    /// The path of a log directory looks like several paths.
+    #[note(Refusal, ListAsOneValue)]
+    fn several_paths(path: &str) =
+        "'{}' is treated as one log directory. Separate multiple paths with commas.",
+        Shown(path);
+
+    /// The principal or the resource of an ACL looks like several names.
+    #[note(Refusal, ListAsOneValue)]
+    fn several_names(number: usize, name: &str) =
+        "'{}' of --add-acl number {number} is treated as one literal name. Pass one --add-acl \
+         per name, without surrounding spaces.",
+        Refused(name);
+
+    /// A credential has different values for one key.
+    #[note(Refusal, KeyRepeated)]
+    fn repeated_credential_key(user: &str, key: &str) =
+        "the SCRAM credential of {} repeats '{key}', and only the last value counts. Give each \
+         credential its own --add-scram, or its own line in the file.",
+        Refused(user);
+
+    /// An ACL has different values for one key.
+    #[note(Refusal, KeyRepeated)]
+    fn repeated_entry_key(number: usize, key: &str) =
+        "--add-acl number {number} repeats '{key}', and only the last value counts. Pass one \
+         --add-acl per value.";
 }
 
-/// Checks the paths, credentials and ACLs of a request. The notes are in print order.
-pub(super) fn check(request: &Request) -> Vec<Note> {
+pub(super) fn check_path(path: &str) -> Option<Note> {
+    looks_like_paths(path).then(|| several_paths(path))
+}
+
+/// Checks the credentials and ACLs of a request. The notes are in print order.
+pub(super) fn check_users(request: &Request) -> Vec<Note> {
     let mut notes = Vec::new();
-    for path in request.log_directories() {
-        if looks_like_paths(path) {
-            notes.push(ListNote::Paths { path: path.clone() });
-        }
-    }
     for credential in &request.seed().credentials {
         if let Some(key) = credential.repeated_key() {
-            let user = credential.whose().0.into();
-            notes.push(ListNote::CredentialKey { user, key });
+            notes.push(repeated_credential_key(credential.whose().0, key));
         }
     }
     for (number, entry) in (1..).zip(&request.seed().acls) {
         if let Some(key) = entry.repeated_key() {
-            notes.push(ListNote::EntryKey { number, key });
+            notes.push(repeated_entry_key(number, key));
         }
-        for name in entry.names_with_stray_text().map(String::from) {
-            notes.push(ListNote::Names { number, name });
+        for name in entry.names_with_stray_text() {
+            notes.push(several_names(number, name));
         }
     }
-    notes.into_iter().map(Note::List).collect()
+    notes
 }
 
 /// Returns whether a path has a line end, or a separator before the beginning of another path.

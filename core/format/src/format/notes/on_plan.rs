@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 
 use super::declare::declare_notes;
 use super::differences::Passwords;
+use super::name_list::NameList;
 use super::{Note, Outcomes, arguments, cluster_id, differences, directories};
 use crate::Code;
 use crate::diagnostics::partitions::{self, TopicSource};
@@ -20,14 +21,65 @@ use crate::format::options::RunOptions;
 use crate::format::plan::Plan;
 use crate::format::request::{Quorum, Request};
 use crate::layout::Layout;
-use crate::log_directories::{EnclosingLogDirectory, KeptContent, Survey};
+use crate::log_directories::{EnclosingLogDirectory, KeptContent, MisplacedLog, Survey};
 use crate::seed::ScramFileError;
-use crate::shown::Shown;
+use crate::shown::{Shown, noun};
 
 const MOUNT_THE_METADATA_DISK: &str = "Mount the disk that has the metadata log, or correct the paths. \
     If that disk is lost, see docs/guide/restore.md.";
 
 declare_notes! {
+    /// A data directory holds a metadata log, which stops the node.
+    #[note(Warning, MetadataLogElsewhere)]
+    fn metadata_log_elsewhere(log: &MisplacedLog) = "{log}";
+
+    /// Two paths lead to the same directory, which stops a Kafka broker.
+    #[note(Warning, LogDirectorySpelledTwice)]
+    fn log_directory_spelled_twice(first: &str, second: &str) =
+        "{} and {} are the same log directory. A Kafka broker does not start with both \
+         spellings: use only one in log.dirs and metadata.log.dir.",
+        Shown(first),
+        Shown(second);
+
+    /// All readable directories are formatted already, but others cannot be read.
+    #[note(Note, NotLookedAt)]
+    fn not_looked_at(paths: &[String]) =
+        "{} cannot be read, so it is not known whether {} formatted.",
+        NameList(paths),
+        noun(paths.len(), "it is", "they are");
+
+    /// The path is inside a log directory of the same node that is not part of this run. Inside
+    /// another node's, this is a warning.
+    #[note(Refusal, InsideLogDirectory)]
+    fn inside_log_directory(outer: &EnclosingLogDirectory) =
+        "a directory to be formatted is inside {1}, {0}. A Kafka broker on {1} does not \
+         start if a subdirectory is not a partition. A node on the new directory starts empty: \
+         to keep the existing data, use {1} itself.",
+        outer.node_id
+            .map_or("a node's log directory".into(), |id| format!("a log directory of node {id}")),
+        Shown(&outer.path);
+
+    /// `--found-until` has passed, so the node is formatted to join an existing quorum.
+    #[note(Note, FoundingOver)]
+    fn joins_after_deadline() =
+        "--found-until has passed, so this node joins the quorum with a new directory id and \
+         cannot vote yet. If it replaces a lost disk and the other nodes are down, run \
+         krabka-format quorum on their disks before it starts.";
+
+    /// The run writes credentials, and the platform cannot set the mode of a file.
+    #[note(Note, ModesNotSet)]
+    fn modes_not_set() =
+        "file modes cannot be set here, so other users may be able to read the credentials in the \
+         metadata log directory. Start the runtime with umask 077. A pod cannot set a umask: mount \
+         the volume only in containers that may read credentials, or format with the native image.";
+
+    /// A directory was not synced. Either the platform cannot sync directories, or this user
+    /// may not open the directory.
+    #[note(Note, DirectoriesNotSynced)]
+    pub(crate) fn directories_not_synced() =
+        "directories cannot be synced here. The files are synced, but a power failure can undo \
+         recent renames.";
+
     /// A rerun has an invalid value, but does not need it.
     #[note(Note, RefusalWaived)]
     fn invalid_value(error: Shown<'_>, reason: &str) =
@@ -202,13 +254,13 @@ fn check_lost_log(
 /// metadata from the quorum.
 fn note_on_orphans(request: &Request, plan: &Plan, finding: Finding) -> Note {
     if !plan.formats_metadata() {
-        Note::Finding(finding)
+        Note::from(finding)
     } else if finding.code() == Code::NewClusterBesidePartitions {
         new_cluster_beside_partitions(&finding.message())
     } else if request.is_sole_voter() {
         sole_voter_without_log(&finding.message())
     } else {
-        Note::Finding(finding)
+        Note::from(finding)
     }
 }
 
@@ -230,7 +282,7 @@ fn check_values(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Note> {
         notes.push(joiner_of_newer_kafka(version.name()));
     }
     if request.has_dropped_voters && plan.formats_metadata() {
-        notes.push(Note::FoundingOver);
+        notes.push(joins_after_deadline());
     }
     notes.extend(cluster_id::check_stored_spelling(survey, plan));
     notes.extend(cluster_id::check_generated(request, plan));
@@ -278,14 +330,18 @@ fn check_directories(
     node: &NodeFacts,
 ) -> Vec<Note> {
     let mut notes = Vec::new();
-    notes.extend(placement::misplaced_log(node).map(Note::MetadataLogElsewhere));
+    notes.extend(
+        placement::misplaced_log(node)
+            .as_ref()
+            .map(metadata_log_elsewhere),
+    );
     if request.layout() == Layout::Kafka {
         notes.extend(check_duplicate_paths(survey));
     }
     notes.extend(check_enclosing_directories(request, survey));
     notes.extend(check_unreadable(plan));
-    notes.extend(placement::check_symlinks(survey).map(Note::Finding));
-    notes.extend(placement::check_kept_content(survey).map(Note::Finding));
+    notes.extend(placement::check_symlinks(survey).map(Note::from));
+    notes.extend(placement::check_kept_content(survey).map(Note::from));
     notes
 }
 
@@ -294,13 +350,13 @@ fn add_findings(notes: &mut Vec<Note>, node: &NodeFacts, orphans: Option<Note>) 
     // An earlier note on the placement takes precedence, since it also considers the request.
     let placement = placement::check(node).filter(|finding| {
         finding.consequence() != Consequence::Note
-            && notes.iter().all(|note| note.code() != finding.code())
+            && notes.iter().all(|note| note.code != finding.code())
     });
     let files = node.directories.iter().take(1).flat_map(bootstrap::check);
     let findings = files
         .filter(|finding| finding.code() != Code::TooLarge)
         .chain(placement);
-    notes.extend(findings.map(Note::Finding).chain(orphans));
+    notes.extend(findings.map(Note::from).chain(orphans));
 }
 
 /// Returns a note if the plan has a file or a directory for credentials, but the platform cannot set file modes.
@@ -309,7 +365,7 @@ fn check_file_modes(plan: &Plan, filesystem: &dyn Filesystem) -> Option<Note> {
     let mut logs = plan.directories.iter().map(|planned| planned.metadata_log);
     let has_credentials = files.any(|file| file.readers == Readers::Owner)
         || logs.any(|readers| readers == Some(Readers::Owner));
-    (has_credentials && !filesystem.sets_modes()).then_some(Note::ModesNotSet)
+    (has_credentials && !filesystem.sets_modes()).then(modes_not_set)
 }
 
 /// Returns where the new metadata log gets its topics, if the plan formats the metadata log
@@ -334,7 +390,7 @@ fn check_enclosing_directories(request: &Request, survey: &Survey) -> Vec<Note> 
     let note = |outer: EnclosingLogDirectory| {
         let ids = outer.node_id.zip(outer.cluster_id.as_deref());
         let is_own = ids.is_some_and(|(node_id, cluster_id)| request.has_ids(node_id, cluster_id));
-        Note::InsideLogDirectory { outer }.refusing_only_if(is_own)
+        inside_log_directory(&outer).refusing_only_if(is_own)
     };
     survey.enclosing().into_iter().map(note).collect()
 }
@@ -343,10 +399,10 @@ fn check_enclosing_directories(request: &Request, survey: &Survey) -> Vec<Note> 
 /// them as one directory, but Kafka's broker does not.
 fn check_duplicate_paths(survey: &Survey) -> impl Iterator<Item = Note> {
     survey.directories.iter().filter_map(|directory| {
-        Some(Note::LogDirectorySpelledTwice {
-            first: directory.path.clone(),
-            second: directory.second_spelling.clone()?,
-        })
+        Some(log_directory_spelled_twice(
+            &directory.path,
+            directory.second_spelling.as_ref()?,
+        ))
     })
 }
 
@@ -354,7 +410,5 @@ fn check_duplicate_paths(survey: &Survey) -> impl Iterator<Item = Note> {
 /// this note, the last line of the run would only say, as in Kafka, that all log directories are
 /// formatted.
 fn check_unreadable(plan: &Plan) -> Option<Note> {
-    (plan.directories.is_empty() && !plan.ignored.is_empty()).then(|| Note::NotLookedAt {
-        paths: plan.ignored.clone(),
-    })
+    (plan.directories.is_empty() && !plan.ignored.is_empty()).then(|| not_looked_at(&plan.ignored))
 }

@@ -1,12 +1,11 @@
 //! Adds what Kafka's error messages omit: the refused flag and value, and the flag that would allow
 //! the value.
 
-use alloc::borrow::ToOwned as _;
 use alloc::format;
 use alloc::string::String;
 
 use super::Note;
-use super::declare::{declare_notes, note_enum};
+use super::declare::declare_notes;
 use crate::features::{self, Feature, FeatureError, KafkaRelease, KrabkaRelease, MetadataVersion};
 use crate::filesystem::ErrorKind;
 use crate::format::error::FormatError;
@@ -17,71 +16,50 @@ use crate::seed::{AclError, ScramError, ScramFileError, ScramFileFault};
 use crate::shown::{Refused, Shown, looks_like_a_credential};
 use crate::voters::{VoterError, first_malformed_voter};
 
-note_enum! {
-    /// The value of the command line that was refused.
-    #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
-    #[non_exhaustive]
-    pub enum RefusedValue {
-        /// A value that is shown.
-        #[note(Note, RefusedValue)]
-        #[display("the refused value is '{}' of {flag}.", Refused(value))]
-        Of {
-            /// The flag.
-            flag: &'static str,
-            /// The value of the flag.
-            value: String,
-        },
-        /// A value that may hold a secret. Only its position among the values of the flag is
-        /// shown.
-        #[note(Note, RefusedValue)]
-        #[display("the refused value is number {number} of {flag}.")]
-        Nth {
-            /// The flag.
-            flag: &'static str,
-            /// The position, from 1.
-            number: usize,
-        },
-        /// A value that is not stable yet.
-        #[note(Note, RefusedUnstableValue)]
-        #[display(
-            "{flag} {} is not stable yet. --unstable-feature-versions-enable allows it: check that \
-             the nodes accept it too.",
-            Refused(value)
-        )]
-        Unstable {
-            /// The flag.
-            flag: &'static str,
-            /// The value of the flag.
-            value: String,
-        },
-        /// A value that needs a later release.
-        #[note(Note, RefusedForTheRelease)]
-        #[display("{} needs --release-version {release} or later.", Shown(what))]
-        NeedsRelease {
-            /// The flag, with its value. A value that may hold a secret is left out.
-            what: String,
-            /// The first release that supports the value.
-            release: MetadataVersion,
-        },
-        /// A value that the Kafka of `--kafka-version` does not have.
-        #[note(Note, RefusedValue)]
-        #[display(
-            "Kafka {release} (--kafka-version) does not support {flag} {}.",
-            Refused(value)
-        )]
-        #[non_exhaustive]
-        NotOfKafka {
-            /// The flag.
-            flag: &'static str,
-            /// The value of the flag.
-            value: String,
-            /// The release of that Kafka.
-            release: &'static str,
-        },
-    }
-}
-
 declare_notes! {
+    /// A later krabka accepts the refused release or feature level.
+    #[note(Note, StableInLaterKrabka)]
+    fn stable_in_later_krabka() =
+        "this format is for krabka: for Apache Kafka, pass --kafka-version. 4.4 is stable in \
+         krabka {} and later. If all nodes run such a version, set --krabka-version or \
+         KRABKA_VERSION.",
+        KrabkaRelease::FIRST_WITH_4_4;
+
+    /// A voter lacks its directory id.
+    #[note(Note, RefusedValue)]
+    fn voter_without_directory_id() =
+        "each voter needs a directory id, as in ID@HOST:PORT:DIRECTORY_ID. krabka-format \
+         initial-controllers generates the list.";
+
+    /// A value that is shown.
+    #[note(Note, RefusedValue)]
+    fn refused_value(flag: &str, value: &str) =
+        "the refused value is '{}' of {flag}.", Refused(value);
+
+    /// A value that may hold a secret. Only its position among the values of the flag is
+    /// shown.
+    #[note(Note, RefusedValue)]
+    fn refused_position(flag: &str, number: usize) =
+        "the refused value is number {number} of {flag}.";
+
+    /// A value that is not stable yet.
+    #[note(Note, RefusedUnstableValue)]
+    fn unstable(flag: &str, value: &str) =
+        "{flag} {} is not stable yet. --unstable-feature-versions-enable allows it: check that \
+         the nodes accept it too.",
+        Refused(value);
+
+    /// A value that needs a later release.
+    #[note(Note, RefusedForTheRelease)]
+    fn needs_release(what: &str, release: MetadataVersion) =
+        "{} needs --release-version {release} or later.", Shown(what);
+
+    /// A value that the Kafka of `--kafka-version` does not have.
+    #[note(Note, RefusedValue)]
+    fn not_of_kafka(flag: &str, value: &str, release: &str) =
+        "Kafka {release} (--kafka-version) does not support {flag} {}.",
+        Refused(value);
+
     /// The correct syntax of a refused value.
     #[note(Note, RefusedValue)]
     fn syntax(example: &str) = "{example}";
@@ -105,24 +83,14 @@ pub fn note_on_refused_text(text: &str) -> Option<Note> {
 /// Returns the note on refused settings, or on refused credentials and access control
 /// entries. Returns `None` for other errors: most of their texts name the flag.
 pub fn note_on_refusal(settings: &Settings, error: &FormatError) -> Option<Note> {
-    let refused = match error {
-        FormatError::Feature(error) => refused_feature(settings, error)?,
-        FormatError::Voters(_) => refused_initial_controllers(settings)?,
-        FormatError::ScramUnsupported => RefusedValue::NeedsRelease {
-            what: "--add-scram".to_owned(),
-            release: MetadataVersion::SCRAM,
-        },
-        FormatError::Scram { number, .. } => RefusedValue::Nth {
-            flag: "--add-scram",
-            number: *number,
-        },
-        FormatError::Acl { number, .. } => RefusedValue::Nth {
-            flag: "--add-acl",
-            number: *number,
-        },
-        _ => return None,
-    };
-    Some(Note::Refused(refused))
+    match error {
+        FormatError::Feature(error) => refused_feature(settings, error),
+        FormatError::Voters(_) => refused_initial_controllers(settings),
+        FormatError::ScramUnsupported => Some(needs_release("--add-scram", MetadataVersion::SCRAM)),
+        FormatError::Scram { number, .. } => Some(refused_position("--add-scram", *number)),
+        FormatError::Acl { number, .. } => Some(refused_position("--add-acl", *number)),
+        _ => None,
+    }
 }
 
 /// Returns the correct syntax, if Kafka's message only names a missing colon or equals sign, or the
@@ -130,7 +98,7 @@ pub fn note_on_refusal(settings: &Settings, error: &FormatError) -> Option<Note>
 #[doc(hidden)]
 pub fn note_on_syntax(error: &FormatError, max_file_bytes: usize) -> Option<Note> {
     match error {
-        FormatError::Voters(VoterError::NoColonAfterPort) => Some(Note::VoterWithoutDirectoryId),
+        FormatError::Voters(VoterError::NoColonAfterPort) => Some(voter_without_directory_id()),
         FormatError::ScramFile(error) if error.fault.kind == ErrorKind::FileTooLarge => {
             Some(file_limit(max_file_bytes >> 20))
         }
@@ -176,7 +144,7 @@ pub fn note_on_later_krabka(settings: &Settings, error: &FormatError) -> Option<
     let mut later = settings.features.clone();
     later.krabka = Some(KrabkaRelease::FIRST_WITH_4_4);
     let resolved = features::resolve(&later, settings.quorum.kind());
-    resolved.is_ok().then_some(Note::StableInLaterKrabka)
+    resolved.is_ok().then(stable_in_later_krabka)
 }
 
 /// A refused flag and its value.
@@ -188,30 +156,23 @@ struct RefusedArgument {
 }
 
 /// Describes the argument behind a feature error, and what would make it acceptable.
-fn refused_feature(settings: &Settings, error: &FeatureError) -> Option<RefusedValue> {
+fn refused_feature(settings: &Settings, error: &FeatureError) -> Option<Note> {
     let RefusedArgument {
         flag,
         value,
         is_unstable,
     } = find_refused_argument(&settings.features.features, error)?;
     if let FeatureError::UnmetDependency { minimum, .. } = error {
-        return Some(RefusedValue::NeedsRelease {
-            what: format!("{flag} {value}"),
-            release: MetadataVersion::from_feature_level(*minimum)?,
-        });
+        let release = MetadataVersion::from_feature_level(*minimum)?;
+        return Some(needs_release(&format!("{flag} {value}"), release));
     }
     if let Some(kafka) = refusing_kafka(settings) {
-        let release = kafka.name();
-        return Some(RefusedValue::NotOfKafka {
-            flag,
-            value,
-            release,
-        });
+        return Some(not_of_kafka(flag, &value, kafka.name()));
     }
     Some(if is_unstable && !settings.features.unstable {
-        RefusedValue::Unstable { flag, value }
+        unstable(flag, &value)
     } else {
-        RefusedValue::Of { flag, value }
+        refused_value(flag, &value)
     })
 }
 
@@ -276,14 +237,14 @@ fn refusing_kafka(settings: &Settings) -> Option<KafkaRelease> {
 
 /// Returns the voter that cannot be parsed, or the whole list if each voter can be parsed. A list
 /// that looks like a credential is not split, since credentials have commas too.
-fn refused_initial_controllers(settings: &Settings) -> Option<RefusedValue> {
+fn refused_initial_controllers(settings: &Settings) -> Option<Note> {
     let QuorumSettings::InitialControllers(list) = &settings.quorum else {
         return None;
     };
     let refused = first_malformed_voter(list, &settings.listener_name())
         .filter(|_| !looks_like_a_credential(list));
-    Some(RefusedValue::Of {
-        flag: "--initial-controllers",
-        value: refused.unwrap_or(list).to_owned(),
-    })
+    Some(refused_value(
+        "--initial-controllers",
+        refused.unwrap_or(list),
+    ))
 }

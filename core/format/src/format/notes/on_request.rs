@@ -2,13 +2,57 @@
 
 use alloc::vec::Vec;
 
-use super::{ClusterIdNote, ListNote, Note, arguments, cluster_id, lists, logins, seed, voters};
+use super::declare::declare_notes;
+use super::{Note, arguments, cluster_id, lists, logins, seed, voters};
 use crate::format::options::RunOptions;
 use crate::format::request::Request;
 use crate::log_directories::SurveyedDirectory;
+use crate::shown::Shown;
+use crate::voters::{Endpoint, ListenerName};
 
-/// Returns the notes on a valid request, in the order in which they are printed.
+declare_notes! {
+    /// The quorum mode does not record the address of the controller listener.
+    #[note(Note, ControllerListenerUnused)]
+    fn controller_listener_unused(endpoint: &Endpoint) =
+        "--controller-listener {endpoint} has no effect without --standalone. Omit it, or pass \
+         --standalone if this node is the only voter.";
+
+    /// The quorum mode does not record the name of the controller listener.
+    #[note(Note, ControllerListenerNameUnused)]
+    fn controller_listener_name_unused(name: &ListenerName) =
+        "--controller-listener-name {} has no effect, since no voter is recorded. Omit it, or \
+         pass --standalone or --initial-controllers.",
+        Shown(name.as_str());
+
+    /// Every user of the machine can read the file of credentials.
+    #[note(Note, ScramFileExposed)]
+    pub fn scram_file_exposed(path: &str) =
+        "every user of this machine can read the credentials in {}. Run chmod 600 on it.",
+        Shown(path);
+}
+
+/// Returns the notes on a valid request for new directories, in the order in which they are printed.
 pub fn notes_on_request(request: &Request) -> Vec<Note> {
+    collect(request, &|_| true)
+}
+
+/// Returns the same notes, but a refusal is only a warning if the run does not store its value. So an
+/// old mistake in a start script keeps no node from getting a disk.
+pub(crate) fn notes_on_stored_values(
+    request: &Request,
+    directories: &[SurveyedDirectory],
+) -> Vec<Note> {
+    collect(request, &|path| {
+        let directory = directories.iter().find(|it| it.path == path);
+        directory.is_some_and(SurveyedDirectory::is_new)
+    })
+}
+
+fn collect(request: &Request, is_new: &dyn Fn(&str) -> bool) -> Vec<Note> {
+    let paths = request.log_directories();
+    // Only the metadata log directory stores voters, credentials and ACLs.
+    let stores_values = paths.first().is_some_and(|path| is_new(path));
+    let limit = |note: Note| note.refusing_only_if(stores_values);
     let mut notes = Vec::new();
     notes.extend(cluster_id::check_respelling(request));
     notes.extend(cluster_id::check_is_uuid(request));
@@ -16,19 +60,12 @@ pub fn notes_on_request(request: &Request) -> Vec<Note> {
     notes.extend(check_controller_listener(request));
     notes.extend(seed::check(request));
     notes.extend(logins::check_principals(request));
-    notes.extend(lists::check(request));
+    notes = notes.into_iter().map(limit).collect();
+    for path in paths {
+        notes.extend(lists::check_path(path).map(|note| note.refusing_only_if(is_new(path))));
+    }
+    notes.extend(lists::check_users(request).into_iter().map(limit));
     notes
-}
-
-/// Lowers a refusal from [`notes_on_request`] to a warning, if the run does not store its value. So an
-/// old mistake in a start script keeps no node from getting a disk.
-pub(crate) fn limit_to_stored_values(note: Note, directories: &[SurveyedDirectory]) -> Note {
-    let directory = match &note {
-        Note::List(ListNote::Paths { path }) => directories.iter().find(|it| it.path == *path),
-        // Only the metadata log directory stores voters, credentials and ACLs.
-        _ => directories.first(),
-    };
-    note.refusing_only_if(directory.is_some_and(SurveyedDirectory::is_new))
 }
 
 /// Returns the further notes that a first format gets from its arguments alone. `has_scram_file` is
@@ -41,7 +78,7 @@ pub fn notes_on_first_format(
 ) -> Vec<Note> {
     let mut notes = Vec::from_iter(arguments::check_cluster_id(request));
     if request.cluster_id().is_none() && cluster_id::has_other_nodes(request) {
-        notes.push(Note::ClusterId(ClusterIdNote::Generated { id: None }));
+        notes.push(cluster_id::generated(None));
     }
     notes.extend(arguments::check_bootstrap_values(
         request,
@@ -62,11 +99,9 @@ pub fn notes_on_first_format(
 /// address that `--initial-controllers` also has for this node needs no note.
 fn check_controller_listener(request: &Request) -> Option<Note> {
     let Some(endpoint) = &request.unrecorded_endpoint else {
-        let name = request.unrecorded_listener_name.clone()?;
-        return Some(Note::ControllerListenerNameUnused { name });
+        let name = request.unrecorded_listener_name.as_ref()?;
+        return Some(controller_listener_name_unused(name));
     };
     let recorded = request.listed_voter().map(|voter| voter.endpoint.address());
-    (recorded != Some(endpoint.address())).then(|| Note::ControllerListenerUnused {
-        endpoint: endpoint.clone(),
-    })
+    (recorded != Some(endpoint.address())).then(|| controller_listener_unused(endpoint))
 }

@@ -58,7 +58,7 @@ pub(crate) fn note_on_id_mismatch(error: &EnsembleError, survey: &Survey) -> Opt
         EnsembleError::ClusterId { .. } => Some(other_cluster_id()),
         EnsembleError::NodeId { .. } => {
             let data_warning = warn_against_removal(&NodeFacts::observe(survey, Depth::Names));
-            Some(data_warning.map_or_else(other_node_id, Note::Finding))
+            Some(data_warning.map_or_else(other_node_id, Note::from))
         }
         _ => None,
     }

@@ -1,12 +1,11 @@
 //! Warns about SCRAM credentials and ACLs that are valid, but will not have the intended effect.
 
 use alloc::format;
-use alloc::string::String;
 use alloc::vec::Vec;
 use core::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 use super::Note;
-use super::declare::{declare_notes, note_enum};
+use super::declare::declare_notes;
 use crate::format::options::RunOptions;
 use crate::format::request::{ConfiguredRole, Quorum, Request};
 use crate::ids::Uuid;
@@ -27,89 +26,49 @@ const MAX_TOPIC_LENGTH: usize = 249;
 
 const ANY_ADDRESS: &str = "a client's IP address, or * for all clients";
 
-note_enum! {
-    /// A note about a credential or an access control entry.
-    #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
-    #[non_exhaustive]
-    pub enum SeedNote {
-        /// A credential is for a user without a name.
-        #[note(Refusal, CredentialWithoutUser)]
-        #[display("a SCRAM credential has an empty user name, so no client can use it. Set name=USER.")]
-        NoUser,
-        /// The principal of an ACL has no type.
-        #[note(Refusal, PrincipalWithoutType)]
-        #[display(
-            "the principal '{}' of --add-acl number {number} has no type, and Kafka's authorizer \
-             fails on it. Use TYPE:NAME, such as User:alice.",
-            Shown(principal)
-        )]
-        NoPrincipalType {
-            /// The position of the entry on the command line, from 1.
-            number: usize,
-            /// The principal.
-            principal: String,
-        },
-        /// The host of an ACL is neither `*` nor a client's IP address as Java spells it.
-        #[note(Refusal, EntryForNoHost)]
-        #[display(
-            "the host '{}' of --add-acl number {number} matches no client. Use {}.",
-            Shown(host),
-            spelled.as_ref().map_or(ANY_ADDRESS.into(), |ip| format!("{ip}, as Kafka spells it"))
-        )]
-        NoClientAddress {
-            /// The position of the entry on the command line, from 1.
-            number: usize,
-            /// The host.
-            host: String,
-            /// Java's spelling, if the host is an IP address.
-            spelled: Option<String>,
-        },
-        /// The host of an ACL is an address range, which matches no client before Kafka 4.4
-        /// (KIP-1276).
-        #[note(Refusal, EntryForAddressRange)]
-        #[display(
-            "the host '{}' of --add-acl number {number} is an address range, which matches no client \
-             before Kafka 4.4. Use single addresses, or * for all clients.",
-            Shown(host)
-        )]
-        AddressRange {
-            /// The position of the entry on the command line, from 1.
-            number: usize,
-            /// The range, such as `10.0.0.0/8`.
-            host: String,
-        },
-        /// The resource of an ACL has an empty name, which matches everything as a prefix, and
-        /// otherwise nothing.
-        #[note(Refusal, EntryWithoutResource)]
-        #[display(
-            "the resource of --add-acl number {number} has no name, so it matches {}. Use a name, or \
-             * for all resources of the type.",
-            if *pattern_type == PatternType::Literal { "nothing" } else { "every resource of the type" }
-        )]
-        NoResource {
-            /// The position of the entry on the command line, from 1.
-            number: usize,
-            /// The pattern type. An empty prefix matches every name, and an empty literal matches
-            /// none.
-            pattern_type: PatternType,
-        },
-        /// An ACL names a cluster other than `kafka-cluster`.
-        #[note(Refusal, EntryForNoCluster)]
-        #[display(
-            "the resource 'Cluster:{}' of --add-acl number {number} has no effect. Use \
-             Cluster:{CLUSTER}, whatever the cluster id.",
-            Shown(name)
-        )]
-        OtherCluster {
-            /// The position of the entry on the command line, from 1.
-            number: usize,
-            /// The name of the resource.
-            name: String,
-        },
-    }
-}
-
 declare_notes! {
+    /// A credential is for a user without a name.
+    #[note(Refusal, CredentialWithoutUser)]
+    fn no_user() =
+        "a SCRAM credential has an empty user name, so no client can use it. Set name=USER.";
+
+    /// The principal of an ACL has no type.
+    #[note(Refusal, PrincipalWithoutType)]
+    fn no_principal_type(number: usize, principal: &str) =
+        "the principal '{}' of --add-acl number {number} has no type, and Kafka's authorizer \
+         fails on it. Use TYPE:NAME, such as User:alice.",
+        Shown(principal);
+
+    /// The host of an ACL is neither `*` nor a client's IP address as Java spells it.
+    #[note(Refusal, EntryForNoHost)]
+    fn no_client_address(number: usize, host: &str, spelled: Option<&str>) =
+        "the host '{}' of --add-acl number {number} matches no client. Use {}.",
+        Shown(host),
+        spelled.map_or(ANY_ADDRESS.into(), |ip| format!("{ip}, as Kafka spells it"));
+
+    /// The host of an ACL is an address range, which matches no client before Kafka 4.4
+    /// (KIP-1276).
+    #[note(Refusal, EntryForAddressRange)]
+    fn address_range(number: usize, host: &str) =
+        "the host '{}' of --add-acl number {number} is an address range, which matches no client \
+         before Kafka 4.4. Use single addresses, or * for all clients.",
+        Shown(host);
+
+    /// The resource of an ACL has an empty name, which matches everything as a prefix, and
+    /// otherwise nothing.
+    #[note(Refusal, EntryWithoutResource)]
+    fn no_resource(number: usize, pattern_type: PatternType) =
+        "the resource of --add-acl number {number} has no name, so it matches {}. Use a name, or \
+         * for all resources of the type.",
+        if pattern_type == PatternType::Literal { "nothing" } else { "every resource of the type" };
+
+    /// An ACL names a cluster other than `kafka-cluster`.
+    #[note(Refusal, EntryForNoCluster)]
+    fn other_cluster(number: usize, name: &str) =
+        "the resource 'Cluster:{}' of --add-acl number {number} has no effect. Use \
+         Cluster:{CLUSTER}, whatever the cluster id.",
+        Shown(name);
+
     /// The principal of an ACL has an empty name, spells `User` in another case, or has a `*` that
     /// is no wildcard.
     #[note(Refusal, EntryForNoPrincipal)]
@@ -159,7 +118,7 @@ pub(super) fn check(request: &Request) -> Vec<Note> {
         .iter()
         .any(|credential| credential.whose().0.is_empty())
     {
-        notes.push(Note::Seed(SeedNote::NoUser));
+        notes.push(no_user());
     }
     for (number, specification) in (1..).zip(&seed.acls) {
         let entry = specification.with_id(Uuid::ZERO);
@@ -167,8 +126,8 @@ pub(super) fn check(request: &Request) -> Vec<Note> {
             .names_with_stray_text()
             .any(|name| name == entry.resource_name);
         notes.extend(check_principal(number, &entry.principal));
-        notes.extend(check_host(number, &entry.host, request).map(Note::Seed));
-        notes.extend(check_resource(number, &entry).map(Note::Seed));
+        notes.extend(check_host(number, &entry.host, request));
+        notes.extend(check_resource(number, &entry));
         // A list and pasted text have their own warnings.
         if !looks_like_list && pasted::find(&entry.resource_name, Field::Name).is_none() {
             notes.extend(check_resource_name(number, &entry));
@@ -220,8 +179,7 @@ fn may_bootstrap(request: &Request, options: &RunOptions) -> bool {
 /// text (`KafkaPrincipal`).
 fn check_principal(number: usize, principal: &str) -> Option<Note> {
     let Some((kind, name)) = principal.split_once(':') else {
-        let principal = principal.into();
-        return Some(Note::Seed(SeedNote::NoPrincipalType { number, principal }));
+        return Some(no_principal_type(number, principal));
     };
     let is_misspelled = kind != "User" && kind.eq_ignore_ascii_case("User");
     // The only wildcard is `User:*`. A `*` inside a name may come from a wildcard certificate.
@@ -230,7 +188,7 @@ fn check_principal(number: usize, principal: &str) -> Option<Note> {
         .then(|| no_principal(Refused(principal), number))
 }
 
-fn check_host(number: usize, host: &str, request: &Request) -> Option<SeedNote> {
+fn check_host(number: usize, host: &str, request: &Request) -> Option<Note> {
     if !is_cidr_range(host) {
         return check_client_address(number, host);
     }
@@ -238,25 +196,16 @@ fn check_host(number: usize, host: &str, request: &Request) -> Option<SeedNote> 
     let named_kafka = request.feature_settings.kafka;
     let has_ranges = level >= MIN_LEVEL_FOR_CIDR
         || named_kafka.is_some_and(|kafka| kafka.node().matches_address_ranges);
-    (!has_ranges).then(|| SeedNote::AddressRange {
-        number,
-        host: host.into(),
-    })
+    (!has_ranges).then(|| address_range(number, host))
 }
 
-fn check_resource(number: usize, entry: &AccessControlEntry) -> Option<SeedNote> {
+fn check_resource(number: usize, entry: &AccessControlEntry) -> Option<Note> {
     if entry.resource_name.is_empty() {
-        return Some(SeedNote::NoResource {
-            number,
-            pattern_type: entry.pattern_type,
-        });
+        return Some(no_resource(number, entry.pattern_type));
     }
     let is_other_cluster =
         entry.resource_type == ResourceType::Cluster && !matches_cluster_name(entry);
-    is_other_cluster.then(|| SeedNote::OtherCluster {
-        number,
-        name: entry.resource_name.clone(),
-    })
+    is_other_cluster.then(|| other_cluster(number, &entry.resource_name))
 }
 
 /// Warns about a name that no resource can have, or is meant to have. `*` is a wildcard only as a
@@ -297,7 +246,7 @@ fn is_cidr_range(host: &str) -> bool {
 
 /// Returns a note if the host of an entry matches no client. Kafka's authorizer compares
 /// addresses as text.
-fn check_client_address(number: usize, host: &str) -> Option<SeedNote> {
+fn check_client_address(number: usize, host: &str) -> Option<Note> {
     let spelled = recorded_host(host);
     let is_address = match spelled.split_once('%') {
         None => spelled.parse().is_ok_and(can_be_client),
@@ -305,11 +254,7 @@ fn check_client_address(number: usize, host: &str) -> Option<SeedNote> {
         Some((address, scope)) => !scope.is_empty() && address.parse::<Ipv6Addr>().is_ok(),
     };
     let matches = host == "*" || is_address && host == spelled;
-    (!matches).then(|| SeedNote::NoClientAddress {
-        number,
-        host: host.into(),
-        spelled: is_address.then_some(spelled),
-    })
+    (!matches).then(|| no_client_address(number, host, is_address.then_some(&spelled)))
 }
 
 /// Returns whether a connection can come from this address.

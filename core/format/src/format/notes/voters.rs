@@ -1,113 +1,68 @@
 //! The notes about voters that are recorded, but look wrong. Kafka records them too, but the
 //! quorum may never form.
 
-use alloc::boxed::Box;
 use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use super::Note;
-use super::declare::{declare_notes, note_enum};
+use super::declare::declare_notes;
 use super::name_list::NameList;
-use crate::format::remark::Severity;
+use crate::Code;
 use crate::format::request::{Quorum, Request};
 use crate::ids::{DirectoryId, NodeId};
 use crate::layout::Layout;
 use crate::log_directories::AllowedParents;
+use crate::note::Severity;
 use crate::shown::Shown;
 use crate::voters::reachability::Destination;
 use crate::voters::{Endpoint, Voter, VoterSet, is_own_machine, is_valid_host, recorded_host};
 
-note_enum! {
-    /// A note about the voters that are recorded.
-    #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
-    #[non_exhaustive]
-    pub enum VoterNote {
-        /// Several voters have the same directory id, with which only one of them can register as a
-        /// broker. This is a warning if the node may be only a controller.
-        #[note(Refusal, VotersSameDirectoryId)]
-        #[display(
-            "voters {} of --initial-controllers have the same directory id {directory_id}. Use each \
-             voter's own id.",
-            NameList(voters)
-        )]
-        SameDirectoryId {
-            /// The node ids of these voters.
-            voters: Vec<String>,
-            /// The directory id.
-            directory_id: DirectoryId,
-        },
-        /// Several voters have the same address.
-        #[note(Refusal, VotersSameAddress)]
-        #[display(
-            "voters {} of --initial-controllers have the same address {endpoint}. Use each \
-             controller's own address.",
-            NameList(voters)
-        )]
-        SameAddress {
-            /// The node ids of these voters.
-            voters: Vec<String>,
-            /// The address.
-            endpoint: Endpoint,
-        },
-        /// This node is not one of the voters.
-        #[note(Note, VotersWithoutThisNode)]
-        #[display(
-            "node {node_id} is not in --initial-controllers. Add it, or pass \
-             --no-initial-controllers if it is a broker or joins the quorum later."
-        )]
-        NotAVoter {
-            /// The id of this node.
-            node_id: NodeId,
-        },
-        /// A voter has a local address such as `localhost`, although this node is not the only
-        /// voter.
-        #[note(Note, VotersOnOwnMachine)]
-        #[display(
-            "--initial-controllers has {}. Other machines cannot reach such an address. Unless all \
-             nodes run on one machine, use hosts that every node can resolve.",
-            NameList(voters)
-        )]
-        OwnMachine {
-            /// Each voter, and its host.
-            voters: Vec<String>,
-        },
-        /// The host of a voter is neither a host name nor an IP address. With one voter, this is a
-        /// warning.
-        #[note(Refusal, VoterWithoutHost)]
-        #[display(
-            "voter {node_id} of {flag} has the host '{}', which is neither a host name nor an IP \
-             address. No node can reach it: correct the host.",
-            Shown(host)
-        )]
-        NoHost {
-            /// The flag that has the host.
-            flag: &'static str,
-            /// The node id of the voter.
-            node_id: i32,
-            /// The host.
-            host: String,
-        },
-        /// The port of a voter is 0. With one voter, this is a warning.
-        #[note(Refusal, VoterWithoutPort)]
-        #[display(
-            "voter {node_id} of --initial-controllers has port 0. Use the port that its controller \
-             listens on."
-        )]
-        NoPort {
-            /// The node id of the voter.
-            node_id: i32,
-        },
-        /// Several voters have the same directory id, but this node does not register that
-        /// directory as a broker's.
-        #[note(Note, VotersSameDirectoryId)]
-        #[display("{_0}")]
-        SameUnregisteredDirectoryId(Box<Self>),
-    }
-}
-
 declare_notes! {
+    /// Several voters have the same directory id, with which only one of them can register as a
+    /// broker. This is a warning if the node may be only a controller.
+    #[note(Refusal, VotersSameDirectoryId)]
+    fn same_directory_id(voters: &[String], directory_id: DirectoryId) =
+        "voters {} of --initial-controllers have the same directory id {directory_id}. Use each \
+         voter's own id.",
+        NameList(voters);
+
+    /// Several voters have the same address.
+    #[note(Refusal, VotersSameAddress)]
+    fn same_address(voters: &[String], endpoint: &Endpoint) =
+        "voters {} of --initial-controllers have the same address {endpoint}. Use each \
+         controller's own address.",
+        NameList(voters);
+
+    /// This node is not one of the voters.
+    #[note(Note, VotersWithoutThisNode)]
+    fn not_a_voter(node_id: NodeId) =
+        "node {node_id} is not in --initial-controllers. Add it, or pass \
+         --no-initial-controllers if it is a broker or joins the quorum later.";
+
+    /// A voter has a local address such as `localhost`, although this node is not the only
+    /// voter.
+    #[note(Note, VotersOnOwnMachine)]
+    fn own_machine(voters: &[String]) =
+        "--initial-controllers has {}. Other machines cannot reach such an address. Unless all \
+         nodes run on one machine, use hosts that every node can resolve.",
+        NameList(voters);
+
+    /// The host of a voter is neither a host name nor an IP address. With one voter, this is a
+    /// warning.
+    #[note(Refusal, VoterWithoutHost)]
+    fn no_host(flag: &str, node_id: i32, host: &str) =
+        "voter {node_id} of {flag} has the host '{}', which is neither a host name nor an IP \
+         address. No node can reach it: correct the host.",
+        Shown(host);
+
+    /// The port of a voter is 0. With one voter, this is a warning.
+    #[note(Refusal, VoterWithoutPort)]
+    fn no_port(node_id: i32) =
+        "voter {node_id} of --initial-controllers has port 0. Use the port that its controller \
+         listens on.";
+
     /// `--initial-controllers` has this node's address under another node id.
     #[note(Refusal, AddressOfOtherVoter)]
     fn address_of_other_voter(other: i32, address: &Destination, node_id: NodeId) =
@@ -135,7 +90,7 @@ pub(super) fn check(request: &Request) -> Vec<Note> {
 
 /// Returns whether a mistake in the voters is certain to need a new format on this node.
 fn is_certain(note: &Note, request: &Request) -> bool {
-    if matches!(note, Note::Voters(VoterNote::SameDirectoryId { .. })) {
+    if note.code == Code::VotersSameDirectoryId {
         // A format with flags for Kafka does not know whether the node is a broker.
         return request.like_kafka_storage || request.layout == Layout::Krabka;
     }
@@ -153,15 +108,14 @@ fn check_quorum(request: &Request) -> Vec<Note> {
             } else {
                 "--controller-listener"
             };
-            Vec::from_iter(check_host(source, node_id, endpoint).map(Note::Voters))
+            Vec::from_iter(check_host(source, node_id, endpoint))
         }
         Quorum::InitialControllers(voters) => check_list(voters, request),
     }
 }
 
 fn check_list(voters: &VoterSet, request: &Request) -> Vec<Note> {
-    let notes = check_initial_controllers(voters, request).into_iter();
-    let mut notes: Vec<Note> = notes.map(Note::Voters).collect();
+    let mut notes = check_initial_controllers(voters, request);
     notes.extend(check_own_address(voters, request));
     for host in &request.short_hosts {
         notes.push(short_address(Shown(host), &recorded_host(host)));
@@ -176,7 +130,7 @@ fn check_list(voters: &VoterSet, request: &Request) -> Vec<Note> {
 }
 
 /// Finds this node's address under another id. If its own entry has that address too, the two
-/// voters are reported as [`VoterNote::SameAddress`].
+/// voters are reported as [`same_address`].
 fn check_own_address(voters: &VoterSet, request: &Request) -> Option<Note> {
     let own = request.own_address.as_ref()?;
     let has_own_address =
@@ -193,34 +147,28 @@ fn check_own_address(voters: &VoterSet, request: &Request) -> Option<Note> {
     })
 }
 
-fn check_initial_controllers(voters: &VoterSet, request: &Request) -> Vec<VoterNote> {
+fn check_initial_controllers(voters: &VoterSet, request: &Request) -> Vec<Note> {
     let node_id = request.node_id();
     let mut notes = Vec::new();
     // Scripts pass one list to all nodes. A node that is known to be a broker does not belong in
     // it.
     if voters.get(node_id.get()).is_none() && !request.is_known_broker() {
-        notes.push(VoterNote::NotAVoter { node_id });
+        notes.push(not_a_voter(node_id));
     }
     for (directory_id, duplicates) in duplicates_by(voters, |voter| voter.directory_id) {
-        let note = VoterNote::SameDirectoryId {
-            voters: node_ids(&duplicates),
-            directory_id: DirectoryId(directory_id),
-        };
+        let note = same_directory_id(&node_ids(&duplicates), DirectoryId(directory_id));
         // A broker registers the metadata log directory only if it also holds partitions. A node
         // that is no voter has a directory id of its own.
         notes.push(match request.nesting.outer {
             AllowedParents::None if request.listed_voter().is_some() => note,
             AllowedParents::None | AllowedParents::Metadata | AllowedParents::All => {
-                VoterNote::SameUnregisteredDirectoryId(note.into())
+                note.at_most(Severity::Note)
             }
         });
     }
     for (_, duplicates) in duplicates_by(voters, |voter| voter.endpoint.address()) {
         if let Some(first) = duplicates.first() {
-            notes.push(VoterNote::SameAddress {
-                voters: node_ids(&duplicates),
-                endpoint: first.endpoint.clone(),
-            });
+            notes.push(same_address(&node_ids(&duplicates), &first.endpoint));
         }
     }
     notes.extend(check_local_addresses(voters, node_id));
@@ -231,9 +179,7 @@ fn check_initial_controllers(voters: &VoterSet, request: &Request) -> Vec<VoterN
             &voter.endpoint,
         ));
         if voter.endpoint.port == 0 {
-            notes.push(VoterNote::NoPort {
-                node_id: voter.node_id,
-            });
+            notes.push(no_port(voter.node_id));
         }
     }
     notes
@@ -258,22 +204,16 @@ fn node_ids(voters: &[&Voter]) -> Vec<String> {
 
 /// Returns a note if voters have an address such as `localhost`. A node that is the only voter may
 /// have such an address.
-fn check_local_addresses(voters: &VoterSet, node_id: NodeId) -> Option<VoterNote> {
+fn check_local_addresses(voters: &VoterSet, node_id: NodeId) -> Option<Note> {
     let local_voters: Vec<String> = voters
         .iter()
         .filter(|voter| is_own_machine(&voter.endpoint.host))
         .map(|voter| format!("voter {} at {}", voter.node_id, voter.endpoint.host))
         .collect();
     let mut others = voters.iter().filter(|voter| voter.node_id != node_id.get());
-    (others.next().is_some() && !local_voters.is_empty()).then_some(VoterNote::OwnMachine {
-        voters: local_voters,
-    })
+    (others.next().is_some() && !local_voters.is_empty()).then(|| own_machine(&local_voters))
 }
 
-fn check_host(flag: &'static str, node_id: i32, endpoint: &Endpoint) -> Option<VoterNote> {
-    (!is_valid_host(&endpoint.host)).then(|| VoterNote::NoHost {
-        flag,
-        node_id,
-        host: endpoint.host.clone(),
-    })
+fn check_host(flag: &'static str, node_id: i32, endpoint: &Endpoint) -> Option<Note> {
+    (!is_valid_host(&endpoint.host)).then(|| no_host(flag, node_id, &endpoint.host))
 }

@@ -11,22 +11,21 @@ use alloc::vec::Vec;
 
 use super::error::FormatError;
 use super::notes::{
-    Note, Outcomes, limit_to_stored_values, note_on_id_mismatch, notes_on_newer_versions,
-    notes_on_request, review_plan,
+    Outcomes, directories_not_synced, names_generated_id, note_on_id_mismatch,
+    notes_on_newer_versions, notes_on_stored_values, review_plan, without_generated_id,
 };
 use super::options::RunOptions;
 use super::plan::{Plan, plan};
 use super::platform::{Event, Platform};
-use super::remark::Remark;
 use super::report::{FailedRun, Report, RunResult};
 use super::request::Request;
-use crate::Code;
-use crate::filesystem::{Durability, Filesystem};
+use crate::filesystem::Durability;
 use crate::layout::Layout;
 use crate::log_directories::{
     Adoption, AllowedParents, Journal, PathSource, Progress, Step, Survey, SurveyError,
     SurveyedDirectory, Unreadable, Walk, confirm, observe_nested, rehearse,
 };
+use crate::{Code, Note};
 
 /// Carries out a request.
 ///
@@ -129,11 +128,11 @@ impl<'a> Run<'a> {
             self.request.to_mut().drop_users();
         }
         let (cluster_id_notes, other_notes): (Vec<Note>, Vec<Note>) =
-            notes_on_request(&self.request)
+            notes_on_stored_values(&self.request, directories)
                 .into_iter()
-                .map(|note| limit_to_stored_values(note, directories))
                 .partition(|note| {
-                    self.request.layout == Layout::Kafka && matches!(note, Note::ClusterId(_))
+                    self.request.layout == Layout::Kafka
+                        && matches!(note.code, Code::ClusterIdRespelled | Code::ClusterIdText)
                 });
         self.emit_notes(other_notes);
 
@@ -220,11 +219,9 @@ impl<'a> Run<'a> {
             .require_replaced_node(plan, self.options, platform)?;
         let verdict = self.require_consent(plan, &notes, false);
         if self.options.dry_run || verdict.is_err() {
-            self.emit_notes(notes.into_iter().map(Note::without_generated_id));
+            self.emit_notes(notes.into_iter().map(without_generated_id));
         } else {
-            let is_generated =
-                |note: &mut Note| note.code() == Code::ClusterIdGenerated && note.is_warning();
-            self.generated_id = notes.extract_if(.., is_generated).next();
+            self.generated_id = notes.extract_if(.., |note| names_generated_id(note)).next();
             self.emit_notes(notes);
         }
         verdict?;
@@ -262,7 +259,7 @@ impl<'a> Run<'a> {
             self.report.durability = Some(Durability::Durable);
         } else {
             self.report.durability = Some(Durability::BestEffort);
-            self.emit_notes([Note::DirectoriesNotSynced]);
+            self.emit_notes([directories_not_synced()]);
         }
         self.report.mark_succeeded(if plan.directories.is_empty() {
             RunResult::Unchanged
@@ -278,7 +275,7 @@ impl<'a> Run<'a> {
     /// The error of `result`, with the report.
     pub fn finish(mut self, result: Result<(), FormatError>) -> Result<Report, Box<FailedRun>> {
         if let Some(unpublished) = self.generated_id.take() {
-            self.emit_notes([unpublished.without_generated_id()]);
+            self.emit_notes([without_generated_id(unpublished)]);
             self.report.forget_cluster_id();
         }
         let error = self.lock_conflict.map(FormatError::from).or(result.err());
@@ -304,8 +301,7 @@ impl<'a> Run<'a> {
         new: &[Note],
         is_staged: bool,
     ) -> Result<(), FormatError> {
-        let new: Vec<Remark> = new.iter().map(Note::remark).collect();
-        let notes = self.report.notes.iter().chain(&new);
+        let notes = self.report.notes.iter().chain(new);
         let codes = self.options.unaccepted(plan.node_id, notes);
         if codes.is_empty() || plan.directories.is_empty() {
             return Ok(());

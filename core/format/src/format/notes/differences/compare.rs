@@ -1,12 +1,17 @@
 //! Compares a request with the content of a metadata log directory that is already formatted.
 
 use alloc::collections::BTreeSet;
-use alloc::string::ToString;
+use alloc::format;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::Difference;
 pub(in crate::format::notes) use super::seed::Passwords;
 use super::seed::compare_seed;
+use super::{
+    data_directory, needs_reformat, other_directory_id, other_feature_level, other_layout,
+    other_listener_name, other_voters, static_quorum,
+};
+use crate::Code;
 use crate::btree;
 use crate::diagnostics::other_product;
 use crate::diagnostics::{DirectoryFacts, NodeFacts};
@@ -21,12 +26,12 @@ use crate::shown::Shown;
 use crate::voters::Voter;
 
 declare_notes! {
-    /// The stored voters differ from the requested ones, and the quorum has never had a leader.
-    #[note(Note, VotersDiffer)]
-    fn voters_after_failed_start(path: Shown<'_>, difference: &Difference) =
-        "{path} was formatted {difference} The node has started, but its metadata log has no \
-         record yet. If no node of this cluster has ever served clients, stop all nodes, move their \
-         log directories aside, and format them again with the correct voters.";
+    /// The request has credentials, ACLs or records, but the metadata log directory is already
+    /// formatted, and its bootstrap records are unknown.
+    #[note(Note, SeedWithoutEffect)]
+    fn seed_without_effect() =
+        "the metadata log directory is already formatted, so the given credentials, ACLs and \
+         records have no effect.";
 }
 
 /// Returns the notes on a metadata log directory that is formatted already, in the order in
@@ -41,7 +46,7 @@ pub(in crate::format::notes) fn compare_with_disk(
         return Vec::new();
     };
     let directory_id = properties.directory_id();
-    let mut differences: Vec<Difference> = compare_directory_id(request, directory_id)
+    let mut differences: Vec<Note> = compare_directory_id(request, directory_id)
         .into_iter()
         .collect();
     let requested = RequestedValues::new(request, directory_id);
@@ -53,22 +58,33 @@ pub(in crate::format::notes) fn compare_with_disk(
         ));
         is_seed_unknown = metadata.bootstrap.records().is_err() && !requested.seed.is_empty();
     } else if !requested.is_empty() {
-        differences.push(Difference::DataDirectory);
+        differences.push(data_directory());
     }
-    let to_note = |difference: Difference| {
-        let path = metadata.path.clone();
-        if matches!(difference, Difference::Voters { .. }) && node.has_started_without_data() {
-            voters_after_failed_start(Shown(&path), &difference)
-        } else if difference.needs_reformat() && !node.is_unused() {
-            Note::DifferenceBesideData { path, difference }
-        } else {
-            Note::Difference { path, difference }
-        }
+    let path = Shown(&metadata.path);
+    let to_note = |mut difference: Note| {
+        let advice = reformat_advice(&difference, node);
+        difference.message = format!("{path} was formatted {difference}{advice}");
+        difference
     };
     let notes = differences.into_iter().map(to_note);
     notes
-        .chain(is_seed_unknown.then_some(Note::SeedWithoutEffect))
+        .chain(is_seed_unknown.then(seed_without_effect))
         .collect()
+}
+
+/// Says whether the directory may be formatted again. Each sentence begins with a space.
+fn reformat_advice(difference: &Note, node: &NodeFacts) -> &'static str {
+    if difference.code == Code::VotersDiffer && node.has_started_without_data() {
+        " The node has started, but its metadata log has no record yet. If no node of this cluster \
+         has ever served clients, stop all nodes, move their log directories aside, and format them \
+         again with the correct voters."
+    } else if !needs_reformat(difference) {
+        ""
+    } else if node.is_unused() {
+        " If the node has never started, empty the directory to reformat it."
+    } else {
+        " Keep it: the log directories may hold data."
+    }
 }
 
 /// The requested values that are compared with the files of a metadata log directory.
@@ -120,18 +136,14 @@ impl<'a> RequestedValues<'a> {
     }
 }
 
-fn compare_directory_id(request: &Request, found: Option<DirectoryId>) -> Option<Difference> {
+fn compare_directory_id(request: &Request, found: Option<DirectoryId>) -> Option<Note> {
     let asked = request.listed_directory_id()?;
-    (found != Some(asked)).then(|| Difference::DirectoryId {
-        node_id: request.node_id(),
-        found,
-        asked,
-    })
+    (found != Some(asked)).then(|| other_directory_id(request.node_id(), found, asked))
 }
 
-fn compare_layout(asked: Layout, found: Option<Layout>) -> Option<Difference> {
+fn compare_layout(asked: Layout, found: Option<Layout>) -> Option<Note> {
     let found = found.filter(|found| *found != asked)?;
-    Some(Difference::Layout { found, asked })
+    Some(other_layout(found))
 }
 
 fn compare_bootstrap_files(
@@ -139,12 +151,12 @@ fn compare_bootstrap_files(
     requested: &RequestedValues<'_>,
     directory: &DirectoryFacts,
     passwords: Passwords,
-) -> Vec<Difference> {
+) -> Vec<Note> {
     let mut differences = Vec::new();
     // If a broker has run here, the metadata log may have been lost, so its absence proves nothing.
     let may_be_lost = directory.broker_data.is_some() && !directory.has_log_files();
     if requested.joins_later && directory.is_static() && !may_be_lost {
-        differences.push(Difference::StaticQuorum);
+        differences.push(static_quorum());
     }
     if let Some(voters) = directory
         .bootstrap
@@ -152,8 +164,8 @@ fn compare_bootstrap_files(
         .filter(|_| !may_be_lost)
     {
         let difference = compare_voters(requested.voters.as_deref(), voters);
-        let is_default = |difference: &Difference| {
-            matches!(difference, Difference::ListenerName { .. }) && !request.has_listener_name
+        let is_default = |difference: &Note| {
+            difference.code == Code::ListenerNameDiffers && !request.has_listener_name
         };
         differences.extend(difference.filter(|difference| !is_default(difference)));
         if let Ok(records) = directory.bootstrap.records() {
@@ -185,7 +197,7 @@ fn compare_bootstrap_files(
     differences
 }
 
-fn compare_voters(asked: Option<&[Voter]>, found: &[Voter]) -> Option<Difference> {
+fn compare_voters(asked: Option<&[Voter]>, found: &[Voter]) -> Option<Note> {
     let asked = asked?;
     let key = |voter: &Voter| (voter.node_id, voter.directory_id, voter.endpoint.address());
     let found_keys: BTreeSet<_> = btree::collect(found.iter().map(key));
@@ -194,10 +206,10 @@ fn compare_voters(asked: Option<&[Voter]>, found: &[Voter]) -> Option<Difference
         let name = |voters: &[Voter]| voters.first().map(|voter| voter.endpoint.listener.clone());
         let found = name(found)?;
         let asked = name(asked)?;
-        return (found != asked).then_some(Difference::ListenerName { found, asked });
+        return (found != asked).then(|| other_listener_name(&found, &asked));
     }
     // The note shows only the first voters of a long list, so those that differ come first.
-    let texts = |voters: &[Voter], others: &BTreeSet<_>| {
+    let texts = |voters: &[Voter], others: &BTreeSet<_>| -> Vec<String> {
         let (shared, differing): (Vec<_>, Vec<_>) = voters
             .iter()
             .partition(|voter| others.contains(&key(voter)));
@@ -207,10 +219,10 @@ fn compare_voters(asked: Option<&[Voter]>, found: &[Voter]) -> Option<Difference
             .map(ToString::to_string)
             .collect()
     };
-    Some(Difference::Voters {
-        found: texts(found, &asked_keys),
-        asked: texts(asked, &found_keys),
-    })
+    Some(other_voters(
+        &texts(found, &asked_keys),
+        &texts(asked, &found_keys),
+    ))
 }
 
 /// Compares the requested feature levels with the recorded ones. A level of 0 has no
@@ -219,7 +231,7 @@ fn compare_feature_levels(
     request: &Request,
     asked: &[Feature],
     records: &[MetadataRecord],
-) -> Vec<Difference> {
+) -> Vec<Note> {
     // Confluent Server keeps its metadata version in a feature of its own, with other levels.
     if records.iter().any(other_product::sets_its_feature) {
         return Vec::new();
@@ -238,11 +250,7 @@ fn compare_feature_levels(
         .filter_map(|&feature| {
             let found = stored_level(feature);
             let asked = request.features().level(feature);
-            (found != asked).then_some(Difference::FeatureLevel {
-                feature,
-                found,
-                asked,
-            })
+            (found != asked).then(|| other_feature_level(feature, found, asked))
         })
         .collect()
 }

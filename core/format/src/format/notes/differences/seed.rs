@@ -5,7 +5,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::Difference;
+use super::{no_access_control_entries, no_credentials, no_records, other_credentials};
+use crate::Note;
 use crate::btree;
 use crate::format::caller_records;
 use crate::format::request::Seed;
@@ -26,7 +27,7 @@ pub(super) fn compare_seed(
     requested: &Seed,
     stored: &[MetadataRecord],
     passwords: Passwords,
-) -> Vec<Difference> {
+) -> Vec<Note> {
     let mut differences = compare_credentials(requested, stored, passwords);
     if requested.acls.is_empty() && requested.records.is_empty() {
         return differences;
@@ -48,12 +49,12 @@ pub(super) fn compare_seed(
         .map(|entry| entry.principal)
         .collect();
     if !principals.is_empty() {
-        differences.push(Difference::NoAccessControlEntries { principals });
+        differences.push(no_access_control_entries(&principals));
     }
     let records = requested.records.iter();
     let count = records.filter(|record| is_missing(record)).count();
     if count > 0 {
-        differences.push(Difference::NoRecords { count });
+        differences.push(no_records(count));
     }
     differences
 }
@@ -68,7 +69,7 @@ fn compare_credentials(
     requested: &Seed,
     stored: &[MetadataRecord],
     passwords: Passwords,
-) -> Vec<Difference> {
+) -> Vec<Note> {
     let find_stored = |specification: &ScramSpecification| -> Option<&ScramCredential> {
         let credentials = stored.iter().rev().filter_map(|record| match record {
             MetadataRecord::ScramCredential(credential) => Some(credential),
@@ -92,8 +93,7 @@ fn compare_credentials(
             Some(_) => {}
         }
     }
-    let missing = (!missing.is_empty()).then_some(Difference::NoCredentials { users: missing });
-    let differing =
-        (!differing.is_empty()).then_some(Difference::OtherCredentials { users: differing });
+    let missing = (!missing.is_empty()).then(|| no_credentials(&missing));
+    let differing = (!differing.is_empty()).then(|| other_credentials(&differing));
     missing.into_iter().chain(differing).collect()
 }

@@ -1,4 +1,4 @@
-//! The serialisable form of a note or a warning, as it appears in a report.
+//! A line that tells the user something to check or to do, with its code and severity.
 
 use alloc::string::String;
 
@@ -9,7 +9,6 @@ use crate::Code;
 /// The effect of a note on a run that formats a directory. Nothing refuses a run that has nothing to
 /// format (INV-14).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub enum Severity {
     /// The run continues.
     Note,
@@ -20,10 +19,11 @@ pub enum Severity {
     Refusal,
 }
 
-/// A note, as plain text.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+/// A note or a warning. Its text is one line, without a label such as "Note: ".
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, derive_more::Display)]
+#[display("{message}")]
 #[non_exhaustive]
-pub struct Remark {
+pub struct Note {
     /// The code.
     pub code: Code,
     /// The text.
@@ -36,27 +36,24 @@ pub struct Remark {
     pub refusal: bool,
 }
 
-impl Remark {
-    /// Creates a remark.
-    #[doc(hidden)]
-    pub const fn new(code: Code, message: String) -> Self {
+impl Note {
+    /// Creates a note.
+    pub fn new(code: Code, message: impl Into<String>) -> Self {
         Self {
             code,
-            message,
+            message: message.into(),
             warning: false,
             refusal: false,
         }
     }
 
-    /// Makes the remark a warning of a format.
-    #[doc(hidden)]
+    /// Makes the note a warning of a format.
     #[must_use]
     pub const fn into_warning(self) -> Self {
         self.with_severity(Severity::Warning)
     }
 
     /// Sets the severity.
-    #[doc(hidden)]
     #[must_use]
     pub const fn with_severity(mut self, severity: Severity) -> Self {
         self.warning = !matches!(severity, Severity::Note);
@@ -64,8 +61,23 @@ impl Remark {
         self
     }
 
+    /// Returns the note with at most this severity.
+    #[must_use]
+    pub fn at_most(self, limit: Severity) -> Self {
+        let severity = self.severity().min(limit);
+        self.with_severity(severity)
+    }
+
+    /// Lowers a refusal to a warning, unless `condition` holds.
+    pub(crate) fn refusing_only_if(self, condition: bool) -> Self {
+        if condition {
+            self
+        } else {
+            self.at_most(Severity::Warning)
+        }
+    }
+
     /// Returns the severity.
-    #[doc(hidden)]
     pub const fn severity(&self) -> Severity {
         match (self.refusal, self.warning) {
             (true, _) => Severity::Refusal,
