@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 
 use krabka_format_check::cluster::OutsideName;
 use krabka_format_check::discovery::{Request, Selector};
+use krabka_format_check::report::Checked;
 use krabka_format_cli::{Line, check_silently, examine_node};
-use krabka_format_core::Code;
-use krabka_format_core::check::Checked;
-use krabka_format_core::doctor::{Examination, Question};
-use krabka_format_core::shown::Shown;
+use krabka_format_disks::doctor::{Examination, Question};
+use krabka_format_formatter::Code;
+use krabka_format_formatter::shown::Shown;
 
 use crate::platform::LibraryPlatform;
 

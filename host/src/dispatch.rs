@@ -4,7 +4,7 @@ use krabka_format_cli::{
     Console, Ended, Form, Inputs, Invocation, Styled, ThisProcess, Typed, Usage, execute,
     print_usage, resolve_path_arguments,
 };
-use krabka_format_core::records::MetadataRecord;
+use krabka_format_formatter::records::MetadataRecord;
 use krabka_format_native::NativeFilesystem;
 
 use crate::platform::LibraryPlatform;

@@ -70,29 +70,41 @@ pub mod dispatch;
 #[doc(hidden)]
 pub mod process;
 
-pub use krabka_format_core::features::{Feature, FeatureSettings, MetadataVersion, TargetKafka};
-pub use krabka_format_core::format::{
+pub use krabka_format_formatter::features::{
+    Feature, FeatureSettings, MetadataVersion, TargetKafka,
+};
+pub use krabka_format_formatter::format::{
     DirectoryReport, DirectoryState, Event, FailedRun, Failure, FormatError, IdSource, PlannedFile,
     Platform, Quorum, QuorumMode, QuorumSettings, Report, Request, RunOptions, RunResult, Seed,
     Seeded, SeededCredential, Settings,
 };
-pub use krabka_format_core::ids::{
+pub use krabka_format_formatter::ids::{
     ClusterId, DirectoryId, Entropy, EntropyError, GivenClusterId, NodeId, Uuid,
 };
-pub use krabka_format_core::java::base64::Base64Error;
-pub use krabka_format_core::java::properties::PropertiesError;
-pub use krabka_format_core::layout::{DirectoryKind, Layout};
-pub use krabka_format_core::log_directories::{Journal, Progress};
-pub use krabka_format_core::meta_properties::MetaProperties;
-pub use krabka_format_core::records::MetadataRecord;
-pub use krabka_format_core::seed::{AclSpecification, ScramSpecification};
-pub use krabka_format_core::voters::{ControllerListener, InitialController, ListenerName};
-pub use krabka_format_core::{Code, Error, ExitCode, Note, Retry};
+pub use krabka_format_formatter::java::base64::Base64Error;
+pub use krabka_format_formatter::java::properties::PropertiesError;
+pub use krabka_format_formatter::layout::{DirectoryKind, Layout};
+pub use krabka_format_formatter::log_directories::{Journal, Progress};
+pub use krabka_format_formatter::meta_properties::MetaProperties;
+pub use krabka_format_formatter::records::MetadataRecord;
+pub use krabka_format_formatter::seed::{AclSpecification, ScramSpecification};
+pub use krabka_format_formatter::voters::{ControllerListener, InitialController, ListenerName};
+pub use krabka_format_formatter::{Code, Error, ExitCode, Note, Retry};
 #[doc(inline)]
-pub use krabka_format_core::{
-    boot, check, doctor, features, filesystem, ids, log_directories, memory, meta_properties,
-    records, seed, voters,
+pub use krabka_format_formatter::{
+    boot, features, filesystem, ids, log_directories, memory, meta_properties, records, seed,
+    voters,
 };
+
+/// The result of [`check()`].
+pub mod check {
+    pub use krabka_format_check::report::{Checked, ClusterVerdict, Finding, Verdict};
+}
+
+/// The input and the result of [`doctor()`].
+pub mod doctor {
+    pub use krabka_format_disks::doctor::{Effect, Entry, Examination, Question, Verdict};
+}
 
 pub use diagnostics::{CheckError, CheckOptions, check, doctor};
 pub use krabka_format_cli::{Line, Stream, SystemEntropy};

@@ -4,9 +4,11 @@ use std::ffi::OsString;
 
 use krabka_format_cli::render::{Line, Stream};
 use krabka_format_cli::{Inputs, ThisProcess};
-use krabka_format_core::ExitCode;
-use krabka_format_core::format::{self, Event, FailedRun, Platform, Report, Request, RunOptions};
-use krabka_format_core::records::MetadataRecord;
+use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::format::{
+    self, Event, FailedRun, Platform, Report, Request, RunOptions,
+};
+use krabka_format_formatter::records::MetadataRecord;
 use krabka_format_native::NativeFilesystem;
 
 use crate::dispatch::{self, Caller};

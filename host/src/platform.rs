@@ -3,9 +3,9 @@
 use std::ffi::OsString;
 
 use krabka_format_cli::{InputFiles, ThisProcess};
-use krabka_format_core::filesystem::{Fault, Filesystem, ReadFile};
-use krabka_format_core::format::Platform;
-use krabka_format_core::ids::{Entropy, EntropyError};
+use krabka_format_formatter::filesystem::{Fault, Filesystem, ReadFile};
+use krabka_format_formatter::format::Platform;
+use krabka_format_formatter::ids::{Entropy, EntropyError};
 use krabka_format_native::NativeFilesystem;
 
 /// The native platform with an explicit environment. The library must not read the process's

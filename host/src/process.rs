@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use krabka_format_cli::{Console as _, ProcessStreams, render};
-use krabka_format_core::shown::Shown;
-use krabka_format_core::{Code, ExitCode};
+use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::{Code, ExitCode};
 use rustix::process::{Resource, Rlimit, setrlimit};
 use signal_hook::consts::{SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGXFSZ};
 use signal_hook::flag;

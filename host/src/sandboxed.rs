@@ -23,9 +23,9 @@ mod with_guest {
         Console, Ended, Form, Inputs, Invocation, ParsedFormat, SandboxInputs, Styled, Usage,
         prepare_for_sandbox, print_usage, succeed,
     };
-    use krabka_format_core::Code;
-    use krabka_format_core::filesystem::Fault;
-    use krabka_format_core::format::{Report, RunOptions};
+    use krabka_format_formatter::Code;
+    use krabka_format_formatter::filesystem::Fault;
+    use krabka_format_formatter::format::{Report, RunOptions};
     use krabka_format_sandbox as sandbox;
     use krabka_format_sandbox::{Job, SandboxError};
 
@@ -236,7 +236,7 @@ mod with_guest {
 #[cfg(not(feature = "sandbox"))]
 mod without_guest {
     use krabka_format_cli::{Console, Ended, Form, Inputs, Invocation, render};
-    use krabka_format_core::Code;
+    use krabka_format_formatter::Code;
 
     use super::Caller;
 

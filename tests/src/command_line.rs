@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use krabka_format_core::Code;
+use krabka_format_formatter::Code;
 
 use crate::forms::{Invocation, Run, binary};
 use crate::suite::Context;

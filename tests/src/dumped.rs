@@ -3,9 +3,9 @@
 use std::mem;
 
 use krabka_format_cli::render;
-use krabka_format_core::dump::{Dump, Form, Options, Output, Verdict};
-use krabka_format_core::filesystem::{Directory, ErrorKind, Fault, Operation, ReadFile};
+use krabka_format_disks::dump::{Dump, Form, Options, Output, Verdict};
 use krabka_format_formatter::Note;
+use krabka_format_formatter::filesystem::{Directory, ErrorKind, Fault, Operation, ReadFile};
 
 /// Output of a dump.
 #[derive(Debug, Default, PartialEq, Eq)]

@@ -4,10 +4,10 @@ use std::cell::OnceCell;
 use std::fmt::Debug;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 
-use krabka_format_core::filesystem::{Filesystem as _, Identity, join};
-use krabka_format_core::format::{self, FormatError, Plan, Request};
-use krabka_format_core::ids::{Entropy, EntropyError};
-use krabka_format_core::log_directories::{self, Survey, Walk, confirm, observe};
+use krabka_format_formatter::filesystem::{Filesystem as _, Identity, join};
+use krabka_format_formatter::format::{self, FormatError, Plan, Request};
+use krabka_format_formatter::ids::{Entropy, EntropyError};
+use krabka_format_formatter::log_directories::{self, Survey, Walk, confirm, observe};
 
 use crate::memory::SimulatedFilesystem;
 use crate::platform::FIXED_MS;

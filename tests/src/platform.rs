@@ -7,9 +7,9 @@ use krabka_format_cli::render::{Line, Stream};
 use krabka_format_cli::{
     Console, InputFiles, Inputs, Invocation, ParsedFormat, Screen, Stdout, Typed, execute, run,
 };
-use krabka_format_core::filesystem::{ErrorKind, Fault, Filesystem, Operation, ReadFile};
-use krabka_format_core::format::Platform;
-use krabka_format_core::ids::{Entropy, EntropyError};
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem, Operation, ReadFile};
+use krabka_format_formatter::format::Platform;
+use krabka_format_formatter::ids::{Entropy, EntropyError};
 
 use crate::memory::SimulatedFilesystem;
 use crate::random::Random;

@@ -20,11 +20,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
-use krabka_format_core::config::{
+use krabka_format_check::properties::{
     Entry, Review, ServerProperties, Sources, Surroundings, parse_version,
 };
-use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_disks::config_finding::Place;
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 
 use crate::storage::{KafkaHome, ScriptOutput};
 

@@ -13,7 +13,7 @@
 //! - A value is *unknown* if it cannot be resolved before the node runs.
 //! - A *dialect* is the Kafka version whose validation rules apply.
 //!
-//! This crate is internal: programs use the paths of `krabka-format-core`, which are stable.
+//! This crate is internal: programs use `krabka-format`.
 #![no_std]
 #![forbid(unsafe_code)]
 #![warn(

@@ -5,7 +5,7 @@
 //! directories --node, metadata_log--> facts --startup--> findings --a command--> report
 //! ```
 //!
-//! This crate is internal: programs use the paths of `krabka-format-core`, which are stable.
+//! This crate is internal: programs use `krabka-format`.
 #![no_std]
 #![forbid(unsafe_code)]
 #![warn(

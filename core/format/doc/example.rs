@@ -1,7 +1,6 @@
 use krabka_format_formatter::format::{self, QuorumSettings, RunOptions, Seed, Settings};
 use krabka_format_formatter::memory::{MemoryFilesystem, MemoryPlatform};
-use krabka_format_formatter::{Error, ids::NodeId, records::ScramMechanism};
-use krabka_format_formatter::{seed::ScramSpecification, voters::ControllerListener};
+use krabka_format_formatter::{Error, ids::NodeId, records::ScramMechanism, seed::ScramSpecification, voters::ControllerListener};
 
 fn format_node(disk: &MemoryFilesystem, port: u16) -> Result<(), Error> {
     let listener = ControllerListener::new("localhost", port)?;

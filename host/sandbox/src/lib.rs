@@ -27,8 +27,9 @@ use std::io::{self, Cursor};
 use std::panic::{self, AssertUnwindSafe};
 use std::sync::Arc;
 
-use krabka_format_cli::ThisProcess;
-use krabka_format_cli::{ConfiguredDirectories, DumpInvocation, Inputs, Prepared, SandboxInputs};
+use krabka_format_cli::{
+    ConfiguredDirectories, DumpInvocation, Inputs, Prepared, SandboxInputs, ThisProcess,
+};
 use krabka_format_formatter::format::IGNORE_VARIABLE;
 use krabka_format_formatter::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};

@@ -2,7 +2,7 @@
 
 use krabka_format::process;
 use krabka_format_cli::{Inputs, ProcessStreams, ThisProcess, kafka_storage};
-use krabka_format_core::ExitCode;
+use krabka_format_formatter::ExitCode;
 use krabka_format_native::NativeFilesystem;
 
 fn main() -> std::process::ExitCode {

@@ -3,9 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_core::boot::{self, BootError, BootSettings, Node};
-use krabka_format_core::ids::NodeId;
-use krabka_format_core::log_directories::Progress;
+use krabka_format_formatter::boot::{self, BootError, BootSettings, Node};
+use krabka_format_formatter::ids::NodeId;
+use krabka_format_formatter::log_directories::Progress;
 
 use super::run::InjectedFault;
 use super::script::FuzzInput;

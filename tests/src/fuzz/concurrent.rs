@@ -4,7 +4,7 @@
 //! docs/internals/invariants.md defines the invariants (INV-n).
 
 use krabka_format_cli::{Invocation, Typed};
-use krabka_format_core::format::{Request, Seed};
+use krabka_format_formatter::format::{Request, Seed};
 
 use super::run::arguments;
 use super::script::FuzzInput;

@@ -4,9 +4,9 @@
 use std::sync::LazyLock;
 
 use krabka_format_cli::ParsedFormat;
-use krabka_format_core::dump::{Form, Options};
-use krabka_format_core::filesystem::Filesystem as _;
-use krabka_format_core::info::Info;
+use krabka_format_disks::dump::{Form, Options};
+use krabka_format_disks::info::Info;
+use krabka_format_formatter::filesystem::Filesystem as _;
 
 use super::assert_printable;
 use super::dump::{assert_well_formed, fix_checksums, parse_json};

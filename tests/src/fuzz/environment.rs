@@ -3,12 +3,12 @@
 
 use std::collections::BTreeMap;
 
-use krabka_format_check::images::run_script;
-use krabka_format_core::config::environment::{Container, Image, Variable};
-use krabka_format_core::config::{ServerProperties, Sources, parse_version};
-use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
-use krabka_format_core::java::properties::load;
+use krabka_format_check::image_table::Image;
+use krabka_format_check::images::{Container, Variable, run_script};
+use krabka_format_check::properties::{ServerProperties, Sources, parse_version};
 use krabka_format_disks::config_finding::Place;
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
+use krabka_format_formatter::java::properties::load;
 
 use super::assert_printable;
 

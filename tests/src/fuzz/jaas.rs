@@ -1,6 +1,6 @@
 //! Fuzzes the parser of `sasl.jaas.config` values.
 
-use krabka_format_core::Code;
+use krabka_format_formatter::Code;
 
 use super::assert_printable;
 use crate::starts::review_login;

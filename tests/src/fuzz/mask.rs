@@ -1,8 +1,8 @@
 //! Fuzzes the masking of secrets in output, with arbitrary text around a secret.
 
 use krabka_format_check::source_mask::{masked_arguments, masked_lines, without_value};
-use krabka_format_core::text_file::TextFile;
 use krabka_format_disks::mask::Masked;
+use krabka_format_formatter::text_file::TextFile;
 
 use super::assert_printable;
 use super::script::FuzzInput;

@@ -1,10 +1,11 @@
 //! Fuzzes the decoder, encoder and JSON output of metadata records and control records.
 
-use krabka_format_core::dump::Form;
-use krabka_format_core::records::kafka::EncodeError;
-use krabka_format_core::records::kafka::batch::{Attributes, Batch, Record};
-use krabka_format_core::records::kafka::schema::ControlType;
-use krabka_format_core::records::kafka::schema::{Message, decode_control, decode_metadata};
+use krabka_format_disks::dump::Form;
+use krabka_format_formatter::records::kafka::EncodeError;
+use krabka_format_formatter::records::kafka::batch::{Attributes, Batch, Record};
+use krabka_format_formatter::records::kafka::schema::{
+    ControlType, Message, decode_control, decode_metadata,
+};
 
 use super::assert_printable;
 use super::script::FuzzInput;

@@ -1,8 +1,8 @@
 //! Fuzzes the answer that `quorum` derives from node reports, and the addresses of `restore plan`.
 
-use krabka_format_core::filesystem::{ErrorKind, Fault, Operation, ReadFile};
-use krabka_format_core::quorum::{self, Description};
-use krabka_format_core::voters::Addresses;
+use krabka_format_disks::quorum::{self, Description};
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation, ReadFile};
+use krabka_format_formatter::voters::Addresses;
 
 use super::assert_printable;
 use crate::dumped::MemoryFile;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use krabka_format_core::java::properties::{load, store};
-use krabka_format_core::meta_properties::{
+use krabka_format_formatter::java::properties::{load, store};
+use krabka_format_formatter::meta_properties::{
     KafkaMetaProperties, KafkaMetaPropertiesError, MetaProperties,
 };
 

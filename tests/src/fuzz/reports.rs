@@ -1,7 +1,7 @@
 //! Fuzzes the parser of the JSON report that the sandboxed guest returns to the host.
 
 use krabka_format_cli::render;
-use krabka_format_core::format::Report;
+use krabka_format_formatter::format::Report;
 
 use super::assert_printable;
 

@@ -2,7 +2,7 @@
 //!
 //! docs/internals/invariants.md defines the invariants (INV-n).
 
-use krabka_format_core::filesystem::ErrorKind;
+use krabka_format_formatter::filesystem::ErrorKind;
 
 use super::assert_printable;
 use super::script::FuzzInput;

@@ -3,8 +3,7 @@
 //! The diagnosis must contain no control character and no planted secret, and must not depend on
 //! the size of the reads.
 
-use krabka_format_core::doctor::Verdict;
-use krabka_format_disks::doctor::{examine_log, is_server_log};
+use krabka_format_disks::doctor::{Verdict, examine_log, is_server_log};
 use serde_json::json;
 
 use super::assert_printable;

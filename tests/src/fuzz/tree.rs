@@ -1,9 +1,9 @@
 //! Generates log directories from a fuzz input, and checks the invariants
 //! (docs/internals/invariants.md) that every format of them must keep.
 
-use krabka_format_core::ids::{ClusterId, DirectoryId, NodeId, Uuid};
-use krabka_format_core::log_directories::unfinished::{TELLING_BYTES, can_be_left};
-use krabka_format_core::meta_properties::MetaProperties;
+use krabka_format_formatter::ids::{ClusterId, DirectoryId, NodeId, Uuid};
+use krabka_format_formatter::log_directories::unfinished::{TELLING_BYTES, can_be_left};
+use krabka_format_formatter::meta_properties::MetaProperties;
 
 use super::script::FuzzInput;
 use crate::interruptions::read_meta_properties;

@@ -1,14 +1,14 @@
 //! Fuzzes the parsers of flag values: ids, voters, features, SCRAM credentials and ACLs.
 
-use krabka_format_core::dump::GivenTime;
-use krabka_format_core::features::{
+use krabka_format_disks::dump::GivenTime;
+use krabka_format_formatter::features::{
     Feature, FeatureSettings, KrabkaRelease, MetadataVersion, QuorumKind, TargetKafka,
     parse_feature_argument, resolve,
 };
-use krabka_format_core::ids::{DirectoryId, GivenClusterId, Uuid};
-use krabka_format_core::seed::{AclSpecification, ScramSpecification, parse_scram_file};
-use krabka_format_core::text_file::TextFile;
-use krabka_format_core::voters::{
+use krabka_format_formatter::ids::{DirectoryId, GivenClusterId, Uuid};
+use krabka_format_formatter::seed::{AclSpecification, ScramSpecification, parse_scram_file};
+use krabka_format_formatter::text_file::TextFile;
+use krabka_format_formatter::voters::{
     ControllerListener, ListenerName, parse_initial_controllers, recorded_host,
 };
 

@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 
 use krabka_format_cli::ParsedFormat;
-use krabka_format_core::filesystem::join;
-use krabka_format_core::meta_properties::MetaProperties;
+use krabka_format_formatter::filesystem::join;
+use krabka_format_formatter::meta_properties::MetaProperties;
 
 use super::run::Run;
 use crate::memory::{Content, Contents, SimulatedFilesystem};

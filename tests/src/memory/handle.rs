@@ -4,11 +4,10 @@ use std::cell::{Cell, RefCell};
 use std::fmt;
 use std::rc::Rc;
 
-use krabka_format_core::filesystem::{
-    Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Holder, Identity, Lock, Opened,
-    Operation, Owner, ReadFile, Readers, Repairable, Room, in_blocks,
+use krabka_format_formatter::filesystem::{
+    Directory, Durability, Entry, EntryKind, ErrorKind, Fault, FinishProgram, Holder, Identity,
+    Lock, Opened, Operation, Owner, ReadFile, Readers, Repairable, Room, in_blocks,
 };
-use krabka_format_formatter::filesystem::FinishProgram;
 
 use super::image::{Body, Image, Inode, ROOT};
 use super::state::{Existing, State};

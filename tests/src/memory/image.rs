@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use krabka_format_core::filesystem::{EntryKind, ErrorKind, Room};
+use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, Room};
 
 pub(super) type Inode = u64;
 
@@ -134,7 +134,7 @@ impl Image {
             .iter()
             .find(|(_, entry)| **entry == inode)
             .map_or("(removed)", |(name, _)| name.as_str());
-        krabka_format_core::filesystem::join(&self.path(parent), name)
+        krabka_format_formatter::filesystem::join(&self.path(parent), name)
     }
 
     /// Forgets when each inode was changed.

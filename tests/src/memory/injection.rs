@@ -1,6 +1,6 @@
 //! The faults that a test can inject into one step of the in-memory file system.
 
-use krabka_format_core::filesystem::ErrorKind;
+use krabka_format_formatter::filesystem::ErrorKind;
 
 /// The text of the error that every call returns after a crash.
 pub const CRASHED: &str = "crashed";

@@ -10,7 +10,7 @@
 //! operation takes one step. Steps are counted from 0.
 //!
 //! ```
-//! use krabka_format_core::filesystem::{Filesystem as _, Readers};
+//! use krabka_format_formatter::filesystem::{Filesystem as _, Readers};
 //! use krabka_format_tests::memory::SimulatedFilesystem;
 //!
 //! let disk = SimulatedFilesystem::new().directory("/d");
@@ -36,7 +36,7 @@ mod walk;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use krabka_format_core::filesystem::{ErrorKind, Fault, Filesystem, Opened, Operation};
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem, Opened, Operation};
 
 pub use crash::{CrashState, MAX_CRASH_STATES, SEED_VARIABLE};
 pub use injection::CRASHED;

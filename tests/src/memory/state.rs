@@ -2,7 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use krabka_format_core::filesystem::{Durability, EntryKind, ErrorKind, Fault, Operation, join};
+use krabka_format_formatter::filesystem::{
+    Durability, EntryKind, ErrorKind, Fault, Operation, join,
+};
 
 use super::image::{Body, Image, Inode, ROOT};
 use super::injection::{Injection, crashed};

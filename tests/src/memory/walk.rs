@@ -1,6 +1,6 @@
 //! Resolves a path to a directory, and follows symbolic links.
 
-use krabka_format_core::filesystem::{ErrorKind, Fault, Operation, join_all, nearest};
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation, join_all, nearest};
 
 use super::image::{Body, Image, Inode, ROOT};
 

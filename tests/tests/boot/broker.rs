@@ -1,9 +1,9 @@
 //! The fixture of the boot tests: node 1 on an in-memory disk, with metadata in `/m` and data in
 //! `/a` and `/b`.
 
-use krabka_format_core::boot::{self, Boot, BootError, BootSettings, Findings, Node};
-use krabka_format_core::ids::NodeId;
-use krabka_format_core::log_directories::Progress;
+use krabka_format_formatter::boot::{self, Boot, BootError, BootSettings, Findings, Node};
+use krabka_format_formatter::ids::NodeId;
+use krabka_format_formatter::log_directories::Progress;
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::CountingEntropy;
 

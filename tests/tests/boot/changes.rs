@@ -1,8 +1,8 @@
 //! Tests which files a broker's boot writes, and which log directories it skips.
 
-use krabka_format_core::boot::{self, BootError, ChangeKind, Node};
-use krabka_format_core::filesystem::{Durability, ErrorKind};
-use krabka_format_core::log_directories::Progress;
+use krabka_format_formatter::boot::{self, BootError, ChangeKind, Node};
+use krabka_format_formatter::filesystem::{Durability, ErrorKind};
+use krabka_format_formatter::log_directories::Progress;
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::CountingEntropy;
 

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_core::boot::Node;
-use krabka_format_core::filesystem::ErrorKind;
-use krabka_format_core::meta_properties::MetaProperties;
+use krabka_format_formatter::boot::Node;
+use krabka_format_formatter::filesystem::ErrorKind;
+use krabka_format_formatter::meta_properties::MetaProperties;
 use krabka_format_tests::memory::SimulatedFilesystem;
 
 use crate::broker::{self, CLUSTER, ID_B, legacy_properties, only_metadata, properties};

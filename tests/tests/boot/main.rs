@@ -1,4 +1,4 @@
-//! Tests a broker's boot (`krabka_format_core::boot`) on a simulated file system. A boot checks the
+//! Tests a broker's boot (`krabka_format_formatter::boot`) on a simulated file system. A boot checks the
 //! log directories, and writes missing files.
 
 mod broker;

@@ -3,13 +3,13 @@
 
 use std::collections::BTreeMap;
 
-use krabka_format_check::images::run_script;
-use krabka_format_core::config::environment::{Container, Image, Translation, Variable};
-use krabka_format_core::config::{
+use krabka_format_check::image_table::Image;
+use krabka_format_check::images::{Container, Translation, Variable, run_script};
+use krabka_format_check::properties::{
     Dialect, Review, ServerProperties, Sources, Surroundings, parse_version,
 };
-use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_disks::config_finding::Place;
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
 
 const CASES: &str = include_str!("../../data/images/cases.tsv");
@@ -135,7 +135,7 @@ fn reports_an_error_exactly_if_the_node_did_not_start() {
         let actual = run.translate(None, "");
         let exits = !actual.script_faults.is_empty();
         let is_warned = |code| actual.script_notes.iter().any(|note| note.code() == code);
-        let may_exit = is_warned(krabka_format_core::Code::StartScriptVaries);
+        let may_exit = is_warned(krabka_format_formatter::Code::StartScriptVaries);
         let file =
             ServerProperties::of_keys(Place::Defaults, actual.entries, run.dialect, &Secrets);
         let review = Review::of(file, &Surroundings::default());

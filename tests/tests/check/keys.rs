@@ -1,9 +1,9 @@
 //! Tests how `format` and `check` validate configuration keys and values. `tests/kafka/tests/keys`
 //! compares the validation with Kafka's.
 
-use krabka_format_core::Code;
-use krabka_format_core::config::{Review, Surroundings};
+use krabka_format_check::properties::{Review, Surroundings};
 use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::Code;
 use krabka_format_tests::combined_node::{FORMAT, STATIC, node};
 use krabka_format_tests::random::Random;
 use krabka_format_tests::starts::{Keys, Outcome, SECRET, VERSIONS, cases, review_keys};

@@ -1,6 +1,6 @@
 //! Helpers that run `check` and read its JSON report.
 
-use krabka_format_core::Code;
+use krabka_format_formatter::Code;
 use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::storage::{KafkaHome, ScriptOutput};

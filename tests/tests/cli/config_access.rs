@@ -5,9 +5,8 @@ use std::os::unix::fs::symlink;
 
 use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::forms::{Form, Invocation, Run};
-use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
-use krabka_format_tests::{cases, cases_in};
+use krabka_format_tests::{cases, cases_in, golden};
 
 use crate::usability::CONFIG;
 

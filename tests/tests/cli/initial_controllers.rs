@@ -2,10 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{CLUSTER, codes, run_line};
-use krabka_format_tests::schema;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::{cases, schema};
 use serde_json::Value;
 
 /// `run_line` expands `@/` to the directory of the test.

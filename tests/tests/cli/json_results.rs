@@ -1,10 +1,9 @@
 //! Tests the exit codes of all commands, and the `exitCode` of their JSON results.
 
-use krabka_format_tests::cases;
 use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::forms::Form;
-use krabka_format_tests::schema;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::{cases, schema};
 use serde_json::{Value, json};
 
 use crate::usability::{CONFIG, run};

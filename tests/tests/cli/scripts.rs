@@ -1,6 +1,6 @@
 //! Tests features for scripts: `random-uuid`, `--quiet`, `--codes`, and flags of `dump`.
 
-use krabka_format_core::ids::Uuid;
+use krabka_format_formatter::ids::Uuid;
 use krabka_format_tests::cases;
 use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::schema::assert_valid;

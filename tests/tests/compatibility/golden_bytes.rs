@@ -2,13 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use krabka_format_core::features::{Feature, MetadataVersion, bootstrap_levels};
-use krabka_format_core::records::krabka::{manifest, read_records_file, records_file};
-use krabka_format_core::records::{FeatureLevel, MetadataRecord};
-use krabka_format_tests::cases;
+use krabka_format_formatter::features::{Feature, MetadataVersion, bootstrap_levels};
+use krabka_format_formatter::records::krabka::{manifest, read_records_file, records_file};
+use krabka_format_formatter::records::{FeatureLevel, MetadataRecord};
 use krabka_format_tests::forms::Form;
-use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::{cases, golden};
 
 /// The cluster id in every golden `bootstrap.json`.
 const CLUSTER_ID: &str = "AQIDBAUGBwgJCgsMDQ4PEA";

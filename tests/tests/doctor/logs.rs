@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use krabka_format_core::Code;
+use krabka_format_formatter::Code;
 use krabka_format_tests::command_line::terminal_output;
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::kept_logs::{SavedLogs, codes};

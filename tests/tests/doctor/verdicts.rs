@@ -11,8 +11,7 @@ use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{node_state, shell, unpack};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
-use krabka_format_tests::verdict_exceptions;
-use krabka_format_tests::{cases, cases_in};
+use krabka_format_tests::{cases, cases_in, verdict_exceptions};
 use serde_json::Value;
 
 use crate::findings::codes;

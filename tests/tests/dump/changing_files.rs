@@ -1,8 +1,8 @@
 //! Files that change while they are read, and files whose reads fail. If a read fails, a dump
 //! prints no verdict on the bytes before it.
 
-use krabka_format_core::dump::Form;
-use krabka_format_core::filesystem::{ErrorKind, Filesystem as _, Operation};
+use krabka_format_disks::dump::Form;
+use krabka_format_formatter::filesystem::{ErrorKind, Filesystem as _, Operation};
 use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::suite::{Context, Suite};

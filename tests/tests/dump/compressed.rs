@@ -2,9 +2,9 @@
 //! clients write them. `tests/data/compressed-logs/make` created the logs, and
 //! dumped each log with `kafka-dump-log` of 4.4.0.
 
-use krabka_format_core::dump::{Form, Options};
-use krabka_format_core::records::kafka::batch::HEADER_LENGTH;
-use krabka_format_core::records::kafka::log::Log;
+use krabka_format_disks::dump::{Form, Options};
+use krabka_format_formatter::records::kafka::batch::HEADER_LENGTH;
+use krabka_format_formatter::records::kafka::log::Log;
 use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::suite::{Context, Suite};

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use krabka_format_core::dump::Form;
+use krabka_format_disks::dump::Form;
 use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::{cases, golden, plain_cases};

@@ -1,6 +1,6 @@
 //! Tests the filters of `dump` by type, offset, time and topic, and its summary.
 
-use krabka_format_core::dump::{Form, Options};
+use krabka_format_disks::dump::{Form, Options};
 use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::{cases, golden, plain_cases};

@@ -1,10 +1,9 @@
 //! Tests that a dump on two cores prints the same lines and errors, in the same order, as on one.
 //! The other modules compare single-core output with Kafka's.
 
-use krabka_format_core::dump::{Dump, Form, Options, Output, Verdict};
-use krabka_format_core::records::kafka::batch::HEADER_LENGTH;
-use krabka_format_disks::dump::Both;
+use krabka_format_disks::dump::{Both, Dump, Form, Options, Output, Verdict};
 use krabka_format_formatter::Note;
+use krabka_format_formatter::records::kafka::batch::HEADER_LENGTH;
 use krabka_format_tests::dumped::MemoryFile;
 use krabka_format_tests::random::Random;
 use krabka_format_tests::suite::Suite;

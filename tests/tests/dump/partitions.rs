@@ -7,7 +7,7 @@ use std::os::unix::ffi::OsStrExt as _;
 use std::os::unix::fs::symlink;
 use std::path::Path;
 
-use krabka_format_core::dump;
+use krabka_format_disks::dump;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::suite::{Context, Suite};

@@ -4,8 +4,8 @@ use std::fs;
 use std::ops::Range;
 use std::path::PathBuf;
 
-use krabka_format_core::dump::{Dump, Form, Options};
-use krabka_format_core::filesystem::Filesystem as _;
+use krabka_format_disks::dump::{Dump, Form, Options};
+use krabka_format_formatter::filesystem::Filesystem as _;
 use krabka_format_tests::dumped::CapturedDump;
 use krabka_format_tests::golden;
 use krabka_format_tests::memory::SimulatedFilesystem;

@@ -1,10 +1,9 @@
 //! Tests `--found-until`, the deadline for bootstrapping a cluster.
 //! `tests/kafka/tests/quorum/manifests.rs` starts real nodes on such directories.
 
-use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{CLUSTER, codes, run_line};
-use krabka_format_tests::deadline;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::{cases, deadline};
 
 /// The directory id of node 1 in `--initial-controllers`.
 const VOTER_ID: &str = "4znU-ou9Taa06bmEJxsjnw";

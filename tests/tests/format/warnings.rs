@@ -1,13 +1,12 @@
 //! Tests the warnings of `format`, with `--strict` and `--ignore`. For those of `kafka-storage`,
 //! see `kafka_storage/warnings.rs`.
 
-use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{CLUSTER, invocation};
-use krabka_format_tests::deadline;
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::{cases, deadline};
 use serde_json::Value;
 
 const KAFKA: &str = "--kafka-version 4.3.1 --node-id 1 -g";

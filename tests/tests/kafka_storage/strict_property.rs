@@ -4,7 +4,7 @@
 
 use std::{env, fs};
 
-use krabka_format_core::Code;
+use krabka_format_formatter::Code;
 use krabka_format_tests::format_cases::{Case, Cluster, Disks, Member};
 use krabka_format_tests::memory::SEED_VARIABLE;
 use krabka_format_tests::random::Random;

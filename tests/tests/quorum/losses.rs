@@ -2,8 +2,8 @@
 
 use std::fs;
 
-use krabka_format_core::ids::Uuid;
-use krabka_format_core::records::kafka::batch::{Attributes, Batch, Record};
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::records::kafka::batch::{Attributes, Batch, Record};
 use krabka_format_tests::cases;
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};

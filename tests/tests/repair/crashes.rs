@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_core::filesystem::{ErrorKind, Operation};
+use krabka_format_formatter::filesystem::{ErrorKind, Operation};
 use krabka_format_tests::doctor::ASIDE;
 use krabka_format_tests::environment::temporary_directory;
 use krabka_format_tests::golden::{node_state, shell};

@@ -1,6 +1,6 @@
 //! Tests what a repair makes of the files that an earlier run, or an earlier release, has left.
 
-use krabka_format_core::filesystem::{ErrorKind, Room};
+use krabka_format_formatter::filesystem::{ErrorKind, Room};
 use krabka_format_tests::doctor::ASIDE;
 use krabka_format_tests::memory::{Content, SimulatedFilesystem};
 use krabka_format_tests::platform::SimulatedPlatform;

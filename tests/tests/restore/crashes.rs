@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use krabka_format_core::filesystem::{ErrorKind, Operation, Room};
+use krabka_format_formatter::filesystem::{ErrorKind, Operation, Room};
 use krabka_format_tests::memory::{Contents, SimulatedFilesystem};
 use krabka_format_tests::stopped_cluster::{STAGES, STEPS, disk_with, lost_file, restore};
 

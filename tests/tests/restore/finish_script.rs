@@ -1,9 +1,9 @@
 //! Tests `finish.sh` and the data that a restore kit stores for it. `scripts/finish-jar check`
 //! tests the Java program's decisions, and the suite `recovery` runs it against real nodes.
 
-use krabka_format_core::filesystem::{Fault, Filesystem, Opened};
 use krabka_format_disks::repair::Machine;
 use krabka_format_disks::restore::{self, PlanOptions, Step};
+use krabka_format_formatter::filesystem::{Fault, Filesystem, Opened};
 use krabka_format_tests::dumped::CapturedDump;
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::CountingEntropy;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_core::filesystem::{ErrorKind, Filesystem as _, Readers};
+use krabka_format_formatter::filesystem::{ErrorKind, Filesystem as _, Readers};
 use krabka_format_tests::memory::{MAX_CRASH_STATES, SimulatedFilesystem};
 
 use crate::memory::{create, root};

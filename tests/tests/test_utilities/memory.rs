@@ -1,6 +1,6 @@
 //! Tests the operations of `SimulatedFilesystem`, and its fault injection.
 
-use krabka_format_core::filesystem::{
+use krabka_format_formatter::filesystem::{
     Directory, Durability, EntryKind, ErrorKind, Fault, Filesystem as _, Operation, Readers,
 };
 use krabka_format_tests::memory::{CRASHED, Content, SimulatedFilesystem};

@@ -46,7 +46,9 @@ fn assert_independent_of(packages: &Packages, name: &str, excluded: &[&str]) {
 /// Checks the layering rules that neither the compiler nor `scripts/no-std-check` enforces.
 pub(crate) fn the_workspace_is_layered() {
     let packages = Packages::resolved(None);
-    assert_independent_of(&packages, "krabka-format-core", &["getrandom", "rustix"]);
+    for core in ["krabka-format-check", "krabka-format-disks"] {
+        assert_independent_of(&packages, core, &["getrandom", "rustix"]);
+    }
     assert_independent_of(&packages, "krabka-format-cli", &IO_PACKAGES);
     assert_independent_of(&packages, "krabka-format-native", &NOT_FOR_BROKERS);
     let host = packages.dependency_tree("krabka-format");
@@ -56,7 +58,7 @@ pub(crate) fn the_workspace_is_layered() {
             "the names are wrong: no {expected}"
         );
     }
-    for inner in ["krabka-format-core", "krabka-format-cli"] {
+    for inner in ["krabka-format-formatter", "krabka-format-cli"] {
         let dependents = packages.dependents(inner);
         assert!(!dependents.contains("krabka-format-consumer"), "{inner}");
     }

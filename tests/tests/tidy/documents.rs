@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use krabka_format_core::Code;
-use krabka_format_core::features::KafkaRelease;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::features::KafkaRelease;
 
 use super::repository;
 use super::tree::{documents, files, text};
@@ -34,7 +34,7 @@ pub(crate) fn the_flag_reference_is_current() {
 pub(crate) fn every_code_is_explained() {
     let document = text(Path::new("docs/reference/codes.md"));
     assert!(
-        document == krabka_format_core::troubleshooting(),
+        document == krabka_format_disks::explain::troubleshooting(),
         "run make reference"
     );
     assert!(

@@ -10,13 +10,12 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::ids::{Entropy, NodeId, Uuid};
-use krabka_format_formatter::pasted;
 use krabka_format_formatter::shown::{Refused, Shown};
 use krabka_format_formatter::voters::reachability::{
     Destination, HostKind, expand_short_ipv4, is_valid_host,
 };
 use krabka_format_formatter::voters::{ListenerName, VoterSet, parse_initial_controllers};
-use krabka_format_formatter::{Code, Note};
+use krabka_format_formatter::{Code, Note, pasted};
 
 use super::node::{ClusterNode, controllers};
 use super::rules;

@@ -3,8 +3,8 @@
 //! of states.
 
 use krabka_format_cli::SystemEntropy;
-use krabka_format_core::boot::{self, BootSettings, ChangeKind};
-use krabka_format_core::ids::NodeId;
+use krabka_format_formatter::boot::{self, BootSettings, ChangeKind};
+use krabka_format_formatter::ids::NodeId;
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_native::NativeFilesystem;
 

@@ -8,9 +8,9 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use krabka_format_core::features::MetadataVersion;
-use krabka_format_core::records::ControlRecord;
-use krabka_format_core::records::kafka::snapshot::{Snapshot, SnapshotRecords};
+use krabka_format_formatter::features::MetadataVersion;
+use krabka_format_formatter::records::ControlRecord;
+use krabka_format_formatter::records::kafka::snapshot::{Snapshot, SnapshotRecords};
 use krabka_format_kafka_tests::node::{Node, Quorum};
 use krabka_format_kafka_tests::oracle::{ask, run_tool};
 use krabka_format_kafka_tests::release::Release;

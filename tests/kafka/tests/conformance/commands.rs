@@ -1,7 +1,7 @@
 //! Checks the rows of `docs/reference/kafka-compatibility.md` about ids, voters and credentials in
 //! whole runs: exit codes, messages and written files.
 
-use krabka_format_core::ids::Uuid;
+use krabka_format_formatter::ids::Uuid;
 use krabka_format_kafka_tests::node::{Node, Quorum};
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::tree::Tree;

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use krabka_format_core::features::{
+use krabka_format_formatter::features::{
     Feature, FeatureSettings, MetadataVersion, QuorumKind, resolve,
 };
 use krabka_format_kafka_tests::node::{Node, Quorum};

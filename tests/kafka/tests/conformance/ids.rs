@@ -1,6 +1,6 @@
 //! Compares the parsing of cluster, directory and node ids, including reserved ones, with Kafka's.
 
-use krabka_format_core::ids::{ClusterId, DirectoryId, Uuid};
+use krabka_format_formatter::ids::{ClusterId, DirectoryId, Uuid};
 use krabka_format_kafka_tests::oracle::ask;
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::random::Random;
@@ -192,7 +192,7 @@ fn node_ids_that_are_negative_have_the_formatters_message() {
         for node_id in [-1, -2, i32::MIN] {
             let question = json!({"question": "negative-node-id", "node_id": node_id});
             let error = ask(release, &question).expect_err("it is refused");
-            let ours = krabka_format_core::ids::NodeId::new(node_id);
+            let ours = krabka_format_formatter::ids::NodeId::new(node_id);
             let ours = ours.expect_err("it is refused").to_string();
             comparison.equal(format_args!("{release}: {node_id}"), &error.message, &ours);
         }

@@ -6,7 +6,7 @@ use std::process::{Child, Stdio};
 
 use krabka_format::run_from_args;
 use krabka_format_cli::render::Stream;
-use krabka_format_core::ExitCode;
+use krabka_format_formatter::ExitCode;
 use krabka_format_kafka_tests::release::Release;
 
 /// Starts a Java process that locks a file, and waits until the file is locked.

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use krabka_format_core::ids::ClusterId;
-use krabka_format_core::java::properties::{LAST_SECOND, java_date, load, store};
-use krabka_format_core::meta_properties::{
+use krabka_format_formatter::ids::ClusterId;
+use krabka_format_formatter::java::properties::{LAST_SECOND, java_date, load, store};
+use krabka_format_formatter::meta_properties::{
     KafkaMetaProperties, MetaProperties, MetaPropertiesError,
 };
 use krabka_format_kafka_tests::oracle::ask;

@@ -1,7 +1,7 @@
 //! The commands `info`, `version-mapping` and `feature-dependencies`, compared
 //! with `kafka-storage`.
 
-use krabka_format_core::features::{Feature, MetadataVersion};
+use krabka_format_formatter::features::{Feature, MetadataVersion};
 use krabka_format_kafka_tests::node::Node;
 use krabka_format_kafka_tests::oracle::run_tool;
 use krabka_format_kafka_tests::release::Release;

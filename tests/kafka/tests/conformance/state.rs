@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use krabka_format_core::ids::Uuid;
+use krabka_format_formatter::ids::Uuid;
 use krabka_format_kafka_tests::node::Node;
 
 use crate::both::Fixture;

@@ -1,7 +1,7 @@
 //! Compares `--initial-controllers` with Kafka's: the grammar, the messages and the voters record.
 
-use krabka_format_core::ids::Uuid;
-use krabka_format_core::voters::{
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::voters::{
     ListenerName, VoterError, VoterSetError, parse_initial_controllers,
 };
 use krabka_format_kafka_tests::oracle::ask;

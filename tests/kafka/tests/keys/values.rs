@@ -6,10 +6,12 @@ use std::fmt::Write as _;
 use std::io::Write as _;
 use std::process::Stdio;
 
-use krabka_format_core::Code;
-use krabka_format_core::config::{Review, ServerProperties, Sources, Surroundings, parse_version};
-use krabka_format_core::definitions::Scope;
-use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
+use krabka_format_check::properties::{
+    Review, ServerProperties, Sources, Surroundings, parse_version,
+};
+use krabka_format_disks::definitions::Scope;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_kafka_tests::release::{Release, repository};
 
 use super::{CI_RELEASES, OLD_RELEASES, OTHER_RELEASES};

@@ -55,7 +55,12 @@ fn format_in_memory(controller: &str) -> Result<MemoryFilesystem, Error> {
             .draw()
             .map(|drawn| bytes.copy_from_slice(&drawn))
     });
-    krabka_format_core::format::run(&request, &RunOptions::default(), &mut platform, &mut |_| {})?;
+    krabka_format_formatter::format::run(
+        &request,
+        &RunOptions::default(),
+        &mut platform,
+        &mut |_| {},
+    )?;
     Ok(disk)
 }
 

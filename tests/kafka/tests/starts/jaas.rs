@@ -1,7 +1,7 @@
 //! Compares our JAAS parser with Kafka's `JaasConfig` on random lines.
 
-use krabka_format_core::Code;
 use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::Code;
 use krabka_format_kafka_tests::cluster::Client;
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::random::Random;

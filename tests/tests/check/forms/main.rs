@@ -2,12 +2,11 @@
 
 use std::process::ExitCode;
 
-use krabka_format_tests::cases;
 use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
-use krabka_format_tests::text_encodings;
+use krabka_format_tests::{cases, text_encodings};
 use serde_json::Value;
 
 fn main() -> ExitCode {

@@ -1,8 +1,7 @@
 //! Tests the rows of docs/reference/kafka-compatibility.md about `meta.properties`.
 
-use krabka_format_tests::cases;
-use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::{cases, golden};
 
 use super::support::{ALL_FORMATTED, CLUSTER, ID, assert_succeeds, node_1, platform_notes};
 

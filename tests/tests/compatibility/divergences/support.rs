@@ -1,6 +1,6 @@
 //! Shared parts of the rows: ids, expected lines, and runs that must succeed or be refused.
 
-use krabka_format_core::ids::Uuid;
+use krabka_format_formatter::ids::Uuid;
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::suite::Context;
 

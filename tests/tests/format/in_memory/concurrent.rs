@@ -5,11 +5,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use krabka_format_core::filesystem::{ErrorKind, Filesystem as _, Operation, join};
-use krabka_format_core::ids::ClusterId;
-use krabka_format_core::layout::Layout;
-use krabka_format_core::meta_properties::MetaProperties;
+use krabka_format_formatter::filesystem::{ErrorKind, Filesystem as _, Operation, join};
+use krabka_format_formatter::ids::ClusterId;
+use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::log_directories::{Nesting, State, observe_unmarked};
+use krabka_format_formatter::meta_properties::MetaProperties;
 use krabka_format_tests::formatter::{PlanCell, SteppedFormat, hash};
 use krabka_format_tests::memory::{Content, Contents, SimulatedFilesystem};
 use krabka_format_tests::platform::{SimulatedPlatform, invocation};

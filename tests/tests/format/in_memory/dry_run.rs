@@ -1,6 +1,6 @@
 //! Tests that a dry run ends with the same exit code and error as the real run.
 
-use krabka_format_core::filesystem::{ErrorKind, Filesystem as _, Room};
+use krabka_format_formatter::filesystem::{ErrorKind, Filesystem as _, Room};
 use krabka_format_tests::memory::{Content, SimulatedFilesystem};
 use krabka_format_tests::platform::SimulatedPlatform;
 

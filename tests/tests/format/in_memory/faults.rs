@@ -1,6 +1,6 @@
 //! Injects each I/O error at each step, and tests that a rerun finishes the format.
 
-use krabka_format_core::filesystem::{ErrorKind, Operation};
+use krabka_format_formatter::filesystem::{ErrorKind, Operation};
 use krabka_format_tests::interruptions::{Baseline, check_each_fault};
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::SimulatedPlatform;

@@ -2,7 +2,7 @@
 //! stamp (INV-4, INV-5). A run that leaves out an unreadable data directory changes only the other
 //! directories.
 
-use krabka_format_core::filesystem::{ErrorKind, Filesystem as _, Operation, Readers};
+use krabka_format_formatter::filesystem::{ErrorKind, Filesystem as _, Operation, Readers};
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::SimulatedPlatform;
 

@@ -1,7 +1,7 @@
 //! The command lines and initial disks into which the other modules inject crashes and I/O errors.
 
-use krabka_format_core::ids::{ClusterId, DirectoryId, NodeId, Uuid};
-use krabka_format_core::meta_properties::MetaProperties;
+use krabka_format_formatter::ids::{ClusterId, DirectoryId, NodeId, Uuid};
+use krabka_format_formatter::meta_properties::MetaProperties;
 use krabka_format_tests::interruptions::Run;
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::{FIXED_MS, SimulatedPlatform};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_core::filesystem::ErrorKind;
+use krabka_format_formatter::filesystem::ErrorKind;
 use krabka_format_tests::interruptions::{
     Baseline, check_durable, check_durable_after_run, crash_states_at,
 };

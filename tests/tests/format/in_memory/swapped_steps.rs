@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use krabka_format_core::ExitCode;
-use krabka_format_core::format::{self, Plan};
-use krabka_format_core::log_directories::{Progress, Step, apply, confirm, observe};
+use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::format::{self, Plan};
+use krabka_format_formatter::log_directories::{Progress, Step, apply, confirm, observe};
 use krabka_format_tests::interruptions::Baseline;
 use krabka_format_tests::memory::{Contents, CrashState, SimulatedFilesystem};
 use krabka_format_tests::platform::{CountingEntropy, FIXED_MS};

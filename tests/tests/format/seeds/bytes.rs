@@ -1,11 +1,10 @@
 //! Tests the bytes of the bootstrap records, in the encodings of krabka and of Kafka.
 
-use krabka_format_core::records::krabka::record;
-use krabka_format_core::records::{MetadataRecord, Topic};
-use krabka_format_tests::cases;
+use krabka_format_formatter::records::krabka::record;
+use krabka_format_formatter::records::{MetadataRecord, Topic};
 use krabka_format_tests::forms::Form;
-use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::{cases, golden};
 
 use super::support::{
     ACL, CHECKPOINT, DYNAMIC, SALT, credentials, format, kafka_records, krabka_records,

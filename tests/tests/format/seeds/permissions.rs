@@ -3,11 +3,10 @@
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
 
-use krabka_format_core::records::krabka::record;
-use krabka_format_tests::cases;
+use krabka_format_formatter::records::krabka::record;
 use krabka_format_tests::forms::Form;
-use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::{cases, golden};
 use serde_json::Value;
 
 use super::support::{ACL, CHECKPOINT, DYNAMIC, credential_of, format, node_arguments};

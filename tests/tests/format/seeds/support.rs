@@ -1,8 +1,8 @@
 //! Command lines, credentials as text, and the records that a run wrote.
 
-use krabka_format_core::records::kafka::Snapshot;
-use krabka_format_core::records::krabka::read_records_file;
-use krabka_format_core::records::{MetadataRecord, ScramCredential};
+use krabka_format_formatter::records::kafka::Snapshot;
+use krabka_format_formatter::records::krabka::read_records_file;
+use krabka_format_formatter::records::{MetadataRecord, ScramCredential};
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::suite::Context;
 

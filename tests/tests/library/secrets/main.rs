@@ -12,7 +12,7 @@ use std::os::unix::fs::FileExt as _;
 use std::process::Command;
 
 use krabka_format::run_from_args;
-use krabka_format_core::ExitCode;
+use krabka_format_formatter::ExitCode;
 use krabka_format_tests::environment::temporary_directory;
 
 /// The masked password. Because of the mask, a search does not find the needle itself.

@@ -2,10 +2,9 @@
 
 use std::fs;
 
-use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{codes, run_line};
-use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::{cases, golden};
 
 use crate::decisions::support::{
     CHECKPOINT, CLUSTER, DIRECTORY, OTHER_DIRECTORY, assert_notes, notes, run, write_file,
