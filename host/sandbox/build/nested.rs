@@ -19,7 +19,7 @@ const MANIFESTS: [&str; 9] = [
     "core/check/Cargo.toml",
     "core/disks/Cargo.toml",
     "core/format/Cargo.toml",
-    "host/os/Cargo.toml",
+    "wasi-cli/os/Cargo.toml",
     "rust-toolchain.toml",
     "wasi-cli/Cargo.toml",
     "wasi-cli/format/Cargo.toml",
