@@ -23,7 +23,7 @@ use std::fmt::Write as _;
 use krabka_format_check::properties::{
     Entry, Review, ServerProperties, Sources, Surroundings, parse_version,
 };
-use krabka_format_disks::config_finding::Place;
+use krabka_format_config::finding::Place;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 
 use crate::storage::{KafkaHome, ScriptOutput};

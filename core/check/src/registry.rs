@@ -6,8 +6,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{Refuses, Rule, Severity};
-use krabka_format_disks::definitions::typos::is_within_edit_distance;
+use krabka_format_config::definitions::typos::is_within_edit_distance;
+use krabka_format_config::finding::{Refuses, Rule, Severity};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::declared_warnings;
 

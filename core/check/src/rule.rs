@@ -7,9 +7,9 @@
 use alloc::string::ToString as _;
 use core::fmt::Display;
 
-use krabka_format_disks::config_finding::{ConfigProblem, Rule};
-use krabka_format_disks::definitions::InvalidValue;
-use krabka_format_disks::mask::{Masked, Quoted};
+use krabka_format_config::definitions::InvalidValue;
+use krabka_format_config::finding::{ConfigProblem, Rule};
+use krabka_format_config::mask::{Masked, Quoted};
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::shown::Shown;
 
@@ -19,8 +19,8 @@ use krabka_format_formatter::shown::Shown;
 /// |---|---|
 /// | `name` | what users write after `--ignore` |
 /// | `code` | the [`Code`](krabka_format_formatter::Code) of the rule's group |
-/// | `severity` | a [`Severity`](krabka_format_disks::config_finding::Severity) |
-/// | `refuses` | optional: the [formats](krabka_format_disks::config_finding::Refuses) that it refuses without `--strict` |
+/// | `severity` | a [`Severity`](krabka_format_config::finding::Severity) |
+/// | `refuses` | optional: the [formats](krabka_format_config::finding::Refuses) that it refuses without `--strict` |
 /// | `message` | what is wrong. If Kafka refuses the same input, begin with Kafka's message |
 /// | `help` | optional: what to do. It is printed after the message and a space |
 /// | `meaning` | optional: replaces a `message` that is unclear without values in `explain` |
@@ -44,17 +44,17 @@ macro_rules! declare_rules {
     )+) => {
         $(
             $(#[$attribute])*
-            $visibility fn $function($($parameter: $kind),*) -> krabka_format_disks::config_finding::ConfigProblem {
-                const RULE: krabka_format_disks::config_finding::Rule =
+            $visibility fn $function($($parameter: $kind),*) -> krabka_format_config::finding::ConfigProblem {
+                const RULE: krabka_format_config::finding::Rule =
                     $crate::rule::declare_rules!(@rule $name, $code, $severity $(, $refuses)?);
-                krabka_format_disks::config_finding::ConfigProblem::from_rule(&RULE, format_args!(
+                krabka_format_config::finding::ConfigProblem::from_rule(&RULE, format_args!(
                     concat!($message $(, " ", $help)?),
                     $($parameter = $crate::rule::MessageArgument::render($parameter),)*
                 ))
             }
         )+
 
-        pub(crate) const DECLARED_RULES: &[krabka_format_disks::config_finding::Rule] =
+        pub(crate) const DECLARED_RULES: &[krabka_format_config::finding::Rule] =
             &[$($crate::rule::declare_rules!(@rule $name, $code, $severity $(, $refuses)?)),+];
 
         pub(crate) const DECLARED_TEXTS: &[$crate::rule::RuleTexts] = &[$($crate::rule::RuleTexts {
@@ -70,11 +70,11 @@ macro_rules! declare_rules {
         $crate::rule::declare_rules!(@rule $name, $code, $severity, NoFormat)
     };
     (@rule $name:literal, $code:ident, $severity:ident, $refuses:ident) => {
-        krabka_format_disks::config_finding::Rule::new(
+        krabka_format_config::finding::Rule::new(
             $name,
             krabka_format_formatter::Code::$code,
-            krabka_format_disks::config_finding::Severity::$severity,
-            krabka_format_disks::config_finding::Refuses::$refuses,
+            krabka_format_config::finding::Severity::$severity,
+            krabka_format_config::finding::Refuses::$refuses,
         )
     };
 }

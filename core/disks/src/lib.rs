@@ -34,18 +34,12 @@ extern crate alloc;
 extern crate std;
 
 mod cluster;
-#[doc(hidden)]
-pub mod config_finding;
-#[doc(hidden)]
-pub mod definitions;
 mod diagnostics;
 pub mod doctor;
 pub mod dump;
 #[doc(hidden)]
 pub mod explain;
 pub mod info;
-#[doc(hidden)]
-pub mod mask;
 mod metadata_log;
 mod node;
 pub mod quorum;

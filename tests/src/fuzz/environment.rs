@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use krabka_format_check::image_table::Image;
 use krabka_format_check::images::{Container, Variable, run_script};
 use krabka_format_check::properties::{ServerProperties, Sources, parse_version};
-use krabka_format_disks::config_finding::Place;
+use krabka_format_config::finding::Place;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_formatter::java::properties::load;
 

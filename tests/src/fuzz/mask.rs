@@ -1,7 +1,7 @@
 //! Fuzzes the masking of secrets in output, with arbitrary text around a secret.
 
 use krabka_format_check::source_mask::{masked_arguments, masked_lines, without_value};
-use krabka_format_disks::mask::Masked;
+use krabka_format_config::mask::Masked;
 use krabka_format_formatter::text_file::TextFile;
 
 use super::assert_printable;

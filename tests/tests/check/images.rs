@@ -8,7 +8,7 @@ use krabka_format_check::images::{Container, Translation, Variable, run_script};
 use krabka_format_check::properties::{
     Dialect, Review, ServerProperties, Sources, Surroundings, parse_version,
 };
-use krabka_format_disks::config_finding::Place;
+use krabka_format_config::finding::Place;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
 

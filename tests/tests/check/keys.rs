@@ -2,7 +2,7 @@
 //! compares the validation with Kafka's.
 
 use krabka_format_check::properties::{Review, Surroundings};
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 use krabka_format_formatter::Code;
 use krabka_format_tests::combined_node::{FORMAT, STATIC, node};
 use krabka_format_tests::random::Random;

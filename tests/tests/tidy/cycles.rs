@@ -137,6 +137,7 @@ pub(crate) fn the_core_and_the_cli_have_no_import_cycle() {
     // A graph with few imports would mean that they were not recognised.
     for (source_folder, min_imports) in [
         ("core/format/src/", 300),
+        ("core/config/src/", 10),
         ("core/disks/src/", 300),
         ("core/check/src/", 300),
         ("wasi-cli/format/src/", 60),

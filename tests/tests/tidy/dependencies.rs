@@ -49,6 +49,8 @@ pub(crate) fn the_workspace_is_layered() {
     for core in ["krabka-format-check", "krabka-format-disks"] {
         assert_independent_of(&packages, core, &["getrandom", "rustix"]);
     }
+    assert_independent_of(&packages, "krabka-format-check", &["krabka-format-disks"]);
+    assert_independent_of(&packages, "krabka-format-disks", &["krabka-format-check"]);
     assert_independent_of(&packages, "krabka-format-cli", &IO_PACKAGES);
     assert_independent_of(&packages, "krabka-format-native", &NOT_FOR_BROKERS);
     let host = packages.dependency_tree("krabka-format");

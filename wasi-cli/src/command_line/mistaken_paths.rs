@@ -10,6 +10,7 @@ use krabka_format_command::form::{Form, MAX_INPUT_BYTES};
 use krabka_format_command::names;
 use krabka_format_command::usage::Usage;
 use krabka_format_command::usage::tips::shell_quoted;
+use krabka_format_disks::doctor::is_server_log;
 use krabka_format_formatter::filesystem::{Directory, EntryKind, join};
 use krabka_format_formatter::layout::METADATA_PARTITION;
 use krabka_format_formatter::meta_properties::{FILE_NAME, KafkaMetaProperties, MOST_BYTES};
@@ -180,9 +181,11 @@ fn detect_configuration(command: &str, path: &str, form: &dyn Form) -> Option<Mi
     }
     let bytes = zeroize::Zeroizing::new(form.read_input_file(path, MAX_INPUT_BYTES).ok()?);
     let folder = if path.starts_with('-') { "./" } else { "" };
-    (FileKind::detect(path, &bytes) == Some(FileKind::Properties)).then(|| Mistake {
-        description: "a configuration, not a log directory",
-        replacement: vec!["-c".into(), format!("{folder}{path}")],
+    (FileKind::detect(path, &bytes, &is_server_log) == Some(FileKind::Properties)).then(|| {
+        Mistake {
+            description: "a configuration, not a log directory",
+            replacement: vec!["-c".into(), format!("{folder}{path}")],
+        }
     })
 }
 

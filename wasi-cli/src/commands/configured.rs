@@ -14,6 +14,7 @@ use super::info::{self, InfoInvocation};
 use super::repair::{self, RepairInvocation};
 use super::restore::{self, RestoreInvocation};
 use super::sandbox_inputs::SandboxInputs;
+use crate::commands::configuration::question;
 use crate::render::SourceFiles;
 
 /// The command to run on the node.
@@ -105,8 +106,7 @@ fn question(context: &mut CommandContext<'_>) -> Result<Question, Refusal> {
     let kafka = kafka_version::detect(context)?;
     let dialect = kafka.dialect;
     let (config, review) = load::reviewed_config(context, dialect)?;
-    let mut question = config.question_with(review);
-    config.name_kafka(&kafka, &mut question);
+    let mut question = question::for_node(&config, review, &kafka);
     let cluster_id = environment::cluster_id(context, dialect)?.filter(|id| !id.is_default);
     question.cluster_id = cluster_id.map(|id| id.text);
     question.is_deep = context.node.is_deep;

@@ -15,6 +15,7 @@ use super::configuration::{ConfigurationArguments, NodeOptions, kafka_version};
 use super::directories::DirectoryArguments;
 use super::dump::Printer;
 use super::server_log;
+use crate::commands::configuration::question;
 use crate::render::{self, SourceFiles};
 
 /// The arguments of `doctor`.
@@ -156,7 +157,7 @@ impl DoctorInvocation {
                     "--kafka-version cannot be used with --broker krabka",
                 ));
             }
-            kafka.name_in(&mut question);
+            question::name_kafka(&kafka, &mut question);
             question.broker = Some(Layout::Kafka);
         }
         question.node_id = arguments.node_id;

@@ -5,7 +5,7 @@ use krabka_format_check::registry::{RuleExplanation, code_named, rule_explanatio
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::finish;
 use krabka_format_command::names;
-use krabka_format_disks::config_finding::Severity;
+use krabka_format_config::finding::Severity;
 use krabka_format_disks::explain::explanation;
 use krabka_format_formatter::json::encoded;
 use krabka_format_formatter::{Code, ExitCode};

@@ -16,6 +16,7 @@ use super::configuration::{ConfigurationArguments, NodeOptions, kafka_version};
 use super::directories::DirectoryArguments;
 use super::doctor::parse_ignored_code;
 use super::machine;
+use crate::commands::configuration::question;
 use crate::render;
 
 const DIAGNOSIS: &str = "Diagnosis";
@@ -179,9 +180,8 @@ impl RepairInvocation {
         }
         question.broker = arguments.broker;
         if let Some(version) = &arguments.kafka_version {
-            kafka_version::parse_flag(version)
-                .map_err(Usage::new)?
-                .name_in(&mut question);
+            let kafka = kafka_version::parse_flag(version).map_err(Usage::new)?;
+            question::name_kafka(&kafka, &mut question);
             question.broker.get_or_insert(Layout::Kafka);
         }
         question.node_id = arguments.node_id;

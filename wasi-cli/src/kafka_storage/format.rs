@@ -7,7 +7,7 @@ use krabka_format_check::properties::{
     Dialect, FormatCommand, Kafka, NodeConfig, ParsedConfig, Refusal, Review, Storage, Surroundings,
 };
 use krabka_format_command::format::{Prepared, finish_success, has_meta_properties, hint, prepare};
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 use krabka_format_disks::doctor::PlannedFormat;
 use krabka_format_formatter::format::{
     Event, FormatError, Plan, Report, Run, note_on_product, note_on_refusal,
@@ -17,6 +17,7 @@ use krabka_format_formatter::{Code, ExitCode, Note};
 
 use super::format_output::{error_message, lines};
 use super::{help, missing_flags};
+use crate::commands::configuration::question;
 use crate::commands::configuration::{CommandContext, environment, kafka_version, load};
 use crate::commands::doctor;
 use crate::commands::drop_in_options::{self, flags};
@@ -295,8 +296,7 @@ fn format(
             config_findings: &configuration.findings,
             has_new_paths: configuration.has_new_paths,
         };
-        let mut question = config.question_with(review);
-        config.name_kafka(kafka, &mut question);
+        let question = question::for_node(&config, review, kafka);
         notes.extend(check_installed_jars(&config, &plan, prepared, context));
         let form = &*context.form;
         notes = doctor::review_format(&question, planned, notes, form, context.console);

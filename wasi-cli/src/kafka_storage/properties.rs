@@ -3,7 +3,8 @@
 
 use krabka_format_check::properties::Refusal;
 use krabka_format_command::exit::finish;
-use krabka_format_disks::mask::{self, known::is_harmless};
+use krabka_format_config::mask;
+use krabka_format_config::mask::known::is_harmless;
 use krabka_format_formatter::filesystem::{Directory, EntryKind, Fault, Owner, Readers};
 use krabka_format_formatter::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode, Note};

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use krabka_format_check::registry::RuleExplanation;
 use krabka_format_check::report::Finding;
 use krabka_format_command::render::Screen;
-use krabka_format_disks::config_finding::Severity;
+use krabka_format_config::finding::Severity;
 use krabka_format_disks::explain::Explanation;
 use krabka_format_formatter::Code;
 

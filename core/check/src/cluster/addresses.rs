@@ -5,7 +5,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::ptr;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::voters::reachability::{Destination, is_own_machine, is_wildcard};
 

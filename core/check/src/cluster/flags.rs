@@ -8,7 +8,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 use krabka_format_formatter::features::Feature;
 use krabka_format_formatter::format::{
     KafkaSupport, Quorum, Request, RunOptions, how_to_accept, note_on_sample_id,

@@ -7,7 +7,7 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::ids::{Entropy, NodeId, Uuid};
 use krabka_format_formatter::shown::{Refused, Shown};

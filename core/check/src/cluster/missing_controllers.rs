@@ -3,7 +3,7 @@
 
 use alloc::collections::BTreeSet;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 
 use super::node::{ClusterNode, controllers};
 use crate::cluster::outside::OutsideNames;

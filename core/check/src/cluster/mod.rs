@@ -3,13 +3,13 @@
 
 pub(crate) mod addresses;
 pub(crate) mod flags;
+mod for_doctor;
 pub(crate) mod initial_controllers;
 pub(crate) mod listeners;
 pub(crate) mod logins;
 pub(crate) mod missing_controllers;
 mod node;
 pub(crate) mod outside;
-mod question;
 pub(crate) mod replicas;
 mod report;
 pub(crate) mod rules;
@@ -24,7 +24,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::mem;
 
-use krabka_format_disks::config_finding::{ClusterFacts, ConfigFinding, Place};
+use krabka_format_config::finding::{ClusterFacts, ConfigFinding, Place};
 
 use crate::cluster::outside::OutsideNames;
 use crate::properties::fragment;

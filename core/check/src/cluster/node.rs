@@ -2,7 +2,7 @@
 
 use alloc::sync::Arc;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
 
 use crate::properties::node::NodeConfig;
 use crate::properties::surroundings::Surroundings;

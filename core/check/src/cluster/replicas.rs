@@ -3,7 +3,7 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigProblem, Suspicion};
+use krabka_format_config::finding::{ConfigProblem, Suspicion};
 use krabka_format_formatter::shown::counted;
 
 use super::node::{ClusterNode, brokers};

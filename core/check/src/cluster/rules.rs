@@ -5,7 +5,7 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::slice;
 
-use krabka_format_disks::config_finding::{ClusterFacts, ConfigFinding, ConfigProblem, Suspicion};
+use krabka_format_config::finding::{ClusterFacts, ConfigFinding, ConfigProblem, Suspicion};
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::features::KafkaRelease;
 use krabka_format_formatter::format::{FormatError, Request, notes_on_request};

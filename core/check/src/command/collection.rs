@@ -6,7 +6,7 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::mem;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, Fault, clean};
 use krabka_format_formatter::shown::Shown;
@@ -124,7 +124,9 @@ impl Collector<'_> {
         match read {
             Ok(bytes) => {
                 if let Some(input) = self.register_input(path, bytes, true) {
-                    let kind = FileKind::detect(path, &input.bytes);
+                    let kind = FileKind::detect(path, &input.bytes, &|head| {
+                        self.inputs.is_server_log(head)
+                    });
                     self.add(kind.unwrap_or(self.request.default_kind()), input);
                 }
             }
@@ -187,7 +189,9 @@ impl Collector<'_> {
         }
         for path in &files {
             if let Some(input) = self.read_discovered(path)
-                && let Some(kind) = FileKind::detect_discovered(path, &input.bytes)
+                && let Some(kind) = FileKind::detect_discovered(path, &input.bytes, &|head| {
+                    self.inputs.is_server_log(head)
+                })
             {
                 self.add(kind, input);
             }

@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_formatter::filesystem::{Fault, clean};
 use zeroize::Zeroizing;
 

@@ -8,7 +8,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_formatter::voters::reachability::is_own_machine;
 
 use super::networks::Networks;

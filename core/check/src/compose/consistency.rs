@@ -8,7 +8,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::net::IpAddr;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_config::finding::{ConfigFinding, Place};
 
 use super::project::Project;
 use super::runtime::{MEMORY_LIMIT, parse_size};

@@ -2,7 +2,7 @@
 
 use alloc::string::String;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_config::finding::{ConfigFinding, Place};
 use zeroize::Zeroizing;
 
 use super::interpolation::{Interpolation, Lookup};

@@ -1,6 +1,6 @@
 //! Expands `$NAME`, `${NAME}`, `${NAME:-default}` and the other forms of the Compose Specification.
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_config::finding::{ConfigFinding, Place};
 
 use crate::container::limits::{ExpansionBudget, check_depth};
 use crate::container::text::{PartialText, before};

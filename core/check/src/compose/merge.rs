@@ -5,7 +5,7 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 
 use super::service::ScopedValue;
 use crate::container::limits::ExpansionBudget;

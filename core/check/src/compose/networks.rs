@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigProblem, Place};
+use krabka_format_config::finding::{ConfigProblem, Place};
 use krabka_format_formatter::voters::reachability::{Destination, is_ip_literal};
 
 use super::service::{ScopedValue, Service};

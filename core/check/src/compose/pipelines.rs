@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 
 use crate::container::yaml::Yaml;
 use crate::deployment::fields::field_not_checked;

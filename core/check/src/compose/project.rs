@@ -6,7 +6,7 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_formatter::Code;
 
 use super::env_file::EnvFileParser;

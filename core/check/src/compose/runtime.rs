@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_config::finding::{ConfigFinding, Place};
 
 use super::health::HealthCheck;
 use super::service::{ScopedValue, Service};

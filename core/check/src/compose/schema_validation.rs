@@ -7,8 +7,8 @@ use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
-use krabka_format_disks::definitions::typos::is_within_edit_distance;
+use krabka_format_config::definitions::typos::is_within_edit_distance;
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
 
 use super::project::Project;
 use super::schema::{DOCUMENT, Keys, SERVICE, Shape};

@@ -4,8 +4,8 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
-use krabka_format_disks::mask::is_name_of_secret;
+use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::mask::is_name_of_secret;
 
 use super::dockerfile::{self, BuiltImage};
 use super::service::{ScopedValue, Service};

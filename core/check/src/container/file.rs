@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::sync::Arc;
 
-use krabka_format_disks::config_finding::Place;
+use krabka_format_config::finding::Place;
 use zeroize::Zeroizing;
 
 /// The text of a file, with line endings normalised to LF.

@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, clean, is_absolute, join};
 use krabka_format_formatter::text_file::TextFile;

@@ -4,7 +4,7 @@
 
 use core::cell::Cell;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_config::finding::{ConfigFinding, Place};
 
 use crate::rule::{StaticText, declare_rules};
 

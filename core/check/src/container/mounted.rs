@@ -4,7 +4,7 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::java::properties::load_with_lines;
 use zeroize::Zeroizing;

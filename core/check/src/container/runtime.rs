@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::Place;
+use krabka_format_config::finding::Place;
 
 use crate::image_table::traits::{ImageUser, Writers};
 use crate::properties::surroundings::Runner;

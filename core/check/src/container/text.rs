@@ -5,8 +5,8 @@ use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString as _};
 
-use krabka_format_disks::config_finding::Place;
-use krabka_format_disks::mask::{Masked, has_secret};
+use krabka_format_config::finding::Place;
+use krabka_format_config::mask::{Masked, has_secret};
 use zeroize::Zeroizing;
 
 use crate::mask::{Secret, is_masked_setting};

@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use granit_parser::{ErrorKind, Event, Parser, ScalarStyle, ScanError, StrInput, Tag};
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_formatter::pasted::invisible_character;
 use zeroize::Zeroizing;
 

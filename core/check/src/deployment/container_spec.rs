@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem::take;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use zeroize::Zeroizing;

@@ -5,8 +5,8 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_disks::mask::masked;
+use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::mask::masked;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Detail;
 

@@ -8,7 +8,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place, PlannedBootstrap};
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place, PlannedBootstrap};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::features::ZeroCheckpointRecords;
 use krabka_format_formatter::format::{IGNORE_VARIABLE, Quorum, Request, parse_ignore_variable};

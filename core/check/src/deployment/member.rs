@@ -4,7 +4,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::Place;
+use krabka_format_config::finding::Place;
 use krabka_format_formatter::voters::reachability::is_own_machine;
 use krabka_format_formatter::voters::{ListenerName, Voter, parse_initial_controllers};
 

@@ -7,7 +7,7 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::sync::Arc;
 
-use krabka_format_disks::config_finding::ConfigProblem;
+use krabka_format_config::finding::ConfigProblem;
 
 use crate::cluster::outside::OutsideNames;
 

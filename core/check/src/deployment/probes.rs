@@ -4,7 +4,7 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigProblem;
+use krabka_format_config::finding::ConfigProblem;
 use krabka_format_formatter::voters::reachability::{is_loopback, is_own_machine};
 
 use super::container_spec::ContainerSpec;

@@ -6,7 +6,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::voters::reachability::{is_loopback, is_own_machine};
 

@@ -7,8 +7,8 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place, PlannedBootstrap};
-use krabka_format_disks::definitions::typos::is_within_edit_distance;
+use krabka_format_config::definitions::typos::is_within_edit_distance;
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place, PlannedBootstrap};
 use krabka_format_formatter::format::{RunOptions, parse_ignore_variable};
 use krabka_format_formatter::seed::ScramSpecification;
 use krabka_format_formatter::{Code, Severity};

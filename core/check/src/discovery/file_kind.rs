@@ -3,13 +3,18 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::doctor::{HEAD_BYTES, is_server_log};
 use krabka_format_formatter::text_file::TextFile;
 
 use super::evidence::{defines_node, describes_container, has_server_image, is_playbook};
 use super::keywords::{contains_text, has_node_keywords, searchable};
 use super::unsupported::Unsupported;
 use crate::container::limits::MAX_COMPOSE_BYTES;
+
+/// The beginning of a large file that is enough to detect its kind.
+const HEAD_BYTES: usize = 64 << 10;
+
+/// Returns whether the first bytes of a file are those of a server log. `doctor` has that parser.
+pub(crate) type IsServerLog<'a> = &'a dyn Fn(&[u8]) -> bool;
 use crate::kubernetes::is_manifest;
 
 /// The kind of an input file.
@@ -84,8 +89,12 @@ pub(super) fn without_template_extension(path: &str) -> &str {
 impl FileKind {
     /// Detects the kind of a file that a directory search found. Returns `None` if it seems to
     /// define no node.
-    pub(crate) fn detect_discovered(path: &str, bytes: &[u8]) -> Option<Self> {
-        let kind = Self::detect(path, bytes);
+    pub(crate) fn detect_discovered(
+        path: &str,
+        bytes: &[u8],
+        is_server_log: IsServerLog<'_>,
+    ) -> Option<Self> {
+        let kind = Self::detect(path, bytes, is_server_log);
         let text = &*searchable(bytes);
         if has_extension(path, &["properties"]) {
             return Self::detect_discovered_properties(kind, text);
@@ -153,15 +162,15 @@ impl FileKind {
     }
 
     /// Detects the kind of a file, or returns `None` if it is not recognised.
-    pub fn detect(path: &str, bytes: &[u8]) -> Option<Self> {
-        if is_log(path, bytes) {
+    pub fn detect(path: &str, bytes: &[u8], is_server_log: IsServerLog<'_>) -> Option<Self> {
+        if is_log(path, bytes, is_server_log) {
             return Some(Self::Unsupported(Unsupported::Log));
         }
         // An oversized compose file is refused anyway, so detect it from its head alone.
         let head = bytes
             .get(..HEAD_BYTES)
             .filter(|_| bytes.len() > MAX_COMPOSE_BYTES);
-        if head.and_then(|head| Self::detect(path, head)) == Some(Self::Compose) {
+        if head.and_then(|head| Self::detect(path, head, is_server_log)) == Some(Self::Compose) {
             return Some(Self::Compose);
         }
         let Ok(file) = TextFile::decode(bytes) else {
@@ -238,7 +247,7 @@ fn is_template_without_containers(text: &[u8]) -> bool {
 
 /// Returns whether a file is a server log. A script or `ConfigMap` that only quotes log lines is
 /// not. Logs must be detected first, because they contain configuration lines.
-fn is_log(path: &str, bytes: &[u8]) -> bool {
+fn is_log(path: &str, bytes: &[u8], is_server_log: IsServerLog<'_>) -> bool {
     let head = bytes.get(..HEAD_BYTES).unwrap_or(bytes);
     let is_document =
         |line: &[u8]| line.starts_with(b"apiVersion:") || line.starts_with(b"services:");
@@ -384,7 +393,11 @@ mod tests {
             ("-", "node-id 1 --log-dir d", None),
             ("-", "", None),
         ] {
-            assert_eq!(FileKind::detect(path, text.as_bytes()), kind, "{text}");
+            assert_eq!(
+                FileKind::detect(path, text.as_bytes(), &|_| false),
+                kind,
+                "{text}"
+            );
         }
     }
 }

@@ -90,6 +90,9 @@ pub trait Inputs: Sources + FormatParser {
     /// Returns the file system for directory searches.
     fn filesystem(&self) -> &dyn Filesystem;
 
+    /// Returns whether the first bytes of a file are those of a server log.
+    fn is_server_log(&self, head: &[u8]) -> bool;
+
     /// Checks a file of command lines, one node per line.
     fn check_flags(&self, path: &str, bytes: &[u8]) -> Checked;
 }

@@ -1,6 +1,6 @@
 //! Reports the files that may describe a node, but that `check` cannot evaluate, such as templates.
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_config::finding::{ConfigFinding, Place};
 
 use super::evidence::Producer;
 use crate::cluster::Cluster;

@@ -3,7 +3,7 @@
 
 use alloc::string::String;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 
 use super::configure::{self, CLUSTER_ID, JMX_PORT, NON_CONFIG_VARIABLES};
 use super::shell::{ScriptState, known_value};

@@ -3,8 +3,8 @@
 use alloc::format;
 use alloc::string::String;
 
-use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_disks::mask::masked;
+use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::mask::masked;
 
 use super::shell::{ScriptState, known_value};
 use crate::properties::keys;

@@ -6,7 +6,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 
 use super::configure::{
     self, ADVERTISED, CLUSTER_ID, JMX_PORT, LISTENERS, NON_CONFIG_VARIABLES, ROLES,

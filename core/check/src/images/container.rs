@@ -2,7 +2,7 @@
 
 use alloc::string::String;
 
-use krabka_format_disks::config_finding::Place;
+use krabka_format_config::finding::Place;
 use zeroize::Zeroizing;
 
 use crate::properties::entry::Entry;

@@ -22,7 +22,7 @@ pub(crate) use apache::key_without_prefix;
 pub use container::{Container, Variable};
 pub use translation::Translation;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 
 use crate::image_table::image::Image;
 use crate::properties::dialect::Dialect;

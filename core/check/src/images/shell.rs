@@ -8,8 +8,8 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
-use krabka_format_disks::mask::masked;
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_config::mask::masked;
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::filesystem::ErrorKind;
 use krabka_format_formatter::java::properties::load_with_lines;

@@ -4,7 +4,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::Place;
+use krabka_format_config::finding::Place;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 
 use super::shell::known_value;

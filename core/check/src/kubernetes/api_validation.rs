@@ -8,7 +8,7 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
 
 use super::cluster_dns::{ClusterDns, is_headless};
 use super::kustomize::kustomization_not_applied;

@@ -8,7 +8,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigProblem;
+use krabka_format_config::finding::ConfigProblem;
 use krabka_format_formatter::voters::reachability::is_own_machine;
 
 use super::objects::{KubernetesObject, Lookup, MAX_OBJECTS_PER_NAME, ObjectKind, Objects};

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_config::finding::{ConfigFinding, Place};
 
 use super::chart::{InitContainer, is_chart_init_container};
 use super::cluster_dns::is_headless;

@@ -7,7 +7,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
 
 use super::cluster_dns::{
     ClusterDns, DnsTarget, SelectedPods, is_headless, no_cluster_dns, no_selector,

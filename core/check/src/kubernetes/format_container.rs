@@ -5,7 +5,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
 
 use super::cluster_dns::{ClusterDns, DnsTarget};
 use super::container::{PodContainer, image_name};

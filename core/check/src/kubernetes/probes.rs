@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
 
 use super::cluster_dns::ClusterDns;
 use super::services::port_name_unknown;

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 
 use crate::container::runtime::Located;
 use crate::container::yaml::Yaml;

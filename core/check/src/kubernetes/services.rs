@@ -5,7 +5,7 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
 use krabka_format_formatter::voters::reachability::is_own_machine;
 
 use super::cluster_dns::{

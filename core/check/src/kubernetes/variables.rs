@@ -6,8 +6,8 @@ use alloc::vec::Vec;
 
 use base64::engine::general_purpose::STANDARD;
 use base64::{DecodeError, Engine as _};
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
-use krabka_format_disks::mask::is_name_of_secret;
+use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::mask::is_name_of_secret;
 use zeroize::Zeroizing;
 
 use super::objects::{KubernetesObject, Lookup, ObjectKind, Objects};

@@ -1,6 +1,6 @@
 //! The fields of Compose files and Kubernetes manifests whose values are safe to print.
 
-use krabka_format_disks::mask::known::{is_harmless, is_setting_name_char};
+use krabka_format_config::mask::known::{is_harmless, is_setting_name_char};
 
 /// Fields of Compose files and Kubernetes manifests.
 const HARMLESS_FIELDS: [&str; 41] = [

@@ -1,4 +1,4 @@
-//! The parts of [`krabka_format_disks::mask`] that only `check` needs.
+//! The parts of [`krabka_format_config::mask`] that only `check` needs.
 
 mod fields;
 mod secret;

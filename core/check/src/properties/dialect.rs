@@ -4,8 +4,8 @@
 use alloc::format;
 use alloc::string::String;
 
-use krabka_format_disks::config_finding::ConfigProblem;
-use krabka_format_disks::definitions::{Definitions, Scope};
+use krabka_format_config::definitions::{Definitions, Scope};
+use krabka_format_config::finding::ConfigProblem;
 use krabka_format_formatter::features::{
     Build, ConfigBehavior, KafkaRelease, KafkaVersion, MetadataVersion, Patches, ToolBehavior,
 };

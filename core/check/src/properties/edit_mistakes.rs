@@ -4,8 +4,8 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_disks::definitions::{Key, Scope};
+use krabka_format_config::definitions::{Key, Scope};
+use krabka_format_config::finding::ConfigFinding;
 use krabka_format_formatter::java::text::trim;
 
 use super::entry::Entry;

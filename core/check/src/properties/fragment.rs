@@ -9,7 +9,7 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 use core::mem;
 
-use krabka_format_disks::config_finding::{ClusterFacts, ConfigFinding, Place};
+use krabka_format_config::finding::{ClusterFacts, ConfigFinding, Place};
 use krabka_format_formatter::diagnostics::Detail;
 
 use super::review::Review;

@@ -3,8 +3,8 @@
 
 use alloc::string::String;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
-use krabka_format_disks::definitions::{Key, Scope};
+use krabka_format_config::definitions::{Key, Scope};
+use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::pasted;
 

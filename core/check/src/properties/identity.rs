@@ -1,7 +1,7 @@
 //! Reads and validates `process.roles` and `node.id`, as Kafka's `KRaftConfigs` and `KafkaConfig`
 //! do.
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 use krabka_format_formatter::ids::NodeId;
 
 use super::keys::{BROKER_ID, NODE_ID, ROLES, ZOOKEEPER};

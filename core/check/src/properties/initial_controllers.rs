@@ -4,10 +4,10 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{
+use krabka_format_config::finding::{
     ClusterFacts, ConfigFinding, Expectation, Expected, Place, PlannedBootstrap, Suspicion,
 };
-use krabka_format_disks::startup::ConfiguredQuorum;
+use krabka_format_config::node::ConfiguredQuorum;
 
 use super::address::Address;
 use super::keys::{BOOTSTRAP_SERVERS, LISTENERS, ROLES, VOTERS};

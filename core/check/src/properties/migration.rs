@@ -3,7 +3,7 @@
 
 use alloc::boxed::Box;
 
-use krabka_format_disks::config_finding::{ConfigProblem, EnabledMigration, Suspicion};
+use krabka_format_config::finding::{ConfigProblem, EnabledMigration, Suspicion};
 use krabka_format_formatter::features::MetadataVersion;
 
 use super::dialect::refused_by_some;

@@ -3,12 +3,10 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_disks::doctor::Question;
+use krabka_format_config::finding::ConfigFinding;
 use krabka_format_formatter::features::KafkaVersion;
 use krabka_format_formatter::format::{ConfiguredRole, QuorumSettings, Settings};
 use krabka_format_formatter::ids::NodeId;
-use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::voters::reachability::Destination;
 
 use super::dialect::Dialect;
@@ -118,20 +116,6 @@ impl NodeConfig {
             uses_scram: uses_scram(file),
             places: file.places.clone(),
         })
-    }
-
-    /// Builds the `doctor` request for this node.
-    pub fn question(&self) -> Question {
-        let storage = &self.storage;
-        let mut question = Question::default();
-        question.paths = storage.paths();
-        question.metadata_holds_partitions =
-            Some(storage.log_dirs.contains(&storage.metadata_log_dir));
-        question.broker = Some(Layout::Kafka);
-        question.roles = Some((self.roles.is_broker, self.roles.is_controller));
-        question.node_id = Some(self.node_id.get());
-        question.voters = self.quorum.voters.keys().copied().collect();
-        question
     }
 
     /// Returns the Kafka version that will run with this configuration, if it is known.

@@ -3,8 +3,8 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigProblem;
-use krabka_format_disks::mask::masked;
+use krabka_format_config::finding::ConfigProblem;
+use krabka_format_config::mask::masked;
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, join};
 use krabka_format_formatter::java::properties::load;

@@ -7,9 +7,9 @@
 use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString as _};
 
-use krabka_format_disks::config_finding::ConfigProblem;
-use krabka_format_disks::mask::known::{ValueSyntax, is_known};
-use krabka_format_disks::mask::value;
+use krabka_format_config::finding::ConfigProblem;
+use krabka_format_config::mask::known::{ValueSyntax, is_known};
+use krabka_format_config::mask::value;
 use krabka_format_formatter::mask::HIDDEN;
 use krabka_format_formatter::shown::Shown;
 use zeroize::Zeroize as _;

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use core::fmt::Display;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
 use krabka_format_formatter::{Code, Note};
 
 use super::dialect::Dialect;

@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place, PlannedBootstrap, Suspicion};
+use krabka_format_config::finding::{ConfigFinding, Place, PlannedBootstrap, Suspicion};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::RunOptions;
 

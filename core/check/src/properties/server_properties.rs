@@ -8,9 +8,9 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cell::RefCell;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
-use krabka_format_disks::mask::has_secret;
-use krabka_format_disks::mask::known::ValueSyntax;
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_config::mask::has_secret;
+use krabka_format_config::mask::known::ValueSyntax;
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::java::properties::{load_with_lines, store_ascii};
 use krabka_format_formatter::java::text::trim;

@@ -3,9 +3,9 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_disks::mask::known::ValueSyntax;
-use krabka_format_disks::mask::value::hidden_suffix;
+use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::mask::known::ValueSyntax;
+use krabka_format_config::mask::value::hidden_suffix;
 use krabka_format_formatter::features::KafkaRelease;
 use krabka_format_formatter::format::Settings;
 use krabka_format_formatter::ids::NodeId;

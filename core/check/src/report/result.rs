@@ -8,8 +8,8 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
-use krabka_format_disks::mask::MarkedMessage;
+use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::mask::MarkedMessage;
 use krabka_format_formatter::format::{FormatError, SCHEMA};
 use krabka_format_formatter::json::encoded;
 use krabka_format_formatter::{Code, ExitCode};

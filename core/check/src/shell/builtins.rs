@@ -1,7 +1,7 @@
 //! Interprets the parts of a script that need no external program: command lists, conditions,
 //! assignments and shell builtins.
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_config::finding::{ConfigFinding, Place};
 
 use super::filters::{is_short_line, matched_ordinal, number, ordinal_pattern_prefix};
 use super::outcome::{SPECIAL_VARIABLE, Status, Stop, UNSUPPORTED_CONDITION, UNSUPPORTED_SYNTAX};

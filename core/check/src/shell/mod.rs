@@ -16,7 +16,7 @@ mod split;
 mod syntax;
 mod words;
 
-use krabka_format_disks::config_finding::Place;
+use krabka_format_config::finding::Place;
 
 use crate::container::files::FileCache;
 use crate::container::text::PartialText;

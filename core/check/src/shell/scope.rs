@@ -3,7 +3,7 @@
 
 use alloc::string::String;
 
-use krabka_format_disks::config_finding::Place;
+use krabka_format_config::finding::Place;
 
 use super::outcome::{SPECIAL_VARIABLE, Stop, Trace, UNSET_VARIABLE};
 use super::syntax::{is_in_list, is_name};

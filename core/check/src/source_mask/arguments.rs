@@ -5,8 +5,8 @@ use alloc::borrow::Cow;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::mask::known::{ValueSyntax, is_setting_name_char};
-use krabka_format_disks::mask::value;
+use krabka_format_config::mask::known::{ValueSyntax, is_setting_name_char};
+use krabka_format_config::mask::value;
 use krabka_format_formatter::mask::HIDDEN;
 
 /// The words that may come before the flags.

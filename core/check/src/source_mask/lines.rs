@@ -7,8 +7,8 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::mask::known::{ValueSyntax, is_harmless, is_known, is_setting_name_char};
-use krabka_format_disks::mask::value;
+use krabka_format_config::mask::known::{ValueSyntax, is_harmless, is_known, is_setting_name_char};
+use krabka_format_config::mask::value;
 use krabka_format_formatter::mask::HIDDEN;
 use krabka_format_formatter::text_file::TextFile;
 use zeroize::Zeroizing;

@@ -1,8 +1,8 @@
 //! Tests of what is masked and what stays visible. `tests/tests/check/secrets.rs` also searches
 //! every output for secrets.
 
-use krabka_format_disks::mask::known::ValueSyntax;
-use krabka_format_disks::mask::value::mask_value;
+use krabka_format_config::mask::known::ValueSyntax;
+use krabka_format_config::mask::value::mask_value;
 
 use super::lines::{masked_lines, without_value};
 

@@ -8,8 +8,8 @@ use krabka_format_formatter::layout::Layout;
 
 use super::Question;
 use super::examination::Assumed;
-use crate::definitions::Definitions;
 use crate::startup::{CheckScope, GivenConfig, Roles, Startup, release};
+use krabka_format_config::definitions::Definitions;
 
 /// Converts the user's options into the input of the startup checks.
 pub(super) fn given(question: &Question) -> GivenConfig<'_> {

@@ -10,8 +10,8 @@ use krabka_format_formatter::{Code, Note, Severity};
 use super::examination::{Effect, Entry};
 use super::preview::Preview;
 use super::{OpenLinked, Question, examine_for_repair, new_disks};
-use crate::config_finding::{self, ConfigFinding};
 use crate::metadata_log::Output;
+use krabka_format_config::finding::{self, ConfigFinding};
 
 /// The plan of a format, and what the format has reported about its input.
 #[doc(hidden)]
@@ -72,7 +72,7 @@ fn warning(entry: &Entry, format: PlannedFormat<'_>, on_plan: &[Note]) -> Option
         );
         // More brokers may follow. Until then, consumer groups do not work.
         let lacks_brokers = finding.code() == Code::TooFewBrokers
-            && finding.severity() == config_finding::Severity::StrictNote;
+            && finding.severity() == finding::Severity::StrictNote;
         let note = finding.format_note(format.has_new_paths);
         return (is_new && (note.warning || may_fail || lacks_brokers)).then_some(note);
     }

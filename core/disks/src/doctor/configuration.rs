@@ -5,33 +5,20 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::cluster_facts;
 use super::examination::{Effect, Entry, Source, SourceLine};
-use crate::config_finding::{ClusterFacts, ConfigFinding, Place, Suspicion};
-use crate::startup::{ConfiguredQuorum, Startup};
+use crate::startup::Startup;
+use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::node::Configuration;
 
-/// The result of running the rules of `check` on the node's configuration.
-#[derive(Debug, Clone, PartialEq, Eq)]
-#[doc(hidden)]
-pub struct Configuration {
-    /// The findings that do not depend on the disks.
-    pub found: Vec<ConfigFinding>,
-    /// Possible findings that only the disks can confirm or rule out.
-    pub suspicions: Vec<Suspicion>,
-    /// Descriptions of the settings that could not be checked.
-    pub not_checked: Vec<String>,
-    pub quorum: ConfiguredQuorum,
-}
-
-impl Configuration {
-    /// Returns an entry for each finding. `start` is `None` if the disks could not be opened.
-    pub(super) fn entries(&self, start: Option<&Startup<'_>>) -> Vec<Entry> {
-        let history = start.map(ClusterFacts::from_disks).unwrap_or_default();
-        let suspicions = self.suspicions.iter().cloned();
-        let mut found = self.found.clone();
-        found.extend(suspicions.filter_map(|suspicion| suspicion.resolve(&history)));
-        found.sort_by_key(|found| found.place().without_key());
-        found.iter().map(to_entry).collect()
-    }
+/// Returns an entry for each finding. `start` is `None` if the disks could not be opened.
+pub(super) fn entries(configuration: &Configuration, start: Option<&Startup<'_>>) -> Vec<Entry> {
+    let history = start.map(cluster_facts::from_disks).unwrap_or_default();
+    let suspicions = configuration.suspicions.iter().cloned();
+    let mut found = configuration.found.clone();
+    found.extend(suspicions.filter_map(|suspicion| suspicion.resolve(&history)));
+    found.sort_by_key(|found| found.place().without_key());
+    found.iter().map(to_entry).collect()
 }
 
 fn to_entry(finding: &ConfigFinding) -> Entry {

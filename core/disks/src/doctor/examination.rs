@@ -14,7 +14,7 @@ use serde::Serialize;
 
 use crate::remedy::command;
 
-use crate::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 
 /// The verdict on a node, and its reasons. As JSON, it is one object with the names of these fields
 /// in `camelCase`.

@@ -7,6 +7,7 @@
 
 mod assumptions;
 mod before_format;
+mod cluster_facts;
 mod collect;
 mod configuration;
 mod examination;
@@ -24,6 +25,7 @@ mod work_planner;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_config::node::Configuration;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::{Depth, Finding, NodeFacts, Problem};
 use krabka_format_formatter::features::KafkaVersion;
@@ -41,6 +43,7 @@ use crate::node::search::Search;
 use crate::node::{NodeFiles, OpenNode, ReplayScope, SegmentReader};
 use crate::remedy::Offers;
 use crate::startup::misplaced_records::Guarded;
+use crate::startup::stored_quorum;
 use crate::startup::{GivenConfig, Startup};
 use collect::Collector;
 use new_disks::ReplicaEvidence;
@@ -50,8 +53,6 @@ use repairs::StoppedNode;
 pub use crate::node::{OpenLinked, node_user};
 #[doc(hidden)]
 pub use before_format::{PlannedFormat, review_format};
-#[doc(hidden)]
-pub use configuration::Configuration;
 pub use examination::{Assumed, Effect, Entry, Examination, Source, SourceLine, Verdict};
 #[doc(hidden)]
 pub use server_log::{
@@ -99,7 +100,8 @@ impl Question {
     /// Returns the entries that concern the configuration and the Kafka version, not the disks.
     fn entries(&self, start: Option<&Startup<'_>>) -> Vec<Entry> {
         let configuration = self.configuration.as_ref();
-        let mut entries = configuration.map_or_else(Vec::new, |config| config.entries(start));
+        let mut entries =
+            configuration.map_or_else(Vec::new, |config| configuration::entries(config, start));
         if let Some(problem) = &self.unknown_release {
             let message = problem.text().into();
             entries.push(Entry::without_path(
@@ -212,7 +214,7 @@ pub(crate) fn examine_for_repair(
         collector.add(&finding);
     }
     if let Some(configuration) = &question.configuration
-        && let Some(finding) = configuration.quorum.check(start)
+        && let Some(finding) = stored_quorum::check(&configuration.quorum, start)
     {
         collector.add(&Guarded::without_actions(finding));
     }

@@ -8,7 +8,7 @@ use krabka_format_formatter::diagnostics::Consequence::{Fails, Unknown};
 use krabka_format_formatter::diagnostics::{Finding, Remedy, problems};
 
 use super::Startup;
-use crate::metadata_log::image::MigrationState;
+use krabka_format_config::finding::MigrationState;
 
 problems! {
     waits_for_migration() => NotMigrated,

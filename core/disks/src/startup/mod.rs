@@ -65,7 +65,6 @@ use crate::remedy::{metadata_log, restore};
 
 pub(crate) use assumptions::{CheckScope, GivenConfig, Roles};
 pub(crate) use loaded_replica::LoadedReplica;
-pub use stored_quorum::ConfiguredQuorum;
 
 /// A node that is about to start: the facts from its disks, and its given or inferred
 /// configuration.

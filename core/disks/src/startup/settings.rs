@@ -14,9 +14,9 @@ use krabka_format_formatter::records::kafka::schema::REDACTED;
 use krabka_format_formatter::shown::Shown;
 
 use super::Startup;
-use crate::definitions::{Definitions, InvalidValue, Scope};
 use crate::metadata_log::image::{ConfigResourceType, Topic};
 use crate::remedy::release as remedy;
+use krabka_format_config::definitions::{Definitions, InvalidValue, Scope};
 
 problems! {
     topic_setting_stops(topic: Detail<'_>, kafka: &str, why: Detail<'_>) => SettingRefused,

@@ -2,8 +2,8 @@
 //! controllers that can neither elect nor reach a leader.
 
 use alloc::collections::BTreeSet;
-use alloc::vec::Vec;
 
+use krabka_format_config::node::ConfiguredQuorum;
 use krabka_format_formatter::diagnostics::Consequence::{Fails, Note, Unknown};
 use krabka_format_formatter::diagnostics::{Detail, Finding, problems};
 use krabka_format_formatter::records::{VoterEndpoint, VoterRecord};
@@ -39,98 +39,71 @@ problems! {
          reachable at the addresses in the log";
 }
 
-/// The quorum settings in a node's configuration.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct ConfiguredQuorum {
-    /// True if `controller.quorum.voters` is set.
-    pub is_static: bool,
-    /// The node's own controller address. An empty host stands for the machine's host name.
-    pub own: Option<Destination>,
-    /// The value of `controller.quorum.bootstrap.servers`.
-    pub bootstrap_servers: Vec<Destination>,
+pub(crate) fn check(quorum: &ConfiguredQuorum, startup: &Startup<'_>) -> Option<Finding> {
+    let id = startup.node_id.filter(|_| !startup.is_observer())?;
+    let Some(log) = startup.log else {
+        return check_initial_voters(quorum, startup);
+    };
+    let recorded = &startup.image()?.voters;
+    if !recorded.is_empty() {
+        return check_addresses(quorum, log, id, recorded);
+    }
+    if quorum.is_static {
+        // A format leaves no directory for the log, or a zero checkpoint in it.
+        return check_initial_voters(quorum, startup).filter(|_| log.snapshots.is_empty());
+    }
+    check_unconfigured_voters(log, id).or_else(|| check_initial_voters(quorum, startup))
 }
 
-impl ConfiguredQuorum {
-    pub(crate) fn check(&self, startup: &Startup<'_>) -> Option<Finding> {
-        let id = startup.node_id.filter(|_| !startup.is_observer())?;
-        let Some(log) = startup.log else {
-            return self.check_initial_voters(startup);
-        };
-        let recorded = &startup.image()?.voters;
-        if !recorded.is_empty() {
-            return self.check_addresses(log, id, recorded);
-        }
-        if self.is_static {
-            // A format leaves no directory for the log, or a zero checkpoint in it.
-            return self
-                .check_initial_voters(startup)
-                .filter(|_| log.snapshots.is_empty());
-        }
-        check_unconfigured_voters(log, id).or_else(|| self.check_initial_voters(startup))
+/// A controller that was formatted without voters only observes, until it finds a leader among
+/// its bootstrap servers. If it has no other server to ask, it stops after a minute.
+fn check_initial_voters(quorum: &ConfiguredQuorum, startup: &Startup<'_>) -> Option<Finding> {
+    let metadata = startup.node.directories.first()?;
+    // Other rules report a node that has lost its metadata log, or cannot read it.
+    let is_new = metadata.bootstrap.lacks_voters()
+        && !startup.has_partitions()
+        && !startup.log.is_some_and(LoadedLog::has_had_records);
+    if !is_new || quorum.own.is_none() {
+        return None;
     }
+    Some(if quorum.is_static {
+        Note.at(&metadata.path, static_without_log())
+    } else if quorum.lists_only_own_address() {
+        Fails
+            .at(&metadata.path, no_initial_voters())
+            .with(format_with_voters())
+    } else {
+        Note.at(&metadata.path, only_joins())
+    })
+}
 
-    /// Returns whether a controller of a dynamic quorum has no other server to ask for the leader.
-    pub fn lists_only_own_address(&self) -> bool {
-        let Some(own) = self.own.as_ref().filter(|_| !self.is_static) else {
-            return false;
-        };
-        let is_own = |server: &Destination| {
-            server == own || server.port == own.port && server.host == "localhost"
-        };
-        self.bootstrap_servers.iter().all(is_own)
+/// Reports a voter whose configured address differs from the log. The voters of a dynamic
+/// quorum request votes at the addresses in the log, and only a leader can update those
+/// (`UpdateVoterHandler`). A sole voter needs no vote.
+///
+/// The outcome is unknown, because two host names may be one machine, and the other voters may
+/// not have moved.
+fn check_addresses(
+    quorum: &ConfiguredQuorum,
+    log: &LoadedLog,
+    id: i32,
+    recorded: &[VoterRecord],
+) -> Option<Finding> {
+    let own = quorum.own.as_ref().filter(|_| recorded.len() > 1)?;
+    let destination = |endpoint: &VoterEndpoint| Destination::new(&endpoint.host, endpoint.port);
+    let voter = recorded.iter().find(|voter| voter.voter_id == id)?;
+    let mut stored = voter.endpoints.iter().map(destination);
+    if stored.any(|stored| stored == *own || own.host.is_empty() && stored.port == own.port) {
+        return None;
     }
-
-    /// A controller that was formatted without voters only observes, until it finds a leader among
-    /// its bootstrap servers. If it has no other server to ask, it stops after a minute.
-    fn check_initial_voters(&self, startup: &Startup<'_>) -> Option<Finding> {
-        let metadata = startup.node.directories.first()?;
-        // Other rules report a node that has lost its metadata log, or cannot read it.
-        let is_new = metadata.bootstrap.lacks_voters()
-            && !startup.has_partitions()
-            && !startup.log.is_some_and(LoadedLog::has_had_records);
-        if !is_new || self.own.is_none() {
-            return None;
-        }
-        Some(if self.is_static {
-            Note.at(&metadata.path, static_without_log())
-        } else if self.lists_only_own_address() {
-            Fails
-                .at(&metadata.path, no_initial_voters())
-                .with(format_with_voters())
-        } else {
-            Note.at(&metadata.path, only_joins())
-        })
+    let all = recorded.iter().flat_map(|voter| &voter.endpoints);
+    let all: BTreeSet<Destination> = all.map(destination).collect();
+    let servers = &quorum.bootstrap_servers;
+    if servers.is_empty() || servers.iter().any(|server| all.contains(server)) {
+        return None;
     }
-
-    /// Reports a voter whose configured address differs from the log. The voters of a dynamic
-    /// quorum request votes at the addresses in the log, and only a leader can update those
-    /// (`UpdateVoterHandler`). A sole voter needs no vote.
-    ///
-    /// The outcome is unknown, because two host names may be one machine, and the other voters may
-    /// not have moved.
-    fn check_addresses(
-        &self,
-        log: &LoadedLog,
-        id: i32,
-        recorded: &[VoterRecord],
-    ) -> Option<Finding> {
-        let own = self.own.as_ref().filter(|_| recorded.len() > 1)?;
-        let destination =
-            |endpoint: &VoterEndpoint| Destination::new(&endpoint.host, endpoint.port);
-        let voter = recorded.iter().find(|voter| voter.voter_id == id)?;
-        let mut stored = voter.endpoints.iter().map(destination);
-        if stored.any(|stored| stored == *own || own.host.is_empty() && stored.port == own.port) {
-            return None;
-        }
-        let all = recorded.iter().flat_map(|voter| &voter.endpoints);
-        let all: BTreeSet<Destination> = all.map(destination).collect();
-        let servers = &self.bootstrap_servers;
-        if servers.is_empty() || servers.iter().any(|server| all.contains(server)) {
-            return None;
-        }
-        let problem = voters_moved(&destination(voter.endpoints.first()?), own);
-        Some(Unknown.at(&log.path, problem).with(restore_the_addresses()))
-    }
+    let problem = voters_moved(&destination(voter.endpoints.first()?), own);
+    Some(Unknown.at(&log.path, problem).with(restore_the_addresses()))
 }
 
 /// Reports a voter of a static quorum that no longer sets `controller.quorum.voters`. Its log has

@@ -9,7 +9,7 @@ use std::process::Stdio;
 use krabka_format_check::properties::{
     Review, ServerProperties, Sources, Surroundings, parse_version,
 };
-use krabka_format_disks::definitions::Scope;
+use krabka_format_config::definitions::Scope;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_kafka_tests::release::{Release, repository};

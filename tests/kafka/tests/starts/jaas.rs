@@ -1,6 +1,6 @@
 //! Compares our JAAS parser with Kafka's `JaasConfig` on random lines.
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 use krabka_format_formatter::Code;
 use krabka_format_kafka_tests::cluster::Client;
 use krabka_format_kafka_tests::release::Release;

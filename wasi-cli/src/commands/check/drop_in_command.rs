@@ -11,7 +11,7 @@ use krabka_format_check::properties::{
 use krabka_format_check::report::Finding;
 use krabka_format_command::form::{Inputs, MAX_INPUT_BYTES};
 use krabka_format_command::names;
-use krabka_format_disks::config_finding::{Place, PlannedBootstrap};
+use krabka_format_config::finding::{Place, PlannedBootstrap};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault};
 use krabka_format_formatter::format::FormatError;

@@ -10,7 +10,8 @@ use krabka_format_check::properties::{Kafka, Sources};
 use krabka_format_check::report::{Checked, Finding};
 use krabka_format_command::form::MAX_INPUT_BYTES;
 use krabka_format_command::names;
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
+use krabka_format_disks::doctor::is_server_log;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem, Operation};
 use krabka_format_os::HOST_WINDOWS_PATHS;
@@ -100,6 +101,10 @@ impl Inputs for CheckInputs<'_, '_> {
 
     fn filesystem(&self) -> &dyn Filesystem {
         self.context.form.filesystem()
+    }
+
+    fn is_server_log(&self, head: &[u8]) -> bool {
+        is_server_log(head)
     }
 
     fn check_flags(&self, path: &str, bytes: &[u8]) -> Checked {

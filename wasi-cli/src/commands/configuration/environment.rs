@@ -8,7 +8,7 @@ use std::ffi::OsString;
 use krabka_format_check::image_table::Image;
 use krabka_format_check::images::{Container, Translation, Variable, run_script};
 use krabka_format_check::properties::{Dialect, Refusal};
-use krabka_format_disks::config_finding::Place;
+use krabka_format_config::finding::Place;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::shown::Refused;
 use zeroize::Zeroizing;

@@ -5,8 +5,8 @@ use krabka_format_check::properties::{
     Sources as _, Storage, Surroundings,
 };
 use krabka_format_command::form::MAX_INPUT_BYTES;
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
-use krabka_format_disks::mask::Masked;
+use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::mask::Masked;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault};
 use krabka_format_formatter::shown::Shown;

@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_formatter::filesystem::{Fault, clean};
 
 use crate::compose::{ComposeOptions, Layer, Outline, Selection, check_compose, is_default_name};

@@ -15,7 +15,7 @@ mod stream;
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_config::finding::{ConfigFinding, Place};
 
 use crate::cluster::outside::OutsideNames;
 use crate::deployment::format::FormatParser;

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 use krabka_format_formatter::filesystem::components;
 
 use super::java_option::may_add_classes;

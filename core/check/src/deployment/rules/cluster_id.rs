@@ -1,6 +1,6 @@
 //! Checks that the image's start script and Kafka version accept the configured cluster id.
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 use krabka_format_formatter::ids::Uuid;
 
 use super::node_container::{ConfigSource, NodeContainer};

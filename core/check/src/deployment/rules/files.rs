@@ -4,7 +4,7 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_formatter::filesystem::{ErrorKind, components};
 use zeroize::Zeroizing;
 

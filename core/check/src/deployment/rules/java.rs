@@ -5,7 +5,7 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
 
 use super::java_option::{JavaOption, is_jmx_exporter};
 use super::node_container::{ConfigSource, NodeContainer};

@@ -17,7 +17,7 @@ pub(crate) mod writes;
 
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 
 use node_container::NodeContainer;
 

@@ -4,7 +4,7 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
 use krabka_format_formatter::filesystem::components;
 
 use super::node_container::{ConfigSource, NodeContainer};

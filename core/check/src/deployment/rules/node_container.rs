@@ -3,7 +3,7 @@
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 
-use krabka_format_disks::config_finding::Place;
+use krabka_format_config::finding::Place;
 
 use crate::container::mounts::Mounts;
 use crate::container::reference::KafkaImage;

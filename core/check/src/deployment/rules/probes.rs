@@ -3,7 +3,7 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 
 use super::node_container::NodeContainer;
 use crate::container::reference::ImageVersion;

@@ -8,8 +8,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::LazyCell;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
-use krabka_format_disks::definitions::{Definitions, Key, Scope};
+use krabka_format_config::definitions::{Definitions, Key, Scope};
+use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::mask::HIDDEN;
 

@@ -3,7 +3,7 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::filesystem::{ErrorKind, components, is_below, join};
 

@@ -77,6 +77,10 @@ impl Inputs for TrackedInputs<'_> {
         self.all.filesystem()
     }
 
+    fn is_server_log(&self, head: &[u8]) -> bool {
+        self.all.is_server_log(head)
+    }
+
     fn check_flags(&self, path: &str, bytes: &[u8]) -> Checked {
         self.all.check_flags(path, bytes)
     }

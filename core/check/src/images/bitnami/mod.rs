@@ -11,8 +11,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_disks::definitions::{Key, Scope};
+use krabka_format_config::definitions::{Key, Scope};
+use krabka_format_config::finding::ConfigFinding;
 
 use super::configure::CLUSTER_ID;
 use super::misnamed::{self, Misnamed};

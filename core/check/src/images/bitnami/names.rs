@@ -3,7 +3,7 @@
 
 use alloc::format;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 
 use super::generation::ScriptGeneration;
 use crate::images::shell::ScriptState;

@@ -10,8 +10,8 @@ mod script;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_disks::definitions::{Key, Scope};
+use krabka_format_config::definitions::{Key, Scope};
+use krabka_format_config::finding::ConfigFinding;
 
 use super::variables::{Environment, PodContext};
 use crate::container::mounted;

@@ -3,7 +3,7 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigProblem;
+use krabka_format_config::finding::ConfigProblem;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::features::{Feature, FeatureError, FinalizedFeatures};

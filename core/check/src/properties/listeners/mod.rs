@@ -7,7 +7,7 @@ pub(crate) mod releases;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 
 use super::identity::Roles;
 use super::keys::{

@@ -1,7 +1,7 @@
 //! Restrictions on controller listeners that only Kafka versions before 3.9.1 have. Advertising
 //! these listeners became possible in 3.9.0 (KIP-853).
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
 use krabka_format_formatter::features::Build;
 
 use super::{Listener, Listeners, WILDCARD_HOST, not_routable};

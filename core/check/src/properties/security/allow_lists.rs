@@ -4,7 +4,7 @@
 use alloc::format;
 use alloc::string::String;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
 use krabka_format_formatter::java::text::trim;
 
 use super::java_options::SystemProperty;

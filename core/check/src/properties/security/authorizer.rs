@@ -4,7 +4,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigProblem, Suspicion};
+use krabka_format_config::finding::{ConfigProblem, Suspicion};
 use krabka_format_formatter::java::text::trim;
 use zeroize::Zeroizing;
 

@@ -3,7 +3,7 @@
 
 use alloc::format;
 
-use krabka_format_disks::config_finding::ConfigProblem;
+use krabka_format_config::finding::ConfigProblem;
 use krabka_format_formatter::java::text::trim;
 
 use super::settings::{LISTENER_PREFIX, ListenerSettings, report_if_unknown, text};

@@ -4,7 +4,7 @@
 use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString as _};
 
-use krabka_format_disks::mask::masked;
+use krabka_format_config::mask::masked;
 use krabka_format_formatter::filesystem::ErrorKind;
 use zeroize::Zeroizing;
 

@@ -11,7 +11,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, ScramLogin, Suspicion};
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem, ScramLogin, Suspicion};
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::java::text::trim;
 use krabka_format_formatter::records::ScramMechanism;

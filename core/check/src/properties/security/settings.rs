@@ -6,7 +6,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_formatter::filesystem::Fault;
 
 use crate::mask::Secret;

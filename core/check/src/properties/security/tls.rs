@@ -1,6 +1,6 @@
 //! Checks the key store and trust store settings of a TLS listener (`DefaultSslEngineFactory`).
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_config::finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::filesystem::ErrorKind;
 use krabka_format_formatter::shown::NOT_SHOWN;

@@ -3,7 +3,7 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigProblem;
+use krabka_format_config::finding::ConfigProblem;
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::java::number::parse_i32;
 use krabka_format_formatter::java::text::trim;

@@ -3,7 +3,7 @@
 use alloc::collections::BTreeMap;
 use alloc::string::String;
 
-use krabka_format_disks::definitions::{Key, Scope};
+use krabka_format_config::definitions::{Key, Scope};
 
 use crate::properties::findings::NodeFindings;
 use crate::properties::partial::NodeView;

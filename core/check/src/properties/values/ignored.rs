@@ -3,8 +3,8 @@
 
 use alloc::string::String;
 
-use krabka_format_disks::config_finding::ConfigProblem;
-use krabka_format_disks::definitions::{Absence, Definitions, Key, Scope};
+use krabka_format_config::definitions::{Absence, Definitions, Key, Scope};
+use krabka_format_config::finding::ConfigProblem;
 
 use super::explicit::LISTENER_PREFIX;
 use crate::properties::dialect::Dialect;

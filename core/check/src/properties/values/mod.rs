@@ -14,8 +14,8 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, ConfigProblem, Place};
-use krabka_format_disks::definitions::Definitions;
+use krabka_format_config::definitions::Definitions;
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
 
 use super::dialect::{Dialect, refused_by_kafka_4, refused_by_some};
 use super::findings::NodeFindings;

@@ -2,7 +2,7 @@
 
 use alloc::string::ToString as _;
 
-use krabka_format_disks::definitions::{InvalidValue, Scope};
+use krabka_format_config::definitions::{InvalidValue, Scope};
 
 use super::broker::RETENTION_TIME_KEYS;
 use super::validator::{Number, Validator};

@@ -9,8 +9,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use krabka_format_disks::config_finding::ConfigProblem;
-use krabka_format_disks::definitions::{Definitions, InvalidValue, Scope};
+use krabka_format_config::definitions::{Definitions, InvalidValue, Scope};
+use krabka_format_config::finding::ConfigProblem;
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::features::ConfigBehavior;
 use krabka_format_formatter::java::text::trim;

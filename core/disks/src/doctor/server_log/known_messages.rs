@@ -7,7 +7,7 @@ use core::ops::Range;
 
 use Token::{Address, Host, Name, Number, OneOf, Path, ScriptVariable, Text, Variable};
 
-use crate::mask::known::is_setting_name_char;
+use krabka_format_config::mask::known::is_setting_name_char;
 
 /// A part of a message.
 #[derive(Debug, Clone, Copy)]

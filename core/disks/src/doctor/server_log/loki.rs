@@ -15,7 +15,7 @@ use serde_json::{Deserializer, Value};
 use super::input::InputError;
 use super::json;
 use super::timestamp::Timestamp;
-use crate::mask::known::is_setting_name_char;
+use krabka_format_config::mask::known::is_setting_name_char;
 
 /// The labels that identify a node. From each group, the first label that is present is used. Other
 /// labels, such as `level` or `stream`, differ between the lines of one node.

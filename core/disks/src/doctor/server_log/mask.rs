@@ -12,7 +12,7 @@ use krabka_format_formatter::mask::HIDDEN;
 use krabka_format_formatter::shown::Shown;
 
 use super::known_messages::{directory_of_secret, is_variable_name, known_messages};
-use crate::mask::known::{is_harmless, is_known, is_setting_name_char};
+use krabka_format_config::mask::known::{is_harmless, is_known, is_setting_name_char};
 
 /// The maximum number of characters to quote, so that the result fits on a screen.
 const MAX_SHOWN_CHARS: usize = 280;

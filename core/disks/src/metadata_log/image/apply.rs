@@ -6,6 +6,7 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use krabka_format_config::finding::MigrationState;
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::records::ScramMechanism;
 use krabka_format_formatter::records::kafka::FieldError;
@@ -15,9 +16,7 @@ use krabka_format_formatter::records::kafka::schema::{Frame, Struct, Value, deco
 
 use super::error::Conflict;
 use super::partition::PartitionUpdate;
-use super::{
-    AccessControl, ConfigResourceType, Grouped, Metadata, MigrationState, Registration, Token, key,
-};
+use super::{AccessControl, ConfigResourceType, Grouped, Metadata, Registration, Token, key};
 
 /// The context that affects how a record is applied.
 #[derive(Debug, Default)]

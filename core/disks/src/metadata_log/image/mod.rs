@@ -15,6 +15,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_config::finding::MigrationState;
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::records::{VoterEndpoint, VoterRecord};
 use serde::Serialize;
@@ -56,18 +57,6 @@ pub(crate) struct Metadata {
     pub(crate) topics: Topics,
     /// The SCRAM iteration count of each user, by mechanism.
     pub(crate) users: Grouped<String, i32>,
-}
-
-/// The progress of a migration from `ZooKeeper` (`ZkMigrationState`).
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum MigrationState {
-    /// The cluster was created without a migration.
-    #[default]
-    None,
-    /// The controllers wait for the metadata of `ZooKeeper`.
-    Waiting,
-    /// The controllers have copied that metadata.
-    Copied,
 }
 
 /// A registered broker.

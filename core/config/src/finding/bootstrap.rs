@@ -9,7 +9,7 @@ use krabka_format_formatter::diagnostics::Consequence;
 use krabka_format_formatter::records::ScramMechanism;
 use zeroize::Zeroizing;
 
-use super::finding::ConfigFinding;
+use super::config_finding::ConfigFinding;
 use super::history::{ClusterFacts, ScramUsers};
 use super::place::Place;
 use super::problem::ConfigProblem;

@@ -197,12 +197,12 @@ impl ConfigFinding {
         self.0.problem.rule()
     }
 
-    pub fn severity(&self) -> Severity {
-        self.0.problem.severity()
+    pub fn consequence(&self) -> Consequence {
+        self.0.consequence
     }
 
-    pub(crate) fn consequence(&self) -> Consequence {
-        self.0.consequence
+    pub fn severity(&self) -> Severity {
+        self.0.problem.severity()
     }
 
     /// Returns the location that contradicts this one, if any.

@@ -4,14 +4,9 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::features::Feature;
 use krabka_format_formatter::format::{Quorum, Request};
 use krabka_format_formatter::records::{MetadataRecord, ScramCredential, ScramMechanism};
 use krabka_format_formatter::seed::ScramSpecification;
-
-use crate::metadata_log::image::{Metadata, MigrationState};
-use crate::node::LoadedLog;
-use crate::startup::{Startup, migration};
 
 /// The bootstrap values of a format command that has not run.
 #[derive(Debug, Clone, Default)]
@@ -45,13 +40,16 @@ impl PlannedBootstrap {
     }
 }
 
-fn metadata_level(records: &[MetadataRecord]) -> Option<i16> {
-    records.iter().find_map(|record| match record {
-        MetadataRecord::FeatureLevel(set) if set.name == Feature::MetadataVersion.name() => {
-            Some(set.level)
-        }
-        _ => None,
-    })
+/// The progress of a migration from `ZooKeeper` (`ZkMigrationState`).
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum MigrationState {
+    /// The cluster was created without a migration.
+    #[default]
+    None,
+    /// The controllers wait for the metadata of `ZooKeeper`.
+    Waiting,
+    /// The controllers have copied that metadata.
+    Copied,
 }
 
 /// The known facts about a node's cluster. The default is a first start after an unknown format.
@@ -59,64 +57,25 @@ fn metadata_level(records: &[MetadataRecord]) -> Option<i16> {
 #[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct ClusterFacts<'a> {
     /// True if the metadata log has ever had a record.
-    pub(super) has_run: bool,
+    pub has_run: bool,
     /// The state of the migration from `ZooKeeper`. `None` until the cluster is bootstrapped, and if
     /// the log does not show the state.
-    pub(super) migration: Option<MigrationState>,
+    pub migration: Option<MigrationState>,
     /// True if the metadata log has ever had a metadata record. An election alone writes none.
-    pub(super) is_bootstrapped: bool,
+    pub is_bootstrapped: bool,
     /// The level of `metadata.version` in the bootstrap records, if it is known.
-    pub(super) bootstrap_level: Option<i16>,
-    pub(super) has_other_voters: bool,
-    pub(super) has_other_brokers: bool,
-    pub(super) has_access_control_entries: bool,
-    pub(super) is_voter: bool,
-    pub(super) is_sole_voter: bool,
+    pub bootstrap_level: Option<i16>,
+    pub has_other_voters: bool,
+    pub has_other_brokers: bool,
+    pub has_access_control_entries: bool,
+    pub is_voter: bool,
+    pub is_sole_voter: bool,
     /// The port of each initial controller, until the metadata log has its first record.
-    pub(super) initial_voter_ports: BTreeMap<i32, u16>,
-    pub(super) users: Option<ScramUsers<'a>>,
+    pub initial_voter_ports: BTreeMap<i32, u16>,
+    pub users: Option<ScramUsers<'a>>,
 }
 
 impl<'a> ClusterFacts<'a> {
-    pub(crate) fn from_disks(start: &Startup<'a>) -> Self {
-        let has_run = start.log.is_some_and(LoadedLog::has_had_records);
-        let is_bootstrapped = start.log.is_some_and(LoadedLog::has_had_metadata_records);
-        let metadata = start.image().map(|image| &image.metadata);
-        let bootstrap = start
-            .node
-            .directories
-            .first()
-            .map(|directory| &directory.bootstrap);
-        let bootstrap_records = bootstrap.and_then(|files| files.records().ok());
-        let initial_voters = bootstrap.and_then(|files| files.voters_before_first_record());
-        Self {
-            has_run,
-            migration: migration::state(start),
-            is_bootstrapped,
-            bootstrap_level: bootstrap_records.and_then(metadata_level),
-            has_other_voters: start.voters.len() > 1,
-            has_other_brokers: metadata.is_some_and(|metadata| metadata.brokers.len() > 1),
-            has_access_control_entries: if has_run {
-                metadata.is_some_and(|metadata| !metadata.access_control.is_empty())
-            } else {
-                let mut records = bootstrap_records.into_iter().flatten();
-                records.any(|record| matches!(record, MetadataRecord::AccessControlEntry(_)))
-            },
-            is_voter: start.node_id.is_some_and(|id| start.voters.contains(&id)),
-            is_sole_voter: start.node_id.is_some_and(|id| start.voters == [id]),
-            initial_voter_ports: initial_voters
-                .into_iter()
-                .flatten()
-                .map(|voter| (voter.node_id, voter.endpoint.port))
-                .collect(),
-            users: if is_bootstrapped {
-                metadata.map(ScramUsers::InLog)
-            } else {
-                bootstrap_records.map(ScramUsers::InBootstrapFiles)
-            },
-        }
-    }
-
     /// Describes the first start after a format. `static_voters` are those of the configuration.
     pub fn planned(
         bootstrap: &'a PlannedBootstrap,
@@ -156,10 +115,16 @@ impl<'a> ClusterFacts<'a> {
     }
 }
 
+/// The SCRAM users in a metadata log.
+pub trait LoggedUsers: core::fmt::Debug {
+    /// Returns whether the user has a credential for this mechanism.
+    fn has(&self, user: &str, mechanism: ScramMechanism) -> bool;
+}
+
 /// The SCRAM users of a cluster, from the most current source.
 #[derive(Debug, Clone, Copy)]
-pub(super) enum ScramUsers<'a> {
-    InLog(&'a Metadata),
+pub enum ScramUsers<'a> {
+    InLog(&'a dyn LoggedUsers),
     InBootstrapFiles(&'a [MetadataRecord]),
     /// The `--add-scram` values of a format that has not run.
     Requested(&'a [ScramSpecification]),
@@ -175,8 +140,7 @@ pub(super) struct UserMechanism<'a> {
 impl<'a> ScramUsers<'a> {
     pub(super) fn has(self, user: &str, mechanism: ScramMechanism) -> bool {
         match self {
-            Self::InLog(metadata) => (metadata.users.get(user))
-                .is_some_and(|credentials| credentials.contains_key(mechanism.name())),
+            Self::InLog(users) => users.has(user, mechanism),
             Self::InBootstrapFiles(_) | Self::Requested(_) => {
                 let is_match =
                     |entry: &UserMechanism<'_>| entry.user == user && entry.mechanism == mechanism;

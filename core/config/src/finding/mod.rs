@@ -2,7 +2,7 @@
 //! All other configuration rules are in `krabka-format-check`.
 
 mod bootstrap;
-mod finding;
+mod config_finding;
 mod history;
 mod place;
 mod problem;
@@ -10,8 +10,8 @@ mod rule;
 mod suspicion;
 
 pub use bootstrap::{Expectation, Expected};
-pub use finding::ConfigFinding;
-pub use history::{ClusterFacts, PlannedBootstrap};
+pub use config_finding::ConfigFinding;
+pub use history::{ClusterFacts, LoggedUsers, MigrationState, PlannedBootstrap, ScramUsers};
 pub use place::{FileLine, Place};
 pub use problem::ConfigProblem;
 pub use rule::{Refuses, Rule, Severity};

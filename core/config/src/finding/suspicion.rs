@@ -11,11 +11,11 @@ use krabka_format_formatter::records::ScramMechanism;
 use zeroize::Zeroizing;
 
 use super::bootstrap::Expectation;
-use super::finding::ConfigFinding;
+use super::config_finding::ConfigFinding;
 use super::history::ClusterFacts;
+use super::history::MigrationState;
 use super::place::Place;
 use super::problem::ConfigProblem;
-use crate::metadata_log::image::MigrationState;
 
 /// A possible finding, which facts about the cluster must confirm or rule out.
 #[derive(Debug, Clone, PartialEq, Eq)]

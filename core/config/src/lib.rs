@@ -1,0 +1,40 @@
+//! What `check` and `doctor` both need to know about a configuration: Kafka's definitions of the
+//! keys, the findings about their values, and the masking of secrets. This crate does no I/O.
+//!
+//! This crate is internal: programs use `krabka-format`.
+#![no_std]
+#![forbid(unsafe_code)]
+#![warn(
+    clippy::alloc_instead_of_core,
+    clippy::arithmetic_side_effects,
+    clippy::as_conversions,
+    clippy::expect_used,
+    clippy::indexing_slicing,
+    clippy::panic,
+    clippy::std_instead_of_alloc,
+    clippy::std_instead_of_core,
+    clippy::string_slice,
+    clippy::unreachable,
+    clippy::unwrap_used
+)]
+#![allow(
+    missing_docs,
+    clippy::missing_errors_doc,
+    reason = "an item of an internal crate has a comment only if its name is not enough"
+)]
+#![cfg_attr(
+    test,
+    allow(
+        clippy::arithmetic_side_effects,
+        reason = "a test that overflows fails"
+    )
+)]
+
+extern crate alloc;
+#[cfg(test)]
+extern crate std;
+
+pub mod definitions;
+pub mod finding;
+pub mod mask;
+pub mod node;
