@@ -10,11 +10,7 @@ use krabka_format_tests::suite::{Context, Suite};
 const DISKS: [&str; 3] = ["meta-properties-2", "quorum-state-2", "record-type-30"];
 const RERUN: &str = "--strict -g --log-dir @/d";
 const IDS: &str = "--node-id 1 -t 4L6g3nShT-eMCtK--X86sw";
-const NEWER_OR_UNNAMED: [&str; 3] = [
-    "--kafka-version 4.99.0",
-    "--kafka-version v5.0.0",
-    "--kafka-version=4.4.0 -r 4.3",
-];
+const NEWER: [&str; 2] = ["--kafka-version 4.99.0", "--kafka-version v5.0.0"];
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     cases!(
@@ -71,7 +67,7 @@ fn newer_kafka_features_stop_only_a_first_format(context: &Context) {
 fn newer_kafka_meta_properties_need_matching_ids(context: &Context) {
     unpack_disk(context, "meta-properties-2");
     let before = context.tree();
-    for kafka in NEWER_OR_UNNAMED {
+    for kafka in NEWER {
         let run = |ids: &str| run_line(context, &format!("{RERUN} {kafka} {ids}"));
         assert_eq!(codes(run(IDS).assert_code(0)), ["newer-format"]);
         run("--node-id 2")
@@ -89,11 +85,7 @@ fn newer_kafka_meta_properties_need_matching_ids(context: &Context) {
     }
     context.assert_unchanged(&before);
     shell("sed -i /cluster.id/d d/meta.properties", context.dir());
-    run_line(
-        context,
-        &format!("{RERUN} {IDS} --kafka-version=4.4.0 -r 4.3"),
-    )
-    .assert_code(3);
+    run_line(context, &format!("{RERUN} {IDS} --kafka-version 4.99.0")).assert_code(3);
 }
 
 /// Runs the optional `doctor` init container of `deploy/kafka-statefulset.yaml`.
@@ -118,8 +110,6 @@ fn newer_kafka_passes_the_doctor_init_container(context: &Context) {
         )
         .assert_code(3);
     }
-    // An init container that was written for 0.4.0 accepts unknown records with this code.
-    run_line(context, "doctor --ignore files-not-read --log-dir @/d").assert_code(0);
 }
 
 fn doctor_init_container_still_finds_damage(context: &Context) {

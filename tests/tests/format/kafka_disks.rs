@@ -176,7 +176,7 @@ fn kafka_disks_get_release_4_4_without_a_flag(context: &Context) {
         ("--kafka-version=4.4.0 -f metadata.version=33", 0),
         ("--kafka-version=4.4.0 -f metadata.version=34", 5),
         ("--kafka-version=4.4.0 -r4.99", 5),
-        ("--kafka-version=4.4.0 -r4.3 -f share.version=2", 5),
+        ("--kafka-version=4.3.1 -f share.version=2", 5),
         ("-r4.4", 5),
     ] {
         let line = format!("--dry-run --node-id=1 --log-dir=@/a {flags}");

@@ -7,7 +7,7 @@ use krabka_format_tests::golden::shell;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
-use super::operator::{Restore, partitions, restore, state, unpack_disaster};
+use super::operator::{Restore, partitions, plan, restore, state, unpack_disaster};
 use super::{quorum, quorum_json, reports};
 
 pub(super) const TORN: &str = "power-torn4-4.3.1";
@@ -87,7 +87,11 @@ fn restore_detects_a_hole_before_an_intact_tail(context: &Context) {
     assert_eq!(isr(context), json!([5]));
     let zeros = "dd if=/dev/zero of=n5/t-0/00000000000000000000.log bs=4096 seek=2 count=1";
     shell(&format!("{zeros} conv=notrunc status=none"), context.dir());
-    assert_eq!(isr(context), json!([6]));
+    // Node 6 has the records of the hole, and node 5 has later ones. Only the operator may choose.
+    let refused = plan(context, &WITH_BROKERS);
+    assert_eq!(refused["error"]["code"], "loss-not-accepted");
+    assert_eq!(refused["forecast"]["holes"][0]["topic"], "t");
+    assert_eq!(refused["forecast"]["setAside"][0]["nodeId"], 6);
 }
 
 /// The counters in a metadata log.

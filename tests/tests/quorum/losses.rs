@@ -46,6 +46,7 @@ fn plan_names_partitions_without_an_intact_replica(context: &Context) {
     let done = restore(context, &WITH_BROKERS);
     let expected = [
         "topic t, partition 0: no replica is left. The records are lost",
+        "t-1 has lost offset 19.",
         "topic t, partition 1: the replica on node 5 leads, although it has lost records",
     ];
     assert_notes(&done, "replicas-lost", &expected);

@@ -150,7 +150,11 @@ fn restores_no_log_that_does_not_load(context: &Context) {
         let [_, _, follower] = roles(&unpack_quorum(context, "three-leader-killed"));
         shell(&format!("cd {follower} && {change}"), context.dir());
         quorum_json(context, &[follower, "n4"], 3);
-        restore(context, &[follower, "n4"]);
+        let refused = plan(context, &[follower, "n4"]);
+        assert_eq!(refused["forecast"]["damagedLogs"][0]["nodeId"], 1);
+        let id = refused["forecast"]["lossId"].as_str().unwrap();
+        let done = restore(context, &[follower, "n4", &format!("--accept-loss={id}")]);
+        assert_eq!(done.source, 4);
         assert_quorum(context, &RESTORED);
     }
 }

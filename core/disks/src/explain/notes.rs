@@ -244,10 +244,9 @@ pub(super) const NOTES: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::NeedsLaterKafka],
-            meaning: "The Kafka version that matches `--release-version` does not start with a \
-                      requested feature level. A dynamic quorum implies kraft.version 1.",
-            help: "No action is needed if all nodes run a newer Kafka version. Otherwise, format \
-                   new directories without the flag.",
+            meaning: "The installed Kafka is older than `--kafka-version`, and does not start with a \
+                      feature level of the format.",
+            help: "Pass the installed version, or upgrade Kafka first.",
         },
         ExplainedCodes {
             codes: &[Code::InsideLogDirectory],

@@ -80,28 +80,6 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                     .assert_stderr_contains("An empty one would be refused.");
             }
         })
-        .case(
-            "kafka_disks_get_a_note_on_levels_of_a_later_kafka",
-            |context| {
-                // `tests/data/kafka-releases` shows that the tools of these releases refuse the
-                // flags.
-                for (flags, text) in [
-                    ("-r 3.6 -N", "Kafka 3.6 does not start with kraft.version=1"),
-                    (
-                        "-r 4.1 -f streams.version=1",
-                        "Kafka 4.1 does not start with streams.version=1",
-                    ),
-                ] {
-                    let run = format_for_kafka(context, &format!("{flags} --dry-run --log-dir a"));
-                    run.assert_code(0).assert_stderr_contains(text);
-                }
-                let run = format_for_kafka(
-                    context,
-                    "-r 4.1 -N -f share.version=1 --dry-run --log-dir a",
-                );
-                assert!(!run.assert_code(0).stderr.contains("later Kafka"), "{run}");
-            },
-        )
 }
 
 fn format_for_kafka(context: &Context, flags: &str) -> Run {

@@ -13,7 +13,6 @@ use crate::diagnostics::partitions::{self, TopicSource};
 use crate::diagnostics::{
     Consequence, Depth, Finding, MetadataLogState, NodeFacts, bootstrap, placement,
 };
-use crate::features::{Feature, KafkaRelease};
 use crate::filesystem::{Filesystem, Readers};
 use crate::format::deferred::NeededFor;
 use crate::format::error::FormatError;
@@ -89,13 +88,6 @@ declare_notes! {
     #[note(Note, RefusalWaived)]
     fn invalid_user(error: Shown<'_>) =
         "{error}. Continuing, since --found-until has passed: the node gets its users from the cluster.";
-
-    /// A feature level needs a later Kafka than the metadata.version does, and no `--kafka-version`
-    /// says that the nodes run one.
-    #[note(Warning, NeedsLaterKafka)]
-    fn needs_later_kafka(release: &str, feature: Feature, level: i16) =
-        "Kafka {release} does not start with {feature}={level}. All nodes need a later Kafka: name \
-         it with --kafka-version.";
 
     /// A WASI runtime has preopened only `.` for an absolute log directory.
     #[note(Refusal, RelativePreopen)]
@@ -289,12 +281,6 @@ fn check_values(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Note> {
     if survey.formatted().next().is_none() {
         notes.extend(cluster_id::note_on_sample_id(request));
     }
-    // With `--kafka-version`, unsupported levels have already been refused.
-    let is_for_any_kafka =
-        request.layout == Layout::Kafka && request.feature_settings.kafka.is_none();
-    if plan.formats_metadata() && is_for_any_kafka {
-        notes.extend(check_levels_supported(request));
-    }
     notes
 }
 
@@ -314,13 +300,6 @@ fn error_text(error: &FormatError) -> String {
         FormatError::Voters(cause) => format!("--initial-controllers: {cause}"),
         other => other.to_string(),
     }
-}
-
-/// Warns about a feature level that the Kafka version matching `metadata.version` does not support.
-fn check_levels_supported(request: &Request) -> Option<Note> {
-    let kafka = KafkaRelease::named(request.features.metadata_version().release())?;
-    let (feature, level) = kafka.unsupported_level(&request.features, false)?;
-    Some(needs_later_kafka(kafka.name(), feature, level))
 }
 
 fn check_directories(
