@@ -9,7 +9,7 @@ use krabka_format_check::report::Checked;
 use krabka_format_cli::{Line, check_silently, examine_node};
 use krabka_format_disks::doctor::{Examination, Question};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::shown::Shown;
 
 use crate::platform::LibraryPlatform;
 

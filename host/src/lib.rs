@@ -3,10 +3,10 @@
 //! - [`format()`] formats the log directories of a checked [`Request`], and returns a [`Report`];
 //! - [`run_from_args`] runs a command line, and [`run_from_args_with_records`] also writes
 //!   records of the caller, such as restored topics;
-//! - [`check()`], [`doctor()`], [`doctor_log`] and [`quorum()`] run those commands;
+//! - [`check()`] and [`doctor()`] run those commands;
 //! - [`MetaProperties`] is a `meta.properties`, which [`StoredFile`] loads, compares and stores;
 //! - [`boot`] decides what a broker does with its log directories when it starts;
-//! - [`memory`] has a file system for [`format_on`] that touches no disk.
+//! - [`memory`] has a file system for [`format::run`] that touches no disk.
 //!
 //! These functions neither print anything, nor read the environment, nor end the process.
 //!
@@ -15,7 +15,7 @@
 //! ```
 //! use krabka_format::boot::{self, BootSettings};
 //! use krabka_format::{
-//!     Error, NativeFilesystem, NodeId, RunOptions, Settings, SystemEntropy, format,
+//!     Error, NativeFilesystem, NodeId, RunOptions, Settings, ThisProcess, format,
 //! };
 //!
 //! # fn main() -> Result<(), Error> {
@@ -28,10 +28,8 @@
 //!
 //! // The data directory was added after the node was formatted.
 //! let settings = BootSettings::new(path("metadata"), [path("data")], node);
-//! let findings = boot::observe(&NativeFilesystem, &settings)?;
-//! let now_ms = 1_764_460_800_000;
-//! let checked = boot::check(&settings, &findings, &mut SystemEntropy, now_ms)?;
-//! let started = checked.apply(&findings, &mut |progress| println!("{progress}"))?;
+//! let mut platform = ThisProcess::new(NativeFilesystem);
+//! let started = boot::run(&settings, &mut platform, &mut |progress| println!("{progress}"))?;
 //! assert_eq!(started.directories.len(), 2);
 //! # Ok(())
 //! # }
@@ -42,11 +40,9 @@
 //! feature, the build does not need the wasm target, and compiles less than half of the packages.
 //!
 //! # Versions
-//! The crate follows semantic versioning. Types that will grow are `#[non_exhaustive]`, and
-//! have constructors if callers create them. The other types, such as [`records::Topic`], get
-//! no new fields or variants. The written bytes, the exit codes, the [codes](Code) and the
-//! JSON of a [`Report`] are part of the interface. Printed lines are part of the interface if they
-//! have Kafka's words. Other printed lines may change.
+//! The names that the README, the manual and the example programs show keep working. Types that may
+//! grow are `#[non_exhaustive]`. The written bytes, the exit codes, the [codes](Code) and the JSON
+//! of a [`Report`] are part of the interface. Printed lines are not, unless they have Kafka's words.
 #![warn(
     clippy::arithmetic_side_effects,
     clippy::as_conversions,
@@ -59,42 +55,32 @@
 )]
 
 mod diagnostics;
+mod dispatch;
 mod library;
 mod platform;
+mod process;
 mod sandboxed;
 mod stored;
 mod version;
-// Only for the program itself: not part of the interface.
-#[doc(hidden)]
-pub mod dispatch;
-#[doc(hidden)]
-pub mod process;
 
-pub use krabka_format_formatter::features::{
-    Feature, FeatureSettings, MetadataVersion, TargetKafka,
-};
+pub use diagnostics::{CheckError, CheckOptions, check, doctor};
+pub use krabka_format_cli::{Line, Stream};
+pub use krabka_format_formatter::features::{Feature, MetadataVersion, TargetKafka};
 pub use krabka_format_formatter::format::{
-    DirectoryReport, DirectoryState, Event, FailedRun, Failure, FormatError, IdSource, PlannedFile,
-    Platform, Quorum, QuorumMode, QuorumSettings, Report, Request, RunOptions, RunResult, Seed,
-    Seeded, SeededCredential, Settings,
+    FailedRun, QuorumSettings, Report, Request, RunOptions, RunResult, Seed, Settings,
 };
-pub use krabka_format_formatter::ids::{
-    ClusterId, DirectoryId, Entropy, EntropyError, GivenClusterId, NodeId, Uuid,
-};
-pub use krabka_format_formatter::java::base64::Base64Error;
-pub use krabka_format_formatter::java::properties::PropertiesError;
-pub use krabka_format_formatter::layout::{DirectoryKind, Layout};
-pub use krabka_format_formatter::log_directories::{Journal, Progress};
+pub use krabka_format_formatter::ids::{ClusterId, DirectoryId, GivenClusterId, NodeId, Uuid};
 pub use krabka_format_formatter::meta_properties::MetaProperties;
 pub use krabka_format_formatter::records::MetadataRecord;
 pub use krabka_format_formatter::seed::{AclSpecification, ScramSpecification};
 pub use krabka_format_formatter::voters::{ControllerListener, InitialController, ListenerName};
-pub use krabka_format_formatter::{Code, Error, ExitCode, Note, Retry};
-#[doc(inline)]
+pub use krabka_format_formatter::{Code, Error, ExitCode, Note};
 pub use krabka_format_formatter::{
-    boot, features, filesystem, ids, log_directories, memory, meta_properties, records, seed,
-    voters,
+    boot, features, filesystem, format, ids, java_properties, memory, meta_properties, records,
 };
+pub use krabka_format_native::{NativeFilesystem, SystemEntropy, ThisProcess};
+pub use library::{Outcome, format, run_from_args, run_from_args_with_records};
+pub use stored::StoredFile;
 
 /// The result of [`check()`].
 pub mod check {
@@ -106,8 +92,9 @@ pub mod doctor {
     pub use krabka_format_disks::doctor::{Effect, Entry, Examination, Question, Verdict};
 }
 
-pub use diagnostics::{CheckError, CheckOptions, check, doctor};
-pub use krabka_format_cli::{Line, Stream, SystemEntropy};
-pub use krabka_format_native::NativeFilesystem;
-pub use library::{Outcome, format, format_on, run_from_args, run_from_args_with_records};
-pub use stored::StoredFile;
+/// What the two programs of this package need. Any release may change it.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::dispatch::{Caller, run};
+    pub use crate::process::{prepare, run_without_panicking};
+}

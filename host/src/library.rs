@@ -5,9 +5,7 @@ use std::ffi::OsString;
 use krabka_format_cli::render::{Line, Stream};
 use krabka_format_cli::{Inputs, ThisProcess};
 use krabka_format_formatter::ExitCode;
-use krabka_format_formatter::format::{
-    self, Event, FailedRun, Platform, Report, Request, RunOptions,
-};
+use krabka_format_formatter::format::{self, FailedRun, Report, Request, RunOptions};
 use krabka_format_formatter::records::MetadataRecord;
 use krabka_format_native::NativeFilesystem;
 
@@ -37,7 +35,7 @@ impl Outcome {
 
 /// Formats the log directories of a request on the operating system's file system.
 /// [`Settings::check`](crate::Settings::check) creates a request, and [`Request::with_seed`]
-/// adds credentials and other records.
+/// adds credentials and other records. [`format::run`] takes another file system or clock.
 ///
 /// # Errors
 /// [`FailedRun`], with the error and the report of the run up to this error.
@@ -58,21 +56,7 @@ impl Outcome {
 /// ```
 pub fn format(request: &Request, options: &RunOptions) -> Result<Report, Box<FailedRun>> {
     let mut platform = ThisProcess::new(NativeFilesystem);
-    format_on(request, options, &mut platform, &mut |_| {})
-}
-
-/// Like [`format()`], on the caller's platform, which can have another file system, a fixed clock
-/// or predictable entropy. `on_event` receives each event as it happens.
-///
-/// # Errors
-/// [`FailedRun`].
-pub fn format_on(
-    request: &Request,
-    options: &RunOptions,
-    platform: &mut dyn Platform,
-    on_event: &mut dyn FnMut(Event<'_>),
-) -> Result<Report, Box<FailedRun>> {
-    format::run(request, options, platform, on_event)
+    format::run(request, options, &mut platform, &mut |_| {})
 }
 
 /// Runs a command line, as the program does. As in [`std::env::args_os`], the first argument
@@ -116,8 +100,7 @@ pub fn run_from_args<A: Into<OsString>>(arguments: impl IntoIterator<Item = A>) 
 /// or later. If a record cannot be written, the run changes nothing and ends with exit code 4.
 ///
 /// ```
-/// use krabka_format::records::Topic;
-/// use krabka_format::records::krabka::read_records_file;
+/// use krabka_format::records::{Topic, read_records_file};
 /// use krabka_format::{ExitCode, MetadataRecord, Uuid, run_from_args_with_records};
 ///
 /// let directory = tempfile::tempdir()?;

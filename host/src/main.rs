@@ -1,16 +1,15 @@
 //! `krabka-format`: formats the log directories of a KRaft node.
 
-use krabka_format::dispatch::{self, Caller};
-use krabka_format::process;
+use krabka_format::internal::{self, Caller};
 use krabka_format_cli::{Inputs, ProcessStreams};
 
 fn main() -> std::process::ExitCode {
     let inputs = Inputs::of_this_process().with_krabka_version();
-    process::prepare();
+    internal::prepare();
     let run = || {
         let mut console = ProcessStreams::with_terminal_layout();
-        let ended = dispatch::run(&inputs, Vec::new(), Caller::Program, &mut console);
+        let ended = internal::run(&inputs, Vec::new(), Caller::Program, &mut console);
         ended.exit_code
     };
-    process::run_without_panicking(run).number().into()
+    internal::run_without_panicking(run).number().into()
 }

@@ -5,13 +5,13 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use krabka_format_cli::{Console as _, ProcessStreams, render};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
 use rustix::process::{Resource, Rlimit, setrlimit};
 use signal_hook::consts::{SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGXFSZ};
 use signal_hook::flag;
 
-use krabka_format_native::ambient;
+use krabka_format_native::internal::ambient;
 
 const TERMINATION_SIGNALS: [i32; 4] = [SIGHUP, SIGINT, SIGQUIT, SIGTERM];
 

@@ -4,10 +4,12 @@ use std::cell::OnceCell;
 use std::fmt::Debug;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 
-use krabka_format_formatter::filesystem::{Filesystem as _, Identity, join};
-use krabka_format_formatter::format::{self, FormatError, Plan, Request};
+use krabka_format_formatter::filesystem::{Filesystem as _, Identity};
 use krabka_format_formatter::ids::{Entropy, EntropyError};
-use krabka_format_formatter::log_directories::{self, Survey, Walk, confirm, observe};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::format::CheckedRequest;
+use krabka_format_formatter::internal::format::{FormatError, Plan, plan};
+use krabka_format_formatter::internal::log_directories::{self, Survey, Walk, confirm, observe};
 
 use crate::memory::SimulatedFilesystem;
 use crate::platform::FIXED_MS;
@@ -22,7 +24,7 @@ pub type PlanCell = OnceCell<(Survey, Plan)>;
 pub struct SteppedFormat<'a> {
     /// The disk, as the process of this run sees it.
     disk: SimulatedFilesystem,
-    request: Request,
+    request: CheckedRequest,
     entropy: ProcessEntropy,
     planned: &'a PlanCell,
     progress: Progress<'a>,
@@ -45,7 +47,7 @@ impl<'a> SteppedFormat<'a> {
     pub fn new(
         disk: &SimulatedFilesystem,
         process: u8,
-        request: Request,
+        request: CheckedRequest,
         planned: &'a PlanCell,
     ) -> Self {
         Self {
@@ -102,7 +104,7 @@ impl<'a> SteppedFormat<'a> {
             )?),
             Progress::Surveyed(mut survey) => {
                 survey.claim()?;
-                let plan = format::plan(&self.request, &survey, &mut self.entropy, FIXED_MS)?;
+                let plan = plan(&self.request, &survey, &mut self.entropy, FIXED_MS)?;
                 confirm(&survey)?;
                 let (survey, plan) = self.planned.get_or_init(|| (survey, plan));
                 Progress::Applying(Walk::new(&plan.steps, &plan.places, survey))

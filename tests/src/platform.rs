@@ -24,7 +24,7 @@ pub const FIXED_MS: i64 = 1_704_164_645_678;
 ///
 /// ```
 /// use krabka_format::records::Topic;
-/// use krabka_format::records::krabka::read_records_file;
+/// use krabka_format_formatter::internal::records::krabka::read_records_file;
 /// use krabka_format::{
 ///     Error, MetadataRecord, NodeId, RunOptions, Seed, Settings, Uuid, format_on,
 /// };
@@ -192,10 +192,10 @@ impl SimulatedPlatform {
         outcome.exit_code.number()
     }
 
-    /// Runs the program `kafka-storage`, in which each variable has the value `4.3`.
+    /// Runs the program `kafka-storage`, with `KAFKA_VERSION=4.3`.
     pub fn run_storage(&mut self, arguments: &[&str]) -> u8 {
         let mut lines = Vec::new();
-        let variables = |_: &str| Some("4.3".to_owned());
+        let variables = [("KAFKA_VERSION".into(), "4.3".into())];
         let code =
             krabka_format_cli::kafka_storage::run(&inputs(arguments), &variables, self, &mut lines);
         self.capture(&lines);

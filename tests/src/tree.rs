@@ -7,7 +7,7 @@ use std::io;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
-use krabka_format_formatter::filesystem::join;
+use krabka_format_formatter::internal::filesystem::join;
 
 use crate::memory::{Content, Contents};
 

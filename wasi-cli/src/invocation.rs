@@ -105,18 +105,14 @@ pub enum Invocation {
     /// Carry out a remedy.
     Repair(RepairInvocation),
     /// Run `kafka-storage`.
-    #[doc(hidden)]
     Delegated(Delegated),
     /// Run `info`, `doctor`, `repair` or `restore` on the node that a configuration describes.
-    #[doc(hidden)]
     Configured(Box<ConfiguredInvocation>),
     /// Do a step of a restore.
-    #[doc(hidden)]
     Restore(RestoreInvocation),
     /// Print ids, features or an explanation.
     Query(QueryInvocation),
     /// Print a value for `--initial-controllers`.
-    #[doc(hidden)]
     InitialControllers(InitialControllersInvocation),
 }
 
@@ -129,7 +125,6 @@ pub struct Typed {
     /// True if the embedded guest executes the command.
     pub sandbox: bool,
     /// True if `--codes` was passed.
-    #[doc(hidden)]
     pub codes: bool,
 }
 

@@ -12,22 +12,17 @@ mod command_line;
 mod commands;
 mod invocation;
 mod kafka_arguments;
-#[doc(hidden)]
 pub mod kafka_storage;
 mod operands;
 pub mod render;
 mod run;
 mod terminal;
 
-#[doc(hidden)]
 pub use command_line::resolve_path_arguments;
-#[doc(hidden)]
 pub use commands::check::check_silently;
 pub use commands::check::{CheckInvocation, read as read_nodes};
-#[doc(hidden)]
 pub use commands::config_files::{ConfiguredDirectories, WithDirectories};
 pub use commands::doctor::DoctorInvocation;
-#[doc(hidden)]
 pub use commands::doctor::examine_node;
 pub use commands::dump::DumpInvocation;
 pub use commands::features::FeatureQuestion;
@@ -35,19 +30,16 @@ pub use commands::format::prepare_for_sandbox;
 pub use commands::info::InfoInvocation;
 pub use commands::quorum::QuorumInvocation;
 pub use commands::repair::RepairInvocation;
-#[doc(hidden)]
 pub use commands::sandbox_inputs::SandboxInputs;
 pub use invocation::{Invocation, Typed, command};
 pub use krabka_format_command::console::{Console, Stdout, Styled};
 pub use krabka_format_command::exit::{Ended, print_usage};
 pub use krabka_format_command::form::{Form, Inputs};
 pub use krabka_format_command::format::{ParsedFormat, Prepared, succeed};
-#[doc(hidden)]
 pub use krabka_format_command::init::run_init;
 pub use krabka_format_command::usage::Usage;
 pub use krabka_format_os::{InputFiles, OpenFile, SystemEntropy, ThisProcess, fault, read_bounded};
 pub use render::{Line, Screen, Stream};
 pub use run::{execute, run};
 pub use terminal::ProcessStreams;
-#[doc(hidden)]
 pub use terminal::{HOST_COLUMNS, terminal_columns};

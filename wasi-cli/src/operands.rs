@@ -4,7 +4,8 @@ use std::ffi::OsString;
 
 use clap::Command;
 use krabka_format_command::form::Form;
-use krabka_format_formatter::filesystem::{Directory, Entry, EntryKind, join};
+use krabka_format_formatter::filesystem::{Directory, Entry, EntryKind};
+use krabka_format_formatter::internal::filesystem::join;
 
 /// The maximum number of files that are listed in a folder. `quorum` has a much lower limit.
 const MAX_REPORTS: usize = 1000;

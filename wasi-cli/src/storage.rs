@@ -8,7 +8,7 @@ fn main() -> std::process::ExitCode {
     guest::main(env!("CARGO_BIN_NAME"), |inputs, form| {
         let console = &mut ProcessStreams::default();
         let environment: Vec<_> = std::env::vars_os().collect();
-        let code = krabka_format_cli::kafka_storage::run_in(inputs, &environment, form, console);
+        let code = krabka_format_cli::kafka_storage::run(inputs, &environment, form, console);
         ExitCode::from_number(code).unwrap_or(ExitCode::Write)
     })
 }

@@ -11,7 +11,6 @@ use crate::render::{self, Line, Screen, Stream};
 const HOST_KNOWS_TERMINALS: &str = "KRABKA_FORMAT_HOST_KNOWS_TERMINALS";
 
 /// The variable by which the sandbox's host passes the width of its terminal, which WASI lacks.
-#[doc(hidden)]
 pub const HOST_COLUMNS: &str = "KRABKA_FORMAT_HOST_COLUMNS";
 
 /// The two output streams of this process.
@@ -30,7 +29,6 @@ struct Terminals {
 
 impl ProcessStreams {
     /// Creates streams that wrap and colour their lines when they are terminals.
-    #[doc(hidden)]
     pub fn with_terminal_layout() -> Self {
         Self {
             streams: PlainStreams::default(),
@@ -127,7 +125,6 @@ pub(crate) fn is_known_terminal(stream: &impl IsTerminal) -> bool {
 }
 
 /// Returns the width of the terminal that shows standard output or standard error.
-#[doc(hidden)]
 pub fn terminal_columns() -> Option<u16> {
     if cfg!(target_os = "wasi") {
         return std::env::var(HOST_COLUMNS).ok()?.parse().ok();

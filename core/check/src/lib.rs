@@ -29,6 +29,11 @@
     clippy::unreachable,
     clippy::unwrap_used
 )]
+#![allow(
+    missing_docs,
+    clippy::missing_errors_doc,
+    reason = "an item of an internal crate has a comment only if its name is not enough"
+)]
 #![cfg_attr(
     test,
     allow(
@@ -41,31 +46,20 @@ extern crate alloc;
 #[cfg(test)]
 extern crate std;
 
-#[doc(hidden)]
 pub mod cluster;
-#[doc(hidden)]
 pub mod command;
-#[doc(hidden)]
 pub mod compose;
 mod container;
-#[doc(hidden)]
 pub mod deployment;
-#[doc(hidden)]
 pub mod discovery;
-#[doc(hidden)]
 pub mod image_table;
-#[doc(hidden)]
 pub mod images;
-#[doc(hidden)]
 pub mod java;
 mod kubernetes;
 mod mask;
-#[doc(hidden)]
 pub mod properties;
-#[doc(hidden)]
 pub mod registry;
 pub mod report;
 mod rule;
 mod shell;
-#[doc(hidden)]
 pub mod source_mask;

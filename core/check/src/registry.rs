@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use krabka_format_config::definitions::typos::is_within_edit_distance;
 use krabka_format_config::finding::{Refuses, Rule, Severity};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::format::declared_warnings;
+use krabka_format_formatter::internal::format::declared_warnings;
 
 use crate::discovery::selector::Selector;
 use crate::properties::Refusal;
@@ -196,7 +196,6 @@ impl Finding {
 ///
 /// # Errors
 /// The name is unknown. The error suggests a code with a similar name, if there is one.
-#[doc(hidden)]
 pub fn code_named(name: &str) -> Result<Code, Option<&'static str>> {
     let code = Code::from_name(name).or_else(|| Some(find_rule(name)?.code));
     let mut names = Code::ALL.iter().map(|code| code.name());
@@ -230,7 +229,6 @@ pub fn rule_explanation(name: &str) -> Option<RuleExplanation> {
 
 impl Refusal {
     /// Returns the rule's advice, unless the message already includes a help text.
-    #[doc(hidden)]
     pub fn hint(&self) -> Option<String> {
         let mut rows = RULE_TEXTS.iter().copied().flatten();
         let row = rows.find(|row| Some(row.rule.name) == self.rule && row.help.is_empty())?;
@@ -254,13 +252,11 @@ fn with_readable_placeholders(template: &str) -> String {
 }
 
 /// Returns every rule.
-#[doc(hidden)]
 pub fn all_rules() -> impl Iterator<Item = &'static Rule> {
     RULES.iter().copied().flatten()
 }
 
 /// Returns the page that lists every rule under its code.
-#[doc(hidden)]
 pub fn rule_list() -> String {
     let mark = |rule: &Rule| {
         let is_strict = rule.severity.is_strict_note();
@@ -317,13 +313,12 @@ a path on which the node has run.
 ";
 
 /// Returns the page that lists the warnings of a format.
-#[doc(hidden)]
 pub fn warning_list() -> String {
     let mut page = String::from(WARNINGS_PAGE_HEADER);
     let mut warnings = declared_warnings();
     warnings.sort_by_key(|warning| warning.code.name());
     for warning in warnings {
-        let is_unsafe = warning.severity == krabka_format_formatter::Severity::Refusal;
+        let is_unsafe = warning.severity == krabka_format_formatter::internal::Severity::Refusal;
         let mark = if is_unsafe { "Yes" } else { "No" };
         let code = warning.code.name();
         page.extend(["| `", code, "` | ", mark, " | ", warning.meaning, " |\n"]);

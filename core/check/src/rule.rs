@@ -10,8 +10,8 @@ use core::fmt::Display;
 use krabka_format_config::definitions::InvalidValue;
 use krabka_format_config::finding::{ConfigProblem, Rule};
 use krabka_format_config::mask::{Masked, Quoted};
-use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::shown::Shown;
 
 /// Declares the rules of a file. Each rule becomes a function that returns its [`ConfigProblem`].
 ///

@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::voters::reachability::Destination;
+use krabka_format_formatter::internal::voters::reachability::Destination;
 
 use crate::finding::{ConfigFinding, Suspicion};
 

@@ -21,6 +21,11 @@
     clippy::unreachable,
     clippy::unwrap_used
 )]
+#![allow(
+    missing_docs,
+    clippy::missing_errors_doc,
+    reason = "an item of an internal crate has a comment only if its name is not enough"
+)]
 #![cfg_attr(
     test,
     allow(
@@ -37,17 +42,13 @@ mod cluster;
 mod diagnostics;
 pub mod doctor;
 pub mod dump;
-#[doc(hidden)]
 pub mod explain;
 pub mod info;
 mod metadata_log;
 mod node;
 pub mod quorum;
 mod remedy;
-#[doc(hidden)]
 pub mod repair;
-#[doc(hidden)]
 pub mod restore;
-#[doc(hidden)]
 pub mod startup;
 mod wording;

@@ -18,100 +18,104 @@ use crate::voters::{ControllerListenerError, ListenerNameError, VoterError};
 /// Each variant has the message and the `source()` of the error that it wraps. In this crate, a
 /// cause is either part of a message or its `source()`, never both. So print the whole chain.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
-pub enum Error {
-    /// A format has failed or was refused. The value has the report.
+#[error(transparent)]
+pub struct Error(Box<Cause>);
+
+#[derive(Debug, thiserror::Error)]
+enum Cause {
     #[error(transparent)]
     Run(#[from] Box<FailedRun>),
-    /// The settings or the seed are invalid, or planning has failed.
     #[error(transparent)]
-    Format(Box<FormatError>),
-    /// A node must not start on its log directories.
+    Format(#[from] FormatError),
     #[error(transparent)]
-    Boot(Box<BootError>),
-    /// The log directories are nested, locked or out of reach.
+    Boot(#[from] BootError),
     #[error(transparent)]
     Survey(#[from] SurveyError),
-    /// An operation on a file or a directory has failed.
     #[error(transparent)]
     File(#[from] FsError),
-    /// A `meta.properties` cannot be read.
     #[error(transparent)]
     MetaProperties(#[from] ReadError),
-    /// A node id is negative.
     #[error(transparent)]
     NodeId(#[from] NegativeNodeId),
-    /// A text is not a cluster id.
     #[error(transparent)]
     ClusterId(#[from] InvalidClusterId),
-    /// A text is not a directory id, or is a reserved one.
     #[error(transparent)]
     DirectoryId(#[from] InvalidDirectoryId),
-    /// A text is not an id in Kafka's form.
     #[error(transparent)]
     Uuid(#[from] UuidError),
-    /// A text names no known `metadata.version`.
     #[error(transparent)]
     Release(#[from] UnknownRelease),
-    /// A release or a feature level is invalid.
     #[error(transparent)]
     Feature(#[from] FeatureError),
-    /// A list of voters is invalid.
     #[error(transparent)]
     Voters(#[from] VoterError),
-    /// The address of a controller is invalid.
     #[error(transparent)]
     ControllerListener(#[from] ControllerListenerError),
-    /// A text is not a listener name.
     #[error(transparent)]
     ListenerName(#[from] ListenerNameError),
-    /// A SCRAM credential is invalid.
     #[error(transparent)]
     Scram(#[from] ScramError),
-    /// The text of an ACL is invalid.
     #[error(transparent)]
     Acl(#[from] AclError),
-    /// A `meta.properties` was not stored.
     #[error(transparent)]
     Store(#[from] StoreError),
-    /// A text is not a supported version of Apache Kafka.
     #[error(transparent)]
     KafkaVersion(#[from] InvalidKafkaVersion),
-    /// A text is not a version of krabka.
     #[error(transparent)]
     KrabkaVersion(#[from] InvalidKrabkaRelease),
-    /// No id or salt could be generated.
     #[error(transparent)]
     Entropy(#[from] EntropyError),
 }
 
-impl From<FormatError> for Error {
-    fn from(error: FormatError) -> Self {
-        Self::Format(Box::new(error))
-    }
+macro_rules! from_causes {
+    ($($cause:ty),+) => {$(
+        impl From<$cause> for Error {
+            fn from(cause: $cause) -> Self {
+                Self(Box::new(cause.into()))
+            }
+        }
+    )+};
 }
 
-impl From<BootError> for Error {
-    fn from(error: BootError) -> Self {
-        Self::Boot(Box::new(error))
-    }
-}
+from_causes!(
+    Box<FailedRun>,
+    FormatError,
+    BootError,
+    SurveyError,
+    FsError,
+    ReadError,
+    NegativeNodeId,
+    InvalidClusterId,
+    InvalidDirectoryId,
+    UuidError,
+    UnknownRelease,
+    FeatureError,
+    VoterError,
+    ControllerListenerError,
+    ListenerNameError,
+    ScramError,
+    AclError,
+    StoreError,
+    InvalidKafkaVersion,
+    InvalidKrabkaRelease,
+    EntropyError
+);
 
 impl Error {
     /// Returns the stable code of the cause. `None` for most errors about a single value or a single
     /// `meta.properties`.
     pub fn code(&self) -> Option<Code> {
-        match self {
-            Self::Run(failed) => Some(failed.error.code()),
-            Self::Format(error) => Some(error.code()),
-            Self::Boot(error) => error.code(),
-            Self::Survey(error) => Some(error.code()),
-            Self::File(error) => Some(error.fault.code()),
-            Self::Feature(error) => Some(error.code()),
-            Self::Voters(error) => Some(error.code()),
-            Self::Scram(_) => Some(Code::InvalidCredential),
-            Self::Acl(_) => Some(Code::InvalidAccessControlEntry),
-            Self::Entropy(_) => Some(Code::NoEntropy),
+        match &*self.0 {
+            Cause::Run(failed) => Some(failed.error.code()),
+            Cause::Format(error) => Some(error.code()),
+            Cause::Boot(error) => error.code(),
+            Cause::Survey(error) => Some(error.code()),
+            Cause::File(error) => Some(error.fault.code()),
+            Cause::Feature(error) => Some(error.code()),
+            Cause::Voters(error) => Some(error.code()),
+            Cause::Scram(_) => Some(Code::InvalidCredential),
+            Cause::Acl(_) => Some(Code::InvalidAccessControlEntry),
+            Cause::Entropy(_) => Some(Code::NoEntropy),
             _ => None,
         }
     }

@@ -9,12 +9,10 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
 /// The name under which `meta.properties` is written, before it is renamed into place.
-#[doc(hidden)]
 pub const META_PROPERTIES_TMP: &str = "meta.properties.tmp";
 
 /// Returns the name under which root creates the directory `name`, until it has its owner. The
 /// digest keeps the name short, and distinct for nodes that are formatted side by side.
-#[doc(hidden)]
 pub fn temporary_directory_name(name: &str) -> String {
     let digest = Sha256::digest(name);
     let number = u64::from_be_bytes(digest.first_chunk().copied().unwrap_or_default());
@@ -23,7 +21,6 @@ pub fn temporary_directory_name(name: &str) -> String {
 
 /// The empty file on which a run tries owners and modes. It holds nothing, so a survey ignores it, and
 /// the next trial removes one that a crash has left.
-#[doc(hidden)]
 pub const TRIAL_FILE: &str = ".krabka-format-trial.tmp";
 
 /// The manifest of the bootstrap records, for operators to read.
@@ -34,7 +31,6 @@ pub const BOOTSTRAP_RECORDS: &str = "bootstrap.records.bin";
 pub const METADATA_PARTITION: &str = "__cluster_metadata-0";
 /// The directory in [`METADATA_PARTITION`] for the snapshots of a krabka node that is only a
 /// broker.
-#[doc(hidden)]
 pub const OBSERVER: &str = "observer";
 /// The snapshot at offset 0 and epoch 0 (KIP-630's naming): the zero
 /// checkpoint.
@@ -46,21 +42,17 @@ const UNFINISHED_ZERO_CHECKPOINT: [&str; 2] =
 /// The bootstrap records, in Kafka's encoding, as Kafka up to 4.3 writes them.
 pub const BOOTSTRAP_CHECKPOINT: &str = "bootstrap.checkpoint";
 /// The `meta.properties` of krabka 0.x. The formatter ignores the file, and leaves it in place.
-#[doc(hidden)]
 pub const LEGACY_META_PROPERTIES: &str = "meta.properties.json";
 
 /// The file that a running broker locks in each of its log directories (Kafka's
 /// `LogManager.LockFileName`). It remains after the broker has stopped.
-#[doc(hidden)]
 pub const BROKER_LOCK: &str = ".lock";
 
 /// The file that a broker writes at a clean shutdown, so that the next start skips log recovery.
-#[doc(hidden)]
 pub const CLEAN_SHUTDOWN: &str = ".kafka_cleanshutdown";
 
 /// The files that a broker keeps in each log directory (Kafka's `LogManager`,
 /// `ReplicaManager` and `CleanShutdownFileHandler`).
-#[doc(hidden)]
 pub const BROKER_FILES: [&str; 6] = [
     BROKER_LOCK,
     CLEAN_SHUTDOWN,
@@ -69,57 +61,42 @@ pub const BROKER_FILES: [&str; 6] = [
     RECOVERY_POINTS,
     HIGH_WATERMARKS,
 ];
-#[doc(hidden)]
 pub const CLEANER_OFFSETS: &str = "cleaner-offset-checkpoint";
-#[doc(hidden)]
 pub const LOG_START_OFFSETS: &str = "log-start-offset-checkpoint";
-#[doc(hidden)]
 pub const RECOVERY_POINTS: &str = "recovery-point-offset-checkpoint";
-#[doc(hidden)]
 pub const HIGH_WATERMARKS: &str = "replication-offset-checkpoint";
 
 /// The topic of the metadata log.
-#[doc(hidden)]
 pub const METADATA_TOPIC: &str = "__cluster_metadata";
 /// The *aside directory*, into which a repair moves files instead of deleting them.
 ///
 /// It is inside the log directory, since no other place is certain to be on the same volume. It is
 /// named like a partition of the metadata topic: a broker skips those, but fails on a directory
 /// that is not named like a partition (`LogManager.loadLogs`).
-#[doc(hidden)]
 pub const ASIDE: &str = "__cluster_metadata-999";
 /// The name of the aside directory in version 0.3.0. Kafka 3.5 fails to start on this name.
-#[doc(hidden)]
 pub const OLD_ASIDE: &str = "__cluster_metadata-0.aside-stray";
 /// The file in the aside directory that records a repair in progress.
-#[doc(hidden)]
 pub const REPAIR_BEGUN: &str = "begun.json";
 /// The partition numbers for directories that are set aside by renaming them in place.
 const EXTRA_ASIDE_PARTITIONS: core::ops::Range<u16> = 1000..2000;
 /// The cache of tiered storage. A broker treats every other subdirectory as a partition.
-#[doc(hidden)]
 pub const REMOTE_INDEX_CACHE: &str = "remote-log-index-cache";
 
 /// The directory for files that fsck recovers. It marks the root of a file system.
-#[doc(hidden)]
 pub const LOST_AND_FOUND: &str = "lost+found";
 
 /// The files that a node keeps beside the segments of a partition, and that are not named after an
 /// offset.
-#[doc(hidden)]
 pub const PARTITION_FILES: [&str; 3] = [LEADER_EPOCHS, PARTITION_METADATA, QUORUM_STATE];
 /// The file with the first offset of each leader epoch.
-#[doc(hidden)]
 pub const LEADER_EPOCHS: &str = "leader-epoch-checkpoint";
 /// The file with the id of the topic. A metadata log has this file too.
-#[doc(hidden)]
 pub const PARTITION_METADATA: &str = "partition.metadata";
 /// The file with the leader that the node knows, and the node's vote. Only a metadata log has it.
-#[doc(hidden)]
 pub const QUORUM_STATE: &str = "quorum-state";
 
 /// The file that krabka's broker creates in a log directory at its first start.
-#[doc(hidden)]
 pub const INCARNATION_ID: &str = "incarnation_id";
 
 /// The files that an interrupted run in krabka's layout leaves in a log directory. The next
@@ -139,13 +116,11 @@ const ALL_UNFINISHED_FILES: [&str; 4] = [
 ];
 
 /// Lists the names for directories that are set aside by renaming them in place.
-#[doc(hidden)]
 pub fn extra_aside_names() -> impl Iterator<Item = String> {
     EXTRA_ASIDE_PARTITIONS.map(|number| alloc::format!("{METADATA_TOPIC}-{number}"))
 }
 
 /// Returns whether this is the name of a directory that holds files which a repair has set aside.
-#[doc(hidden)]
 pub fn is_aside(name: &str) -> bool {
     let number = name
         .strip_prefix(METADATA_TOPIC)
@@ -164,7 +139,6 @@ pub(crate) fn is_unfinished_zero_checkpoint(name: &str) -> bool {
 }
 
 /// Returns whether a name is that of a snapshot or of a segment, as Kafka writes them.
-#[doc(hidden)]
 pub fn is_snapshot_or_segment(name: &str) -> bool {
     let has_digits =
         |text: &str, count| text.len() == count && text.bytes().all(|byte| byte.is_ascii_digit());

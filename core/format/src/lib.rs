@@ -23,10 +23,9 @@
 //! | Implement another file system | [`filesystem`] |
 //! | Handle a failure | [`Error`], and its stable [`Code`] |
 //!
-//! The other modules have the parts that these are made of, such as the encodings of [`records`].
-//! Where a page or a message names a flag such as `--node-id`, the field of
-//! [`Settings`](format::Settings) or [`RunOptions`](format::RunOptions) has the same name. Hidden
-//! items are internal.
+//! Where a message names a flag such as `--node-id`, a method of [`Settings`](format::Settings) or
+//! [`RunOptions`](format::RunOptions) has the same name. An error type without a page is opaque:
+//! print it, or convert it into [`Error`].
 //!
 //! # Features
 //!
@@ -62,48 +61,52 @@ extern crate alloc;
 #[cfg(test)]
 extern crate std;
 
-#[doc(hidden)]
-pub mod append;
+mod append;
 pub mod boot;
 mod btree;
 mod code;
 #[cfg(feature = "conformance")]
 pub mod conformance;
-#[doc(hidden)]
-pub mod date_time;
-#[doc(hidden)]
-pub mod diagnostics;
+mod date_time;
+#[expect(missing_docs, reason = "the module is internal")]
+mod diagnostics;
 mod error;
 mod exit_code;
 pub mod features;
 pub mod filesystem;
 pub mod format;
 pub mod ids;
-pub mod java;
 #[doc(hidden)]
-pub mod json;
-#[doc(hidden)]
-pub mod key_table;
-pub mod layout;
-pub mod log_directories;
-#[doc(hidden)]
-pub mod mask;
+pub mod internal;
+mod java;
+pub mod java_properties {
+    //! Reads Java's properties files as `java.util.Properties` does.
+
+    pub use crate::java::properties::load;
+}
+mod json;
+#[expect(missing_docs, reason = "the module is internal")]
+mod key_table;
+#[expect(missing_docs, reason = "the module is internal")]
+mod layout;
+mod log_directories;
+mod mask;
 pub mod memory;
 pub mod meta_properties;
 mod note;
-pub mod partition_name;
-#[doc(hidden)]
-pub mod pasted;
+mod partition_name;
+#[expect(missing_docs, reason = "the module is internal")]
+mod pasted;
 pub mod records;
 mod retry;
 pub mod seed;
-pub mod shown;
-pub mod text_file;
+mod shown;
+mod text_file;
 pub mod voters;
 
 pub use code::Code;
-pub use diagnostics::Finding;
 pub use error::Error;
-pub use exit_code::{ExitCode, NoExitCode};
-pub use note::{Note, Severity};
+pub use exit_code::ExitCode;
+pub use note::Note;
+pub(crate) use note::Severity;
 pub use retry::Retry;

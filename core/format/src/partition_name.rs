@@ -63,7 +63,6 @@ impl<'a> PartitionName<'a> {
     }
 
     /// Parses the name as Apache Kafka does, which does not know krabka's form.
-    #[doc(hidden)]
     pub fn parse_as_kafka(name: &'a str) -> Option<Self> {
         match name.strip_suffix("-future") {
             Some(stem) => Self::parse_topic_partition(strip_id(stem)?, PartitionState::Future),
@@ -97,7 +96,6 @@ fn strip_id(stem: &str) -> Option<&str> {
 }
 
 /// Returns whether `\s` in a Java regular expression matches the character.
-#[doc(hidden)]
 pub const fn is_java_space(character: char) -> bool {
     matches!(character, ' ' | '\t' | '\n' | '\u{b}' | '\u{c}' | '\r')
 }

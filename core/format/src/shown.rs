@@ -14,7 +14,6 @@ pub struct Shown<'a>(pub &'a str);
 
 impl Shown<'_> {
     /// Appends the escaped text. This is a faster equivalent of `Display`.
-    #[doc(hidden)]
     pub fn append_to(self, out: &mut String) {
         for character in self.0.chars() {
             if needs_terminal_escape(character) {
@@ -76,7 +75,6 @@ fn has_password_before_host(address: &str) -> bool {
 }
 
 /// Returns `singular` if `count` is 1, and `plural` otherwise.
-#[doc(hidden)]
 pub fn noun<'a>(count: impl TryInto<u8>, singular: &'a str, plural: &'a str) -> &'a str {
     if matches!(count.try_into(), Ok(1)) {
         singular
@@ -86,7 +84,6 @@ pub fn noun<'a>(count: impl TryInto<u8>, singular: &'a str, plural: &'a str) -> 
 }
 
 /// Formats a count with its noun: `1 topic`, or `2 topics`.
-#[doc(hidden)]
 pub fn counted(
     count: impl TryInto<u8> + Copy + fmt::Display,
     singular: &str,
@@ -96,7 +93,6 @@ pub fn counted(
 }
 
 /// Escapes texts, and separates them by commas.
-#[doc(hidden)]
 pub fn joined(texts: impl IntoIterator<Item: AsRef<str>>) -> String {
     let shown = texts
         .into_iter()
@@ -106,7 +102,6 @@ pub fn joined(texts: impl IntoIterator<Item: AsRef<str>>) -> String {
 
 /// Returns whether a character can do harm on a terminal: it is a control character, ends a line,
 /// or changes the direction of the text after it.
-#[doc(hidden)]
 pub fn needs_terminal_escape(character: char) -> bool {
     character.is_control()
         || matches!(

@@ -16,18 +16,31 @@
     clippy::unwrap_used
 )]
 
-#[doc(hidden)]
-pub mod ambient;
-#[doc(hidden)]
-pub mod directory;
+mod ambient;
+mod directory;
 mod filesystem;
-#[doc(hidden)]
-pub mod lock;
+mod lock;
 mod permissions;
-#[doc(hidden)]
-pub mod room;
+mod room;
 #[cfg(test)]
 mod testing;
 
 pub use filesystem::NativeFilesystem;
 pub use krabka_format_os::{SystemEntropy, ThisProcess};
+
+/// What the sandbox and the programs need beyond the public interface. Any release may change it.
+#[doc(hidden)]
+pub mod internal {
+    pub mod ambient {
+        pub use crate::ambient::*;
+    }
+    pub mod directory {
+        pub use crate::directory::*;
+    }
+    pub mod lock {
+        pub use crate::lock::*;
+    }
+    pub mod room {
+        pub use crate::room::*;
+    }
+}

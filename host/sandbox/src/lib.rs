@@ -30,8 +30,8 @@ use std::sync::Arc;
 use krabka_format_cli::{
     ConfiguredDirectories, DumpInvocation, Inputs, Prepared, SandboxInputs, ThisProcess,
 };
-use krabka_format_formatter::format::IGNORE_VARIABLE;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::format::IGNORE_VARIABLE;
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
 use krabka_format_native::NativeFilesystem;
 use rustix::io::Errno;

@@ -1,6 +1,6 @@
 //! The records that `krabka-restore` passes to the formatter.
 
-use krabka_format::records::krabka::record;
+use krabka_format_formatter::internal::records::krabka::record;
 use krabka_metadata::metadata_version::{
     DIRECTORY_ASSIGNMENT_MIN_LEVEL, METADATA_VERSION_MAX, SCRAM_MIN_LEVEL,
 };

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-use krabka_format_formatter::filesystem::{clean, join};
+use krabka_format_formatter::internal::filesystem::{clean, join};
 use tempfile::TempDir;
 
 use super::run::{Output, Run};

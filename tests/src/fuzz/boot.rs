@@ -3,9 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_formatter::boot::{self, BootError, BootSettings, Node};
+use krabka_format_formatter::boot::{BootSettings, Node};
 use krabka_format_formatter::ids::NodeId;
-use krabka_format_formatter::log_directories::Progress;
+use krabka_format_formatter::internal::boot::{self, BootError};
+use krabka_format_formatter::internal::log_directories::Progress;
 
 use super::run::InjectedFault;
 use super::script::FuzzInput;

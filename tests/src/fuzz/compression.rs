@@ -1,7 +1,9 @@
 //! Fuzzes the decompressors of record batches, which must terminate and use bounded memory.
 
-use krabka_format_formatter::records::kafka::batch::Compression;
-use krabka_format_formatter::records::kafka::compression::{Decompressor, MAX_HELD_BYTES};
+use krabka_format_formatter::internal::records::kafka::batch::Compression;
+use krabka_format_formatter::internal::records::kafka::compression::{
+    Decompressor, MAX_HELD_BYTES,
+};
 
 const CODECS: [Compression; 4] = [
     Compression::Gzip,

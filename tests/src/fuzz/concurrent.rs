@@ -4,7 +4,8 @@
 //! docs/internals/invariants.md defines the invariants (INV-n).
 
 use krabka_format_cli::{Invocation, Typed};
-use krabka_format_formatter::format::{Request, Seed};
+use krabka_format_formatter::format::Seed;
+use krabka_format_formatter::internal::format::CheckedRequest;
 
 use super::run::arguments;
 use super::script::FuzzInput;
@@ -83,7 +84,7 @@ pub(super) fn check(bytes: &[u8]) {
 }
 
 /// Returns the request of a command, if the command succeeds on an empty disk.
-fn request(command: &[&str]) -> Option<Request> {
+fn request(command: &[&str]) -> Option<CheckedRequest> {
     let code = SimulatedPlatform::new(&SimulatedFilesystem::new()).run(command);
     if code != 0 {
         return None;

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use krabka_format_disks::dump::{Form, Options};
-use krabka_format_formatter::records::crc32c;
+use krabka_format_formatter::internal::records::crc32c;
 use serde_json::Value;
 
 use super::assert_printable;

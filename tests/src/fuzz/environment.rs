@@ -8,7 +8,7 @@ use krabka_format_check::images::{Container, Variable, run_script};
 use krabka_format_check::properties::{ServerProperties, Sources, parse_version};
 use krabka_format_config::finding::Place;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
-use krabka_format_formatter::java::properties::load;
+use krabka_format_formatter::internal::java::properties::load;
 
 use super::assert_printable;
 

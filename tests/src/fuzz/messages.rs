@@ -1,9 +1,9 @@
 //! Fuzzes the decoder, encoder and JSON output of metadata records and control records.
 
 use krabka_format_disks::dump::Form;
-use krabka_format_formatter::records::kafka::EncodeError;
-use krabka_format_formatter::records::kafka::batch::{Attributes, Batch, Record};
-use krabka_format_formatter::records::kafka::schema::{
+use krabka_format_formatter::internal::records::kafka::EncodeError;
+use krabka_format_formatter::internal::records::kafka::batch::{Attributes, Batch, Record};
+use krabka_format_formatter::internal::records::kafka::schema::{
     ControlType, Message, decode_control, decode_metadata,
 };
 

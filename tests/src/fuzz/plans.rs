@@ -2,7 +2,7 @@
 
 use krabka_format_disks::quorum::{self, Description};
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation, ReadFile};
-use krabka_format_formatter::voters::Addresses;
+use krabka_format_formatter::internal::voters::Addresses;
 
 use super::assert_printable;
 use crate::dumped::MemoryFile;

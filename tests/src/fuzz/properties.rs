@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use krabka_format_formatter::java::properties::{load, store};
-use krabka_format_formatter::meta_properties::{
-    KafkaMetaProperties, KafkaMetaPropertiesError, MetaProperties,
+use krabka_format_formatter::internal::java::properties::{load, store};
+use krabka_format_formatter::internal::meta_properties::{
+    KafkaMetaProperties, KafkaMetaPropertiesError,
 };
+use krabka_format_formatter::meta_properties::MetaProperties;
 
 use super::assert_printable;
 

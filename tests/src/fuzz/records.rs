@@ -1,7 +1,7 @@
 //! Fuzzes the decoders of bootstrap records: Kafka's snapshots and krabka's records file.
 
-use krabka_format_formatter::records::kafka::snapshot::Snapshot;
-use krabka_format_formatter::records::krabka::{read_records_file, records_file};
+use krabka_format_formatter::internal::records::kafka::snapshot::Snapshot;
+use krabka_format_formatter::internal::records::krabka::{read_records_file, records_file};
 
 use super::assert_printable;
 use super::dump::fix_checksums;

@@ -2,7 +2,7 @@
 //! (docs/internals/invariants.md) that every format of them must keep.
 
 use krabka_format_formatter::ids::{ClusterId, DirectoryId, NodeId, Uuid};
-use krabka_format_formatter::log_directories::unfinished::{TELLING_BYTES, can_be_left};
+use krabka_format_formatter::internal::log_directories::unfinished::{TELLING_BYTES, can_be_left};
 use krabka_format_formatter::meta_properties::MetaProperties;
 
 use super::script::FuzzInput;

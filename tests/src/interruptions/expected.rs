@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use krabka_format_cli::ParsedFormat;
-use krabka_format_formatter::filesystem::join;
+use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::meta_properties::MetaProperties;
 
 use super::run::Run;

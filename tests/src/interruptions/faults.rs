@@ -1,7 +1,8 @@
 //! Injects each possible I/O error into each step of a format. The run must stop with the right
 //! message, and a rerun must finish the job.
 
-use krabka_format_formatter::filesystem::{ErrorKind, Operation, join};
+use krabka_format_formatter::filesystem::{ErrorKind, Operation};
+use krabka_format_formatter::internal::filesystem::join;
 
 use super::expected::Baseline;
 use crate::platform::SimulatedPlatform;

@@ -3,7 +3,8 @@
 //! Paths are absolute, and missing parent directories are created. Each builder
 //! makes the whole disk durable.
 
-use krabka_format_formatter::filesystem::{ErrorKind, Room, components};
+use krabka_format_formatter::filesystem::{ErrorKind, Room};
+use krabka_format_formatter::internal::filesystem::components;
 
 use super::SimulatedFilesystem;
 use super::image::{Body, Image, Inode, InodeData, ROOT};

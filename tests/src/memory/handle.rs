@@ -5,9 +5,10 @@ use std::fmt;
 use std::rc::Rc;
 
 use krabka_format_formatter::filesystem::{
-    Directory, Durability, Entry, EntryKind, ErrorKind, Fault, FinishProgram, Holder, Identity,
-    Lock, Opened, Operation, Owner, ReadFile, Readers, Repairable, Room, in_blocks,
+    Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Holder, Identity, Lock, Opened,
+    Operation, Owner, ReadFile, Readers, Room,
 };
+use krabka_format_formatter::internal::filesystem::{FinishProgram, Repairable, in_blocks};
 
 use super::image::{Body, Image, Inode, ROOT};
 use super::state::{Existing, State};

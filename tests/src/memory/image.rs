@@ -134,7 +134,7 @@ impl Image {
             .iter()
             .find(|(_, entry)| **entry == inode)
             .map_or("(removed)", |(name, _)| name.as_str());
-        krabka_format_formatter::filesystem::join(&self.path(parent), name)
+        krabka_format_formatter::internal::filesystem::join(&self.path(parent), name)
     }
 
     /// Forgets when each inode was changed.

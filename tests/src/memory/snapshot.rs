@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use krabka_format_formatter::filesystem::join;
+use krabka_format_formatter::internal::filesystem::join;
 
 use super::image::{Body, Image, Inode, ROOT};
 

@@ -2,9 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use krabka_format_formatter::filesystem::{
-    Durability, EntryKind, ErrorKind, Fault, Operation, join,
-};
+use krabka_format_formatter::filesystem::{Durability, EntryKind, ErrorKind, Fault, Operation};
+use krabka_format_formatter::internal::filesystem::join;
 
 use super::image::{Body, Image, Inode, ROOT};
 use super::injection::{Injection, crashed};

@@ -1,6 +1,7 @@
 //! Resolves a path to a directory, and follows symbolic links.
 
-use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation, join_all, nearest};
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation, nearest};
+use krabka_format_formatter::internal::filesystem::join_all;
 
 use super::image::{Body, Image, Inode, ROOT};
 

@@ -1,9 +1,10 @@
 //! The fixture of the boot tests: node 1 on an in-memory disk, with metadata in `/m` and data in
 //! `/a` and `/b`.
 
-use krabka_format_formatter::boot::{self, Boot, BootError, BootSettings, Findings, Node};
+use krabka_format_formatter::boot::{BootSettings, Node};
 use krabka_format_formatter::ids::NodeId;
-use krabka_format_formatter::log_directories::Progress;
+use krabka_format_formatter::internal::boot::{self, Boot, BootError, Findings};
+use krabka_format_formatter::internal::log_directories::Progress;
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::CountingEntropy;
 

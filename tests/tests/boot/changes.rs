@@ -1,8 +1,9 @@
 //! Tests which files a broker's boot writes, and which log directories it skips.
 
-use krabka_format_formatter::boot::{self, BootError, ChangeKind, Node};
+use krabka_format_formatter::boot::Node;
 use krabka_format_formatter::filesystem::{Durability, ErrorKind};
-use krabka_format_formatter::log_directories::Progress;
+use krabka_format_formatter::internal::boot::{self, BootError, ChangeKind};
+use krabka_format_formatter::internal::log_directories::Progress;
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::CountingEntropy;
 

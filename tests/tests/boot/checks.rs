@@ -2,8 +2,8 @@
 
 use std::error::Error as _;
 
-use krabka_format_formatter::boot;
 use krabka_format_formatter::ids::{Entropy, EntropyError};
+use krabka_format_formatter::internal::boot;
 use krabka_format_tests::memory::SimulatedFilesystem;
 
 use crate::broker::{

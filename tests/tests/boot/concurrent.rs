@@ -2,9 +2,9 @@
 
 use std::error::Error as _;
 
-use krabka_format_formatter::boot::{self, BootError};
 use krabka_format_formatter::filesystem::{Filesystem as _, Readers};
-use krabka_format_formatter::log_directories::{Journal, Progress};
+use krabka_format_formatter::internal::boot::{self, BootError};
+use krabka_format_formatter::internal::log_directories::{Journal, Progress};
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::CountingEntropy;
 

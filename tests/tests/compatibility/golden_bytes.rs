@@ -2,8 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use krabka_format_formatter::features::{Feature, MetadataVersion, bootstrap_levels};
-use krabka_format_formatter::records::krabka::{manifest, read_records_file, records_file};
+use krabka_format_formatter::features::{Feature, MetadataVersion};
+use krabka_format_formatter::internal::features::bootstrap_levels;
+use krabka_format_formatter::internal::records::krabka::{
+    manifest, read_records_file, records_file,
+};
 use krabka_format_formatter::records::{FeatureLevel, MetadataRecord};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::{Context, Suite};

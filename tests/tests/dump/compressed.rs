@@ -3,8 +3,8 @@
 //! dumped each log with `kafka-dump-log` of 4.4.0.
 
 use krabka_format_disks::dump::{Form, Options};
-use krabka_format_formatter::records::kafka::batch::HEADER_LENGTH;
-use krabka_format_formatter::records::kafka::log::Log;
+use krabka_format_formatter::internal::records::kafka::batch::HEADER_LENGTH;
+use krabka_format_formatter::internal::records::kafka::log::Log;
 use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::suite::{Context, Suite};

@@ -163,7 +163,7 @@ fn dumps_krabkas_records_as_json(context: &Context) {
         context.write("d/bootstrap.records.bin", &bytes);
         let run = context.run(&["dump", "--json", "d"]);
         run.assert_code(0).assert_stderr("");
-        let records = krabka_format_formatter::records::krabka::read_records_file(&bytes);
+        let records = krabka_format_formatter::internal::records::krabka::read_records_file(&bytes);
         let records = records.expect("it is krabka's").len();
         assert_eq!(run.stdout.lines().count(), records, "{name}");
         for line in run.stdout.lines() {

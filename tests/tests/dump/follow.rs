@@ -6,8 +6,9 @@ use std::io::Write as _;
 use std::path::Path;
 
 use krabka_format::NativeFilesystem;
-use krabka_format::filesystem::{Filesystem as _, join};
+use krabka_format::filesystem::Filesystem as _;
 use krabka_format_disks::dump::{Dump, Form};
+use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_tests::dumped::CapturedDump;
 use krabka_format_tests::environment::temporary_directory;
 use krabka_format_tests::suite::{Context, Suite};

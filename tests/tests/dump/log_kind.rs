@@ -3,7 +3,7 @@
 use std::fs;
 use std::os::unix::fs::symlink;
 
-use krabka_format_formatter::records::kafka::batch::{Attributes, Batch, Record};
+use krabka_format_formatter::internal::records::kafka::batch::{Attributes, Batch, Record};
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::{cases, golden};
 

@@ -3,7 +3,7 @@
 
 use krabka_format_disks::dump::{Both, Dump, Form, Options, Output, Verdict};
 use krabka_format_formatter::Note;
-use krabka_format_formatter::records::kafka::batch::HEADER_LENGTH;
+use krabka_format_formatter::internal::records::kafka::batch::HEADER_LENGTH;
 use krabka_format_tests::dumped::MemoryFile;
 use krabka_format_tests::random::Random;
 use krabka_format_tests::suite::Suite;

@@ -1,6 +1,6 @@
 //! Encodes metadata records and batches for the tests.
 
-use krabka_format_formatter::records::kafka::batch::{Attributes, Batch, Record};
+use krabka_format_formatter::internal::records::kafka::batch::{Attributes, Batch, Record};
 
 // The `apiKey` of each record type in Kafka's message definitions.
 pub(crate) const REGISTER_BROKER: u8 = 0;

@@ -3,7 +3,7 @@
 
 use std::fs;
 
-use krabka_format_formatter::records::krabka::ManifestFile;
+use krabka_format_formatter::internal::records::krabka::ManifestFile;
 use krabka_format_tests::cases;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};

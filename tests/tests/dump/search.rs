@@ -5,7 +5,7 @@
 use std::ops::Range;
 
 use krabka_format_disks::dump::{Form, Options};
-use krabka_format_formatter::records::kafka::log::Log;
+use krabka_format_formatter::internal::records::kafka::log::Log;
 use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
 use krabka_format_tests::suite::Suite;
 use krabka_format_tests::{golden, plain_cases};

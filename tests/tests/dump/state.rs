@@ -1,6 +1,6 @@
 //! `--state`, which prints the metadata as of the last record.
 
-use krabka_format_formatter::records::kafka::batch::HEADER_LENGTH;
+use krabka_format_formatter::internal::records::kafka::batch::HEADER_LENGTH;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::{cases, golden, schema};
 use serde_json::Value;

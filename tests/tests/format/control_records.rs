@@ -1,10 +1,10 @@
 //! Tests the control records of the zero checkpoint. krabka requires that the header is followed by
 //! both `KRaftVersion` and `KRaftVoters`, or by neither.
 
-use krabka_format_formatter::records::ControlRecord::{
+use krabka_format_formatter::internal::records::ControlRecord::{
     KRaftVersion, KRaftVoters, SnapshotFooter, SnapshotHeader,
 };
-use krabka_format_formatter::records::kafka::Snapshot;
+use krabka_format_formatter::internal::records::kafka::Snapshot;
 use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{CLUSTER, codes, run_line};
 use krabka_format_tests::golden::{shell, unpack};

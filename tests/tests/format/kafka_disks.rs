@@ -1,7 +1,7 @@
 //! Tests formats of log directories that Apache Kafka accepts and krabka does not, such as those
 //! with a free-text cluster id.
 
-use krabka_format_formatter::meta_properties::KafkaMetaProperties;
+use krabka_format_formatter::internal::meta_properties::KafkaMetaProperties;
 use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{CLUSTER, codes, run_line};
 use krabka_format_tests::golden::{self, node_state, shell};

@@ -1,7 +1,7 @@
 //! Kafka's layout: the files from which a node of Apache Kafka starts.
 
+use krabka_format_formatter::internal::records::kafka::Snapshot;
 use krabka_format_formatter::records::MetadataRecord;
-use krabka_format_formatter::records::kafka::Snapshot;
 use krabka_format_tests::cases;
 use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::forms::Run;

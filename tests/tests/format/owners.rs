@@ -143,7 +143,7 @@ fn no_link_is_followed(context: &Context) {
     }
 
     create_volume(context, "volume", "1000:1000", "755");
-    let temporary = krabka_format_formatter::layout::temporary_directory_name("data");
+    let temporary = krabka_format_formatter::internal::layout::temporary_directory_name("data");
     let script = format!("ln -s ../target volume/{temporary}");
     shell(&script, context.dir());
     run_line(context, &format!("{KAFKA} --log-dir @/volume/data")).assert_code(4);
@@ -201,7 +201,7 @@ fn warns_of_a_planted_link(context: &Context) {
 
 /// Another user's directory under the temporary name would pass its mode on to the log directory.
 fn skips_a_planted_directory(context: &Context) {
-    let temporary = krabka_format_formatter::layout::temporary_directory_name("data");
+    let temporary = krabka_format_formatter::internal::layout::temporary_directory_name("data");
     for (volume, maker, is_reused) in [("a", "2000", false), ("b", "1000", true), ("c", "0", true)]
     {
         create_volume(context, volume, "1000:1000", "1777");

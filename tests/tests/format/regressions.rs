@@ -3,8 +3,8 @@
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt as _;
 
-use krabka_format_formatter::format::plan;
-use krabka_format_formatter::log_directories::{Progress, apply, observe};
+use krabka_format_formatter::internal::format::plan;
+use krabka_format_formatter::internal::log_directories::{Progress, apply, observe};
 use krabka_format_tests::cases;
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::{CountingEntropy, invocation};

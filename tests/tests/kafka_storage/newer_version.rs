@@ -2,7 +2,7 @@
 //! error, no verdict claims to have checked it, and only a node that bootstraps a cluster is
 //! refused.
 
-use krabka_format_formatter::features::KafkaRelease;
+use krabka_format_formatter::internal::features::KafkaRelease;
 use krabka_format_tests::deadline;
 use krabka_format_tests::golden::unpack;
 use krabka_format_tests::storage::KafkaHome;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_formatter::features::KafkaRelease;
+use krabka_format_formatter::internal::features::KafkaRelease;
 use krabka_format_tests::releases::{cases, recorded_results};
 use krabka_format_tests::storage::KafkaHome;
 

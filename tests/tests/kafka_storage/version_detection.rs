@@ -1,7 +1,7 @@
 //! Tests how `kafka-storage` detects the Kafka version to imitate. The expected metadata versions
 //! are those of each release's own tool.
 
-use krabka_format_formatter::features::KafkaRelease;
+use krabka_format_formatter::internal::features::KafkaRelease;
 use krabka_format_tests::combined_node::{COMBINED, FORMAT, ID, STATIC, node};
 use krabka_format_tests::storage::KafkaHome;
 use serde_json::json;

@@ -7,13 +7,14 @@ use krabka_format::boot::{self, BootSettings};
 use krabka_format::filesystem::Filesystem as _;
 use krabka_format::memory::MemoryFilesystem;
 use krabka_format::meta_properties::MetaProperties;
-use krabka_format::records::kafka::SnapshotError;
-use krabka_format::records::kafka::schema::decode_metadata;
 use krabka_format::{
-    AclSpecification, ClusterId, Code, DirectoryId, Error, FormatError, NodeId, QuorumSettings,
-    RunOptions, ScramSpecification,
+    AclSpecification, ClusterId, Code, DirectoryId, Error, NodeId, QuorumSettings, RunOptions,
+    ScramSpecification,
 };
 use krabka_format_formatter::format::run;
+use krabka_format_formatter::internal::format::FormatError;
+use krabka_format_formatter::internal::records::kafka::SnapshotError;
+use krabka_format_formatter::internal::records::kafka::schema::decode_metadata;
 
 use crate::IDS;
 use crate::memory::{kafka_node, platform};

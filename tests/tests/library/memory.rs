@@ -3,13 +3,11 @@
 use std::convert::Infallible;
 
 use krabka_format::filesystem::{ErrorKind, Filesystem as _};
-use krabka_format::log_directories::observe;
+use krabka_format::format::Platform;
 use krabka_format::memory::{MemoryFilesystem, MemoryPlatform};
 use krabka_format::records::{ClientQuota, MetadataRecord, ScramMechanism};
-use krabka_format::{
-    Code, NodeId, Platform, RunOptions, RunResult, ScramSpecification, Seed, Settings, boot,
-};
-use krabka_format_formatter::format::{Event, plan, run};
+use krabka_format::{Code, NodeId, RunOptions, RunResult, ScramSpecification, Seed, Settings};
+use krabka_format_formatter::format::{Event, run};
 use krabka_format_tests::random::Random;
 
 use crate::IDS;
@@ -165,22 +163,4 @@ fn refuses_a_path_that_no_disk_accepts_and_creates_nothing() {
         assert_eq!(refusal.fault.kind, ErrorKind::IsADirectory);
     }
     assert_eq!(disk.entries(), before);
-}
-
-#[test]
-fn progress_closures_need_no_type_annotations() {
-    let disk = MemoryFilesystem::new();
-    let mut platform = platform(&disk);
-    let request = kafka_node("/data").check().unwrap();
-    let survey = observe(&disk, request.log_directories(), request.layout()).unwrap();
-    let mut changes = 0;
-    let plan = plan(&request, &survey, &mut platform, 0).unwrap();
-    plan.apply(&survey, &mut |_| changes += 1).unwrap();
-
-    let settings = boot::BootSettings::new("/data", ["/added"], request.node_id());
-    let findings = boot::observe(&disk, &settings).unwrap();
-    let checked = boot::check(&settings, &findings, &mut platform, 0).unwrap();
-    checked.apply(&findings, &mut |_| changes += 1).unwrap();
-    assert_eq!(changes, 2);
-    assert_eq!(disk.files().len(), 3);
 }

@@ -5,10 +5,9 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use krabka_format::features::{Feature, KafkaRelease};
+use krabka_format::features::Feature;
 use krabka_format::ids::Uuid;
 use krabka_format::memory::{MemoryFilesystem, MemoryPlatform};
-use krabka_format::records::kafka::Snapshot;
 use krabka_format::records::{
     AclOperation, MetadataRecord, PatternType, ResourceType, ScramMechanism,
 };
@@ -17,6 +16,8 @@ use krabka_format::{
     NodeId, QuorumSettings, RunOptions, ScramSpecification, Seed, Settings,
 };
 use krabka_format_formatter::format::run;
+use krabka_format_formatter::internal::features::KafkaRelease;
+use krabka_format_formatter::internal::records::kafka::Snapshot;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::random::Random;
 use krabka_format_tests::suite::Context;

@@ -1,14 +1,14 @@
 //! Tests the constructors of values, especially with inputs that the text syntax cannot express.
 
-use krabka_format::features::InvalidKafkaVersion;
 use krabka_format::memory::MemoryFilesystem;
 use krabka_format::records::{AclOperation, ResourceType, ScramMechanism};
-use krabka_format::seed::ScramError;
 use krabka_format::{
     AclSpecification, Code, ControllerListener, InitialController, NodeId, QuorumSettings,
     RunOptions, ScramSpecification, Seed, SystemEntropy, TargetKafka,
 };
 use krabka_format_formatter::format::run;
+use krabka_format_formatter::internal::features::InvalidKafkaVersion;
+use krabka_format_formatter::internal::seed::ScramError;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 
@@ -95,7 +95,7 @@ fn refuses_an_empty_voter_set_and_a_repeated_voter() {
         (IDS.map(voter).into(), Code::RepeatedVoter),
     ] {
         let settings = kafka_node("/data").with_quorum(QuorumSettings::Voters(voters));
-        assert_eq!(settings.check().unwrap_err().code(), code);
+        assert_eq!(settings.check().unwrap_err().code(), Some(code));
     }
 }
 
@@ -122,10 +122,13 @@ fn a_kafka_version_has_the_same_effect_in_any_order() {
     let last = node()
         .with_unstable_features(true)
         .with_kafka_version(version);
-    assert_eq!(
-        first.check().unwrap().features(),
-        last.check().unwrap().features()
-    );
+    let features = |settings: krabka_format::Settings| {
+        let options = RunOptions::default().with_dry_run(true);
+        krabka_format::format(&settings.check().unwrap(), &options)
+            .unwrap()
+            .features
+    };
+    assert_eq!(features(first), features(last));
     assert_eq!(
         "3.2.1".parse::<TargetKafka>(),
         Err(InvalidKafkaVersion::TooOld)

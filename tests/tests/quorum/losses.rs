@@ -3,7 +3,7 @@
 use std::fs;
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::records::kafka::batch::{Attributes, Batch, Record};
+use krabka_format_formatter::internal::records::kafka::batch::{Attributes, Batch, Record};
 use krabka_format_tests::cases;
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};

@@ -5,7 +5,8 @@ use std::fs;
 use std::os::unix::fs::symlink;
 use std::process::Command;
 
-use krabka_format_formatter::filesystem::{Directory, Fault, Filesystem, Readers, clean, join};
+use krabka_format_formatter::filesystem::{Directory, Fault, Filesystem, Readers};
+use krabka_format_formatter::internal::filesystem::{clean, join};
 use krabka_format_native::NativeFilesystem;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::memory::{Contents, SimulatedFilesystem};

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::features::KafkaRelease;
+use krabka_format_formatter::internal::features::KafkaRelease;
 
 use super::repository;
 use super::tree::{documents, files, text};

@@ -18,7 +18,6 @@ pub trait Console {
     }
 
     /// Prints text of a dump to standard output, as it is.
-    #[doc(hidden)]
     fn print_dumped(&mut self, text: &str) {
         self.print(&render::dumped(text.into()));
     }
@@ -41,7 +40,6 @@ pub trait Console {
 
     /// Returns whether [`print`](Self::print) adds the code to a line. A renderer that wraps a line
     /// has to add the code first.
-    #[doc(hidden)]
     fn shows_codes(&self) -> bool {
         false
     }

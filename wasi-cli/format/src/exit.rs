@@ -4,7 +4,8 @@
 use std::fmt::Display;
 
 use krabka_format_formatter::filesystem::{Fault, Operation};
-use krabka_format_formatter::format::{FormatError, Report};
+use krabka_format_formatter::format::Report;
+use krabka_format_formatter::internal::format::FormatError;
 use krabka_format_formatter::{Code, ExitCode};
 
 use crate::console::{Console, Stdout};

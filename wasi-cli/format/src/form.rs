@@ -5,7 +5,8 @@
 
 use std::ffi::OsString;
 
-use krabka_format_formatter::format::{IGNORE_VARIABLE, Platform};
+use krabka_format_formatter::format::Platform;
+use krabka_format_formatter::internal::format::IGNORE_VARIABLE;
 use krabka_format_os::InputFiles;
 use zeroize::Zeroize as _;
 
@@ -51,14 +52,12 @@ impl Inputs {
 
     /// Returns whether a flag without a value stands before `--`. This is for a command line that
     /// clap has rejected, or does not parse.
-    #[doc(hidden)]
     pub fn has_switch(&self, flag: &str) -> bool {
         let mut flags = self.arguments.iter().take_while(|word| *word != "--");
         flags.any(|word| word == flag)
     }
 
     /// Returns the index of the first argument after the global flags, where a subcommand belongs.
-    #[doc(hidden)]
     pub fn command_index(&self) -> Option<usize> {
         let mut words = self.arguments.iter().enumerate().skip(1);
         let (at, _) = words.find(|(_, word)| *word != "--sandbox" && *word != "--codes")?;
@@ -66,13 +65,11 @@ impl Inputs {
     }
 
     /// Returns the argument at [`Self::command_index`]. For a format, this may be a flag.
-    #[doc(hidden)]
     pub fn command(&self) -> Option<&str> {
         self.arguments.get(self.command_index()?)?.to_str()
     }
 
     /// Returns these inputs with no argument but the name of the program.
-    #[doc(hidden)]
     #[must_use]
     pub fn without_arguments(&self) -> Self {
         Self {

@@ -14,7 +14,6 @@ const FLAG: &str = "--krabka-version";
 impl Inputs {
     /// Adds `--krabka-version` to a format that names no target, if `KRABKA_VERSION` holds a
     /// version. Other values, such as `latest` in some images, are ignored.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_krabka_version(mut self) -> Self {
         if let Some(flag) = flag_from_variable()
@@ -28,7 +27,6 @@ impl Inputs {
 
     /// Returns the arguments after the name of the program, without the one that
     /// [`Self::with_krabka_version`] has added.
-    #[doc(hidden)]
     pub fn typed_words(&self) -> Vec<Cow<'_, str>> {
         let words = self
             .arguments

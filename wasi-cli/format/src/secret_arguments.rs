@@ -6,7 +6,7 @@
 
 use std::fmt;
 
-use krabka_format_formatter::shown::{NOT_SHOWN, looks_like_a_credential};
+use krabka_format_formatter::internal::shown::{NOT_SHOWN, looks_like_a_credential};
 
 const SCRAM_FLAG: &str = "--add-scram";
 const SCRAM_FILE_FLAG: &str = "--add-scram-file";

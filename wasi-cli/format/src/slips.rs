@@ -6,8 +6,8 @@
 
 use clap::Command;
 use krabka_format_formatter::Note;
-use krabka_format_formatter::format::joined_argument;
-use krabka_format_formatter::pasted::{NamedCharacter, is_typographic_dash};
+use krabka_format_formatter::internal::format::joined_argument;
+use krabka_format_formatter::internal::pasted::{NamedCharacter, is_typographic_dash};
 
 use crate::secret_arguments::is_credential;
 

@@ -19,7 +19,6 @@ pub trait InputFiles {
     /// # Errors
     /// The same as [`read_input_file`](Self::read_input_file), and `TimedOut` for a named pipe
     /// without a writer, if the platform can detect that.
-    #[doc(hidden)]
     fn read_checked_file(&self, path: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {
         self.read_input_file(path, max_bytes)
     }
@@ -41,7 +40,6 @@ pub trait InputFiles {
     ///
     /// # Errors
     /// The same as [`open_input_file`](Self::open_input_file).
-    #[doc(hidden)]
     fn open_stream(&self, path: &str) -> Result<Box<dyn ReadFile>, Fault> {
         self.open_input_file(path)
     }

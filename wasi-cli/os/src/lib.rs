@@ -13,7 +13,6 @@ pub use errno::fault;
 pub use input_files::InputFiles;
 pub use process::{SystemEntropy, ThisProcess, read_bounded};
 pub use read_file::OpenFile;
-#[doc(hidden)]
 pub use read_file::OpenStream;
 
 /// The variable by which the npm package says that it runs on Windows.

@@ -178,7 +178,7 @@ pub fn read_bounded(mut stream: impl Read, max_bytes: usize) -> Result<Vec<u8>, 
 
 #[cfg(test)]
 mod tests {
-    use krabka_format_formatter::date_time::parse_zoned_time;
+    use krabka_format_formatter::internal::date_time::parse_zoned_time;
 
     use super::EARLIEST_TIME_MS;
 

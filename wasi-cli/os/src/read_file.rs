@@ -66,7 +66,6 @@ impl ReadFile for OpenFile {
 }
 
 /// A stream of unknown length, such as a pipe.
-#[doc(hidden)]
 #[derive(derive_more::Debug)]
 #[debug("OpenStream {{ .. }}")]
 pub struct OpenStream<R>(R);

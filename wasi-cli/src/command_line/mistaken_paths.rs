@@ -11,11 +11,13 @@ use krabka_format_command::names;
 use krabka_format_command::usage::Usage;
 use krabka_format_command::usage::tips::shell_quoted;
 use krabka_format_disks::doctor::is_server_log;
-use krabka_format_formatter::filesystem::{Directory, EntryKind, join};
-use krabka_format_formatter::layout::METADATA_PARTITION;
-use krabka_format_formatter::meta_properties::{FILE_NAME, KafkaMetaProperties, MOST_BYTES};
-use krabka_format_formatter::partition_name::PartitionName;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::filesystem::{Directory, EntryKind};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::METADATA_PARTITION;
+use krabka_format_formatter::internal::meta_properties::{KafkaMetaProperties, MOST_BYTES};
+use krabka_format_formatter::internal::partition_name::PartitionName;
+use krabka_format_formatter::internal::shown::Shown;
+use krabka_format_formatter::meta_properties::FILE_NAME;
 
 use crate::commands::server_log::{has_log_content, is_log_operand};
 use crate::operands::{CommandLine, open_existing_directory};

@@ -115,7 +115,6 @@ impl ConfigFiles {
 }
 
 /// An invocation in which the directories of `-c` have taken the place of the flag.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct WithDirectories<T> {
     /// The invocation, with all of its paths.
@@ -125,7 +124,6 @@ pub struct WithDirectories<T> {
 }
 
 /// The directories that the configurations of `-c` name.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct ConfiguredDirectories(pub(crate) Vec<String>);
 

@@ -8,7 +8,7 @@ use krabka_format_command::form::Form;
 use krabka_format_command::names;
 use krabka_format_command::usage::Usage;
 use krabka_format_disks::doctor::{self, Examination, Question, examine};
-use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::{Code, ExitCode, Note};
 
 use super::configuration::{ConfigurationArguments, NodeOptions, kafka_version};
@@ -130,7 +130,6 @@ impl DoctorInvocation {
     }
 
     /// Returns whether the paths are Kafka's server logs instead of log directories.
-    #[doc(hidden)]
     pub fn reads_server_logs(&self, form: &dyn Form) -> bool {
         self.may_be_server_logs
             && self

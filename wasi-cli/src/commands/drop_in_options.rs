@@ -5,7 +5,8 @@ use krabka_format_command::form::Inputs;
 use krabka_format_command::format::{ParsedFormat, found_until};
 use krabka_format_command::usage::Usage;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::format::{NeededFor, RunOptions, Settings, note_on_product};
+use krabka_format_formatter::format::RunOptions;
+use krabka_format_formatter::internal::format::{NeededFor, RawSettings, note_on_product};
 
 use crate::kafka_arguments::{Arguments, Flag};
 
@@ -30,7 +31,7 @@ pub(crate) fn flags<'a>(arguments: &'a Arguments, cluster_id: Option<&'a str>) -
 /// Returns the invocation with these settings, and with the credentials and options of the
 /// arguments.
 pub(crate) fn invocation(
-    settings: Settings,
+    settings: RawSettings,
     arguments: &Arguments,
     inputs: &Inputs,
 ) -> Result<ParsedFormat, Refusal> {
@@ -51,7 +52,7 @@ pub(crate) fn invocation(
 
 /// Returns the invocation of a rerun, which needs no credentials.
 pub(crate) fn without_bootstrap(
-    settings: Settings,
+    settings: RawSettings,
     arguments: &Arguments,
     inputs: &Inputs,
 ) -> Result<ParsedFormat, Refusal> {

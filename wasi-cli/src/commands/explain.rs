@@ -7,7 +7,7 @@ use krabka_format_command::exit::finish;
 use krabka_format_command::names;
 use krabka_format_config::finding::Severity;
 use krabka_format_disks::explain::explanation;
-use krabka_format_formatter::json::encoded;
+use krabka_format_formatter::internal::json::encoded;
 use krabka_format_formatter::{Code, ExitCode};
 
 use super::json_result::JsonResult;

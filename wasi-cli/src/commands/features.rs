@@ -5,12 +5,12 @@ use krabka_format_check::properties::{Kafka, Refusal};
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::{finish, finish_with_error};
 use krabka_format_command::names;
-use krabka_format_formatter::features::{
-    Dependency, DependencyError, Feature, FeatureError, KafkaRelease, MetadataVersion,
-    feature_dependency, version_mapping,
+use krabka_format_formatter::features::{Feature, MetadataVersion};
+use krabka_format_formatter::internal::features::{
+    Dependency, DependencyError, FeatureError, KafkaRelease, feature_dependency, version_mapping,
 };
-use krabka_format_formatter::json::{encoded, object};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::json::{encoded, object};
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
 
 use super::configuration::kafka_version;
@@ -98,7 +98,6 @@ pub enum FeatureQuestion {
         features: Vec<String>,
     },
     /// The error for a request for the default levels of a Kafka that is newer than the known ones.
-    #[doc(hidden)]
     Refused(Refusal),
 }
 

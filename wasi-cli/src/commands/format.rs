@@ -7,7 +7,8 @@ use krabka_format_command::form::Form;
 use krabka_format_command::format::{
     self, ParsedFormat, Prepared, fail, print_event, report_invalid_arguments,
 };
-use krabka_format_formatter::format::{Event, FormatError, check_outside};
+use krabka_format_formatter::format::Event;
+use krabka_format_formatter::internal::format::{FormatError, check_outside};
 
 /// Checks a format for `check`, and returns its node. `line` is the line of the command.
 pub(crate) fn check_first_format(

@@ -8,8 +8,8 @@ use krabka_format_command::exit::finish;
 use krabka_format_command::form::{Form, Inputs};
 use krabka_format_command::names;
 use krabka_format_formatter::filesystem::Fault;
-use krabka_format_formatter::json::{encoded, object};
-use krabka_format_formatter::voters::{Voter, VoterSet};
+use krabka_format_formatter::internal::json::{encoded, object};
+use krabka_format_formatter::internal::voters::{Voter, VoterSet};
 use krabka_format_formatter::{ExitCode, Note};
 
 use super::configuration::{CommandContext, NodeOptions, kafka_version, load};

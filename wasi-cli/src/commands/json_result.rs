@@ -3,7 +3,7 @@
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::finish;
 use krabka_format_formatter::ExitCode;
-use krabka_format_formatter::json::{object, with_exit_code};
+use krabka_format_formatter::internal::json::{object, with_exit_code};
 
 use crate::render;
 

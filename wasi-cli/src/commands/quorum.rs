@@ -92,7 +92,6 @@ impl QuorumInvocation {
     /// # Errors
     /// The exit code, if a configuration names no log directories or too many. The reason was
     /// printed.
-    #[doc(hidden)]
     pub fn with_directories(
         &self,
         form: &mut dyn Form,

@@ -7,9 +7,9 @@ use krabka_format_command::exit::{finish, finish_with_format_error};
 use krabka_format_command::form::Form;
 use krabka_format_command::names;
 use krabka_format_formatter::ExitCode;
-use krabka_format_formatter::format::FormatError;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::json::encoded;
+use krabka_format_formatter::internal::format::FormatError;
+use krabka_format_formatter::internal::json::encoded;
 
 use super::json_result::JsonResult;
 use crate::render;

@@ -9,7 +9,7 @@ use krabka_format_command::names;
 use krabka_format_command::usage::Usage;
 use krabka_format_disks::doctor::Question;
 use krabka_format_disks::repair::{self, FindingId, Request};
-use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::{Code, ExitCode};
 
 use super::configuration::{ConfigurationArguments, NodeOptions, kafka_version};

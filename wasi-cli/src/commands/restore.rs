@@ -14,7 +14,8 @@ use krabka_format_command::usage::Usage;
 use krabka_format_disks::doctor::Question;
 use krabka_format_disks::restore::{self, Node, PlanOptions, Step};
 use krabka_format_formatter::ExitCode;
-use krabka_format_formatter::voters::{Addresses, ListenerName};
+use krabka_format_formatter::internal::voters::Addresses;
+use krabka_format_formatter::voters::ListenerName;
 
 use super::configuration::{ConfigurationArguments, NodeOptions};
 use super::directories::DirectoryArguments;

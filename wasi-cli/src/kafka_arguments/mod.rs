@@ -9,7 +9,7 @@ use krabka_format_command::names;
 use krabka_format_command::secret_arguments::{HiddenArgument, is_secret_setting};
 use krabka_format_command::slips::{KnownFlag, KnownFlags, Swallowed};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::shown::{Shown, looks_like_a_credential};
+use krabka_format_formatter::internal::shown::{Shown, looks_like_a_credential};
 use zeroize::Zeroizing;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -9,8 +9,8 @@ use krabka_format_command::names;
 use krabka_format_command::secret_arguments::{
     HiddenArgument, check_no_credential, check_split_credential, first_secret, may_contain_secret,
 };
-use krabka_format_formatter::pasted::{Artifact, stray_character};
-use krabka_format_formatter::shown::{Shown, needs_terminal_escape};
+use krabka_format_formatter::internal::pasted::{Artifact, stray_character};
+use krabka_format_formatter::internal::shown::{Shown, needs_terminal_escape};
 use zeroize::Zeroizing;
 
 use super::{Arguments, Command, CommandFlags, Flag, GivenFlag};

@@ -9,10 +9,11 @@ use krabka_format_check::properties::{
 use krabka_format_command::format::{Prepared, finish_success, has_meta_properties, hint, prepare};
 use krabka_format_config::finding::ConfigFinding;
 use krabka_format_disks::doctor::PlannedFormat;
-use krabka_format_formatter::format::{
-    Event, FormatError, Plan, Report, Run, note_on_product, note_on_refusal,
+use krabka_format_formatter::format::{Event, Report};
+use krabka_format_formatter::internal::format::{
+    FormatError, Plan, Run, note_on_product, note_on_refusal,
 };
-use krabka_format_formatter::json::{encoded, with_exit_code};
+use krabka_format_formatter::internal::json::{encoded, with_exit_code};
 use krabka_format_formatter::{Code, ExitCode, Note};
 
 use super::format_output::{error_message, lines};

@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use krabka_format_check::properties::Dialect;
-use krabka_format_formatter::format::{FormatError, Report, Request};
-use krabka_format_formatter::log_directories::DirectoryState;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::format::Report;
+use krabka_format_formatter::internal::format::{CheckedRequest, FormatError};
+use krabka_format_formatter::internal::log_directories::DirectoryState;
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::java;
 use crate::render;
@@ -34,7 +35,7 @@ pub(super) fn error_message(error: &FormatError, report: &Report) -> String {
 /// Returns the lines of a successful run. Scripts get all of Kafka's lines, but a terminal is spared
 /// the one with the bootstrap records, which fills half a screen.
 pub(super) fn lines(
-    request: &Request,
+    request: &CheckedRequest,
     report: &Report,
     dialect: Dialect,
     is_terminal: bool,
@@ -84,7 +85,7 @@ pub(super) fn lines(
 }
 
 /// Returns the bootstrap records as Kafka prints them, but without salts and keys.
-fn bootstrap_metadata(request: &Request) -> String {
+fn bootstrap_metadata(request: &CheckedRequest) -> String {
     let levels = request.features().kafka_order();
     let levels = levels
         .map(|(name, level)| format!("FeatureLevelRecord(name='{name}', featureLevel={level})"));

@@ -3,8 +3,8 @@
 use krabka_format_check::properties::{Refusal, Storage};
 use krabka_format_command::exit::finish;
 use krabka_format_disks::info::DirectoryInfo;
-use krabka_format_formatter::log_directories::DirectoryState;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::log_directories::DirectoryState;
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
 
 use super::{java, meta_properties};

@@ -7,10 +7,11 @@ use krabka_format_check::properties::{Disks, StoredIds};
 use krabka_format_disks::info::Info;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::features::Feature;
-use krabka_format_formatter::filesystem::join;
 use krabka_format_formatter::ids::DirectoryId;
-use krabka_format_formatter::log_directories::DirectoryState;
-use krabka_format_formatter::meta_properties::{FILE_NAME, KafkaMetaProperties, MOST_BYTES};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::log_directories::DirectoryState;
+use krabka_format_formatter::internal::meta_properties::{KafkaMetaProperties, MOST_BYTES};
+use krabka_format_formatter::meta_properties::FILE_NAME;
 
 use crate::commands::configuration::{CommandContext, kafka_version};
 

@@ -19,4 +19,4 @@ mod repair;
 
 pub use crate::commands::configuration::Variables;
 pub use delegated::Delegated;
-pub use program::{run, run_in};
+pub use program::run;

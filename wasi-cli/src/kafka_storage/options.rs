@@ -4,7 +4,7 @@ use krabka_format_check::cluster::OutsideName;
 use krabka_format_check::discovery::{Program, Request};
 use krabka_format_check::properties::Refusal;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::shown::Shown;
 use zeroize::Zeroizing;
 
 use crate::commands::check::parse_selector;

@@ -25,19 +25,8 @@ fn print_help(text: &str, console: &mut dyn Console) -> u8 {
 }
 
 /// Runs the program, and returns its exit code. Kafka's commands end with 0 or 1, as in Kafka.
-///
-/// `--from-environment` is rejected, because it has to list all variables: use [`run_in`].
+/// `environment` has the names and values of all variables.
 pub fn run(
-    inputs: &Inputs,
-    variables: Variables<'_>,
-    form: &mut dyn Form,
-    console: &mut dyn Console,
-) -> u8 {
-    run_with(inputs, program_name(inputs), variables, None, form, console)
-}
-
-/// Does what [`run`] does, with the names and values of all environment variables.
-pub fn run_in(
     inputs: &Inputs,
     environment: &[(OsString, OsString)],
     form: &mut dyn Form,

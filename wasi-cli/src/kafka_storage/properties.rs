@@ -6,7 +6,7 @@ use krabka_format_command::exit::finish;
 use krabka_format_config::mask;
 use krabka_format_config::mask::known::is_harmless;
 use krabka_format_formatter::filesystem::{Directory, EntryKind, Fault, Owner, Readers};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode, Note};
 
 use crate::commands::configuration::{CommandContext, kafka_version, load};

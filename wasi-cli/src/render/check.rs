@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use krabka_format_check::report::{Checked, ClusterVerdict, Finding, Verdict};
 use krabka_format_command::render::Screen;
-use krabka_format_formatter::shown::{Shown, counted};
+use krabka_format_formatter::internal::shown::{Shown, counted};
 use krabka_format_formatter::{Code, ExitCode};
 
 use super::Line;

@@ -9,7 +9,7 @@ use annotate_snippets::{Annotation, AnnotationKind, Group, Level, Renderer, Snip
 use krabka_format_check::source_mask::{masked_lines, without_value};
 use krabka_format_command::render::Screen;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::shown::Shown;
 use zeroize::Zeroizing;
 
 use super::wrap::{wrap_escaped, wrap_long_lines};

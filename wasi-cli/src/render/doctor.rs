@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use krabka_format_command::render::Screen;
 use krabka_format_disks::doctor::{Assumed, Effect, Entry, Examination, SourceLine, Verdict};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::layout::Layout;
-use krabka_format_formatter::shown::{Shown, counted};
+use krabka_format_formatter::internal::layout::Layout;
+use krabka_format_formatter::internal::shown::{Shown, counted};
 
 use super::diagnostic::{Detail, Diagnostic, Severity, SourceFiles};
 use super::explain::explain_hint;

@@ -1,6 +1,6 @@
 //! Renders the dependencies of a feature level with the wording of `kafka-storage`.
 
-use krabka_format_formatter::features::Dependency;
+use krabka_format_formatter::internal::features::Dependency;
 
 use super::Line;
 

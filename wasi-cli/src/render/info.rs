@@ -3,8 +3,8 @@
 
 use krabka_format_disks::info::{DirectoryInfo, Info, MetadataInfo};
 use krabka_format_formatter::features::Feature;
-use krabka_format_formatter::log_directories::DirectoryState;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::log_directories::DirectoryState;
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::{Line, noun};
 

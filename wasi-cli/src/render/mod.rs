@@ -43,7 +43,7 @@ pub(crate) use tiers::with_tiers;
 
 use krabka_format_command::render::Label;
 use krabka_format_formatter::Note;
-use krabka_format_formatter::shown::noun;
+use krabka_format_formatter::internal::shown::noun;
 
 /// Returns the line that names the command which the user may have meant.
 pub(crate) fn tip(text: &str) -> Line {

@@ -4,7 +4,7 @@ use krabka_format_command::render::Screen;
 use krabka_format_disks::doctor::Entry;
 use krabka_format_disks::quorum::{Broker, Description, NO_METADATA_ADVICE, Recovery, Row};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::shown::{Shown, counted};
+use krabka_format_formatter::internal::shown::{Shown, counted};
 
 use super::Line;
 use super::diagnostic::SourceFiles;

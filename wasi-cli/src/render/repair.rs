@@ -3,7 +3,7 @@
 use krabka_format_disks::repair::{Outcome, RepairStep, RepairStepKind, Report};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::Failure;
-use krabka_format_formatter::shown::{Shown, counted};
+use krabka_format_formatter::internal::shown::{Shown, counted};
 
 use super::Line;
 

@@ -5,7 +5,7 @@ use krabka_format_command::render::Screen;
 use krabka_format_disks::restore::Answer;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::Failure;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::wrap::{fill, wrap_escaped};
 use super::{Line, ending};

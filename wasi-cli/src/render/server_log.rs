@@ -2,7 +2,7 @@
 
 use krabka_format_command::render::Screen;
 use krabka_format_disks::doctor::{Effect, Entry, Examination};
-use krabka_format_formatter::shown::{Shown, counted};
+use krabka_format_formatter::internal::shown::{Shown, counted};
 
 use super::Line;
 use super::diagnostic::{Detail, SourceFiles};

@@ -1,6 +1,6 @@
 //! Word wrapping that never splits a word, or a command that a message quotes.
 
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::shown::Shown;
 
 /// Escapes a paragraph and breaks it at spaces, without indentation.
 pub(super) fn wrap_escaped(text: &str, width: usize) -> String {

@@ -6,8 +6,10 @@ use alloc::vec::Vec;
 use core::ptr;
 
 use krabka_format_config::finding::ConfigFinding;
-use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::voters::reachability::{Destination, is_own_machine, is_wildcard};
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::voters::reachability::{
+    Destination, is_own_machine, is_wildcard,
+};
 
 use super::node::{ClusterNode, brokers};
 use crate::properties::address::is_unknown_host;

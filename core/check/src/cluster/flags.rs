@@ -10,14 +10,15 @@ use core::fmt;
 
 use krabka_format_config::finding::ConfigFinding;
 use krabka_format_formatter::features::Feature;
-use krabka_format_formatter::format::{
-    KafkaSupport, Quorum, Request, RunOptions, how_to_accept, note_on_sample_id,
-    notes_on_first_format, notes_on_request,
+use krabka_format_formatter::format::RunOptions;
+use krabka_format_formatter::internal::format::{
+    CheckedRequest, KafkaSupport, Quorum, how_to_accept, note_on_sample_id, notes_on_first_format,
+    notes_on_request,
 };
-use krabka_format_formatter::layout::Layout;
-use krabka_format_formatter::log_directories::refuse_nested_paths;
-use krabka_format_formatter::shown::Shown;
-use krabka_format_formatter::voters::VoterSet;
+use krabka_format_formatter::internal::layout::Layout;
+use krabka_format_formatter::internal::log_directories::refuse_nested_paths;
+use krabka_format_formatter::internal::shown::Shown;
+use krabka_format_formatter::internal::voters::VoterSet;
 use krabka_format_formatter::{Code, Note};
 
 use crate::report::result::{Checked, Finding};
@@ -29,17 +30,14 @@ pub struct CheckedNode {
     /// The number of the line, from 1.
     pub line: usize,
     /// The parsed request. It does not include the credentials of `--add-scram-file`.
-    pub request: Request,
+    pub request: CheckedRequest,
     /// True if the command has `--add-scram-file`. That file is not read.
     pub has_scram_file: bool,
     /// The run options, such as `--strict`.
-    #[doc(hidden)]
     pub options: Option<RunOptions>,
     /// The findings about the `--config` file of a `kafka-storage format` command.
-    #[doc(hidden)]
     pub config_findings: Vec<ConfigFinding>,
     /// True if that configuration makes the node a static voter, whatever its quorum flag is.
-    #[doc(hidden)]
     pub is_static_voter: bool,
     /// The pod's name. If it is set, messages identify the node by it instead of by the line.
     pub(crate) name: Option<Arc<str>>,
@@ -47,7 +45,7 @@ pub struct CheckedNode {
 
 impl CheckedNode {
     /// Creates a node whose command has no `--add-scram-file`.
-    pub const fn new(line: usize, request: Request) -> Self {
+    pub const fn new(line: usize, request: CheckedRequest) -> Self {
         Self {
             line,
             request,
@@ -216,7 +214,7 @@ fn compare(nodes: &[CheckedNode]) -> Vec<Finding> {
         nodes,
         Code::DuplicateDirectoryId,
         "directory id",
-        Request::requested_directory_id,
+        CheckedRequest::requested_directory_id,
     ));
     if !others.is_empty() {
         findings.extend(check_cluster_ids(first, others));
@@ -232,7 +230,7 @@ fn check_unique<I: Ord + Copy + fmt::Display>(
     nodes: &[CheckedNode],
     code: Code,
     name: &str,
-    id: impl Fn(&Request) -> Option<I>,
+    id: impl Fn(&CheckedRequest) -> Option<I>,
 ) -> Vec<Finding> {
     let mut node_by_id = BTreeMap::new();
     let mut findings = Vec::new();

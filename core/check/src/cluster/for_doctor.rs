@@ -3,7 +3,7 @@
 use alloc::format;
 
 use krabka_format_config::node::{Configuration, ConfiguredNode};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::shown::Shown;
 
 use crate::cluster::ClusterNode;
 use crate::properties::node::NodeConfig;

@@ -8,14 +8,16 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
-use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::ids::{Entropy, NodeId, Uuid};
-use krabka_format_formatter::shown::{Refused, Shown};
-use krabka_format_formatter::voters::reachability::{
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::pasted;
+use krabka_format_formatter::internal::shown::{Refused, Shown};
+use krabka_format_formatter::internal::voters::reachability::{
     Destination, HostKind, expand_short_ipv4, is_valid_host,
 };
-use krabka_format_formatter::voters::{ListenerName, VoterSet, parse_initial_controllers};
-use krabka_format_formatter::{Code, Note, pasted};
+use krabka_format_formatter::internal::voters::{VoterSet, parse_initial_controllers};
+use krabka_format_formatter::voters::ListenerName;
+use krabka_format_formatter::{Code, Note};
 
 use super::node::{ClusterNode, controllers};
 use super::rules;

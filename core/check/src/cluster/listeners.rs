@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
-use krabka_format_formatter::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::Detail;
 
 use super::node::{ClusterNode, brokers, controllers};
 use crate::properties::keys::{CONTROLLER_NAMES, INTER_BROKER, LISTENERS, PROTOCOL_MAP};

@@ -4,7 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::str::FromStr;
 
-use krabka_format_formatter::voters::reachability::{Destination, is_valid_host};
+use krabka_format_formatter::internal::voters::reachability::{Destination, is_valid_host};
 
 /// A value of `--outside-name`: a host name, an IP address, or `*.DOMAIN` for a whole domain.
 #[derive(Debug, Clone, PartialEq, Eq)]

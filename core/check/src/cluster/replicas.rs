@@ -4,7 +4,7 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigProblem, Suspicion};
-use krabka_format_formatter::shown::counted;
+use krabka_format_formatter::internal::shown::counted;
 
 use super::node::{ClusterNode, brokers};
 use crate::properties::internal_topics::ReplicaRequirement;

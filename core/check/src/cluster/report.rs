@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::shown::joined;
+use krabka_format_formatter::internal::shown::joined;
 
 use super::node::ClusterNode;
 use crate::properties::node::NodeConfig;

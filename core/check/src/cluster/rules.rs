@@ -6,10 +6,10 @@ use alloc::vec::Vec;
 use core::slice;
 
 use krabka_format_config::finding::{ClusterFacts, ConfigFinding, ConfigProblem, Suspicion};
-use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::features::KafkaRelease;
-use krabka_format_formatter::format::{FormatError, Request, notes_on_request};
-use krabka_format_formatter::log_directories::refuse_nested_paths;
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::features::KafkaRelease;
+use krabka_format_formatter::internal::format::{CheckedRequest, FormatError, notes_on_request};
+use krabka_format_formatter::internal::log_directories::refuse_nested_paths;
 
 use super::node::ClusterNode;
 use super::{addresses, listeners, logins, replicas, voters};
@@ -74,7 +74,7 @@ impl ClusterNode {
 }
 
 /// Returns the request of a format without flags. The paths do not depend on the release.
-fn default_format_request(node: &ClusterNode) -> Option<Request> {
+fn default_format_request(node: &ClusterNode) -> Option<CheckedRequest> {
     let mut settings = node.config.settings();
     settings.features.release = Some(KafkaRelease::LATEST.latest(false).name().into());
     settings.check().ok()

@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
-use krabka_format_formatter::voters::reachability::Destination;
+use krabka_format_formatter::internal::voters::reachability::Destination;
 
 use super::node::{ClusterNode, controllers};
 use crate::properties::address::Address;

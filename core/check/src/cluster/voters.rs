@@ -5,7 +5,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Suspicion};
-use krabka_format_formatter::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::Detail;
 
 use super::node::{ClusterNode, controllers};
 use crate::properties::address::{Address, is_unknown_host};

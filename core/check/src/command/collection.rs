@@ -8,8 +8,9 @@ use core::mem;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, Fault, clean};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, Fault};
+use krabka_format_formatter::internal::filesystem::clean;
+use krabka_format_formatter::internal::shown::Shown;
 use zeroize::Zeroizing;
 
 use super::manifests::ManifestFiles;

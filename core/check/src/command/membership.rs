@@ -4,8 +4,8 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::java::properties::load_with_lines;
-use krabka_format_formatter::voters::reachability::is_own_machine;
+use krabka_format_formatter::internal::java::properties::load_with_lines;
+use krabka_format_formatter::internal::voters::reachability::is_own_machine;
 use zeroize::Zeroizing;
 
 use crate::discovery::input::{Input, folders};

@@ -15,5 +15,4 @@ mod properties;
 mod run;
 mod scripts;
 
-#[doc(hidden)]
 pub use run::{Answer, run};

@@ -6,7 +6,8 @@ use alloc::vec::Vec;
 use core::mem;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_formatter::filesystem::{Fault, clean};
+use krabka_format_formatter::filesystem::Fault;
+use krabka_format_formatter::internal::filesystem::clean;
 use zeroize::Zeroizing;
 
 use super::collection::{Collection, PropertiesFile};

@@ -9,7 +9,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
-use krabka_format_formatter::voters::reachability::is_own_machine;
+use krabka_format_formatter::internal::voters::reachability::is_own_machine;
 
 use super::networks::Networks;
 use super::service::Service;

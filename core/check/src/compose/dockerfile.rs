@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_formatter::filesystem::join;
+use krabka_format_formatter::internal::filesystem::join;
 
 use super::interpolation::Interpolation;
 use super::runtime::set_user;

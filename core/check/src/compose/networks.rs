@@ -10,7 +10,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigProblem, Place};
-use krabka_format_formatter::voters::reachability::{Destination, is_ip_literal};
+use krabka_format_formatter::internal::voters::reachability::{Destination, is_ip_literal};
 
 use super::service::{ScopedValue, Service};
 use crate::cluster::outside::OutsideNames;

@@ -6,7 +6,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 
 use krabka_format_config::finding::Place;
-use krabka_format_formatter::filesystem::clean;
+use krabka_format_formatter::internal::filesystem::clean;
 
 use super::consistency::{SECTIONS, referenced_names};
 use super::project::Project;

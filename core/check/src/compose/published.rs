@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
-use krabka_format_formatter::voters::reachability::{is_loopback, is_own_machine};
+use krabka_format_formatter::internal::voters::reachability::{is_loopback, is_own_machine};
 
 use super::networks::{Networks, PublishedPort};
 use crate::container::files::FileCache;

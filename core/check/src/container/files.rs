@@ -7,9 +7,10 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::filesystem::{ErrorKind, Fault, clean, is_absolute, join};
-use krabka_format_formatter::text_file::TextFile;
+use krabka_format_formatter::filesystem::{ErrorKind, Fault};
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::filesystem::{clean, is_absolute, join};
+use krabka_format_formatter::internal::text_file::TextFile;
 use zeroize::Zeroizing;
 
 use super::file::{EncodingQuirk, File};

@@ -5,8 +5,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::java::properties::load_with_lines;
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::java::properties::load_with_lines;
 use zeroize::Zeroizing;
 
 use super::files::FileCache;

@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::Place;
-use krabka_format_formatter::filesystem::{clean, join};
+use krabka_format_formatter::internal::filesystem::{clean, join};
 use zeroize::Zeroizing;
 
 use super::files::resolve;

@@ -2,7 +2,7 @@
 //! `apache/kafka:4.1.0`.
 
 use super::text::UNKNOWN;
-use krabka_format_formatter::features::{Numbering, ParsedVersion};
+use krabka_format_formatter::internal::features::{Numbering, ParsedVersion};
 
 use crate::image_table::Image;
 use crate::image_table::traits::ImageTraits;

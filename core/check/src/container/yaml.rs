@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 
 use granit_parser::{ErrorKind, Event, Parser, ScalarStyle, ScanError, StrInput, Tag};
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
-use krabka_format_formatter::pasted::invisible_character;
+use krabka_format_formatter::internal::pasted::invisible_character;
 use zeroize::Zeroizing;
 
 use super::file::File;

@@ -1,7 +1,7 @@
 //! Checks that each address in a broker's `advertised.listeners` leads back to that listener.
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
-use krabka_format_formatter::voters::reachability::{is_ip_literal, is_loopback};
+use krabka_format_formatter::internal::voters::reachability::{is_ip_literal, is_loopback};
 
 use super::member::Member;
 use super::network::{HOST_MACHINE, HostTarget};

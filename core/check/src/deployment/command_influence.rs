@@ -6,7 +6,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::filesystem::components;
+use krabka_format_formatter::internal::filesystem::components;
 
 use super::influence::Influence;
 use super::word_scan::is_client;

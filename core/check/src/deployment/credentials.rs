@@ -3,8 +3,9 @@
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigProblem;
-use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::seed::{ScramSpecification, parse_scram_file};
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::seed::parse_scram_file;
+use krabka_format_formatter::seed::ScramSpecification;
 
 use crate::container::mounts::{MountSource, Mounts, VolumeKind};
 use crate::container::text::PartialText;

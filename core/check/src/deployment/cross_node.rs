@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::mask::masked;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::Detail;
 
 use super::container_spec::CheckedContainer;
 use super::groups::{MAX_PROFILES, NodeGroup, group_into_clusters};

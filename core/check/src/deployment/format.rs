@@ -10,11 +10,13 @@ use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place, PlannedBootstrap};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::features::ZeroCheckpointRecords;
-use krabka_format_formatter::format::{IGNORE_VARIABLE, Quorum, Request, parse_ignore_variable};
 use krabka_format_formatter::ids::GivenClusterId;
-use krabka_format_formatter::layout::Layout;
-use krabka_format_formatter::voters::Endpoint;
+use krabka_format_formatter::internal::features::ZeroCheckpointRecords;
+use krabka_format_formatter::internal::format::{
+    CheckedRequest, IGNORE_VARIABLE, Quorum, parse_ignore_variable,
+};
+use krabka_format_formatter::internal::layout::Layout;
+use krabka_format_formatter::internal::voters::Endpoint;
 use zeroize::Zeroizing;
 
 use super::container_spec::{CheckedContainer, ContainerSpec};
@@ -427,7 +429,7 @@ impl FormatContainer {
         }))
     }
 
-    pub(crate) const fn request(&self) -> &Request {
+    pub(crate) const fn request(&self) -> &CheckedRequest {
         &self.node.request
     }
 

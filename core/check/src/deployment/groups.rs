@@ -8,7 +8,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::voters::reachability::is_own_machine;
+use krabka_format_formatter::internal::voters::reachability::is_own_machine;
 
 use super::member::{ControllerAddress, Member};
 use super::network::{HOST_MACHINE, HostTarget, Network};

@@ -7,10 +7,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
-use krabka_format_formatter::format::Quorum;
 use krabka_format_formatter::ids::GivenClusterId;
-use krabka_format_formatter::layout::Layout;
-use krabka_format_formatter::voters::reachability::is_loopback;
+use krabka_format_formatter::internal::format::Quorum;
+use krabka_format_formatter::internal::layout::Layout;
+use krabka_format_formatter::internal::voters::reachability::is_loopback;
 
 use super::format::{ContainerProcess, FormatContainer, other_cluster_id};
 use crate::container::text::{PartialText, Variables};

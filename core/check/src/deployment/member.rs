@@ -5,8 +5,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::Place;
-use krabka_format_formatter::voters::reachability::is_own_machine;
-use krabka_format_formatter::voters::{ListenerName, Voter, parse_initial_controllers};
+use krabka_format_formatter::internal::voters::reachability::is_own_machine;
+use krabka_format_formatter::internal::voters::{Voter, parse_initial_controllers};
+use krabka_format_formatter::voters::ListenerName;
 
 use super::network::{HostTarget, Network, Placement};
 use crate::cluster::ClusterNode;

@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigProblem;
-use krabka_format_formatter::voters::reachability::{is_loopback, is_own_machine};
+use krabka_format_formatter::internal::voters::reachability::{is_loopback, is_own_machine};
 
 use super::container_spec::ContainerSpec;
 use super::member::Member;

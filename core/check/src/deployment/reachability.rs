@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::voters::reachability::{is_loopback, is_own_machine};
+use krabka_format_formatter::internal::voters::reachability::{is_loopback, is_own_machine};
 
 use super::member::{ControllerAddress, InitialVoters, Member};
 use super::network::{HOST_MACHINE, HostTarget, Network};

@@ -4,7 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
-use krabka_format_formatter::voters::reachability::is_wildcard;
+use krabka_format_formatter::internal::voters::reachability::is_wildcard;
 
 use super::member::Member;
 use crate::properties::keys::LISTENERS;

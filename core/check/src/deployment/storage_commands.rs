@@ -9,9 +9,11 @@ use alloc::vec::Vec;
 
 use krabka_format_config::definitions::typos::is_within_edit_distance;
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place, PlannedBootstrap};
-use krabka_format_formatter::format::{RunOptions, parse_ignore_variable};
+use krabka_format_formatter::Code;
+use krabka_format_formatter::format::RunOptions;
+use krabka_format_formatter::internal::Severity;
+use krabka_format_formatter::internal::format::parse_ignore_variable;
 use krabka_format_formatter::seed::ScramSpecification;
-use krabka_format_formatter::{Code, Severity};
 use zeroize::Zeroizing;
 
 use super::command::{Launch, StartMethod};

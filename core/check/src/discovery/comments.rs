@@ -3,7 +3,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::text_file::TextFile;
+use krabka_format_formatter::internal::text_file::TextFile;
 use memchr::memmem;
 
 use super::file_kind::has_extension;

@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::text_file::TextFile;
+use krabka_format_formatter::internal::text_file::TextFile;
 
 use super::evidence::{defines_node, describes_container, has_server_image, is_playbook};
 use super::keywords::{contains_text, has_node_keywords, searchable};

@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::filesystem::components;
+use krabka_format_formatter::internal::filesystem::components;
 use zeroize::Zeroizing;
 
 use super::keywords::{has_node_keywords, mentions_kafka, searchable};

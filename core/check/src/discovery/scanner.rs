@@ -5,7 +5,8 @@ use alloc::collections::BTreeSet;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::filesystem::{Fault, ReadFile, fill};
+use krabka_format_formatter::filesystem::{Fault, ReadFile};
+use krabka_format_formatter::internal::filesystem::fill;
 use memchr::memmem::Finder;
 use zeroize::Zeroizing;
 

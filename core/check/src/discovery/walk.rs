@@ -8,9 +8,10 @@ use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_formatter::filesystem::{
-    Directory, Entry, EntryKind, ErrorKind, Fault, Operation, join,
+    Directory, Entry, EntryKind, ErrorKind, Fault, Operation,
 };
-use krabka_format_formatter::text_file::TextFile;
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::text_file::TextFile;
 use zeroize::Zeroizing;
 
 use super::file_kind::{
@@ -24,7 +25,7 @@ use super::patterns::Patterns;
 use super::request::{Inputs, Request};
 use super::scanner::{ScanResult, Scanner};
 use crate::container::files::unreadable;
-use krabka_format_formatter::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::Detail;
 
 use crate::rule::declare_rules;
 

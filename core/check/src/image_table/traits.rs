@@ -4,7 +4,7 @@
 use alloc::format;
 use alloc::string::String;
 
-use krabka_format_formatter::filesystem::components;
+use krabka_format_formatter::internal::filesystem::components;
 
 use super::image::Image;
 

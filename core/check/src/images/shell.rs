@@ -10,9 +10,9 @@ use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_config::mask::masked;
-use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::filesystem::ErrorKind;
-use krabka_format_formatter::java::properties::load_with_lines;
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::java::properties::load_with_lines;
 use zeroize::Zeroizing;
 
 use super::container::{Container, Variable};

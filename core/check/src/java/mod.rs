@@ -1,5 +1,5 @@
 //! The rules of Java that only configurations depend on. The others are in
-//! [`krabka_format_formatter::java`].
+//! [`krabka_format_formatter::internal::java`].
 
 pub mod order;
 pub(crate) mod properties;

@@ -13,7 +13,7 @@ pub(crate) fn loads_unchanged(key: &str, value: &str) -> bool {
 mod tests {
     use alloc::string::String;
 
-    use krabka_format_formatter::java::properties::load_with_lines;
+    use krabka_format_formatter::internal::java::properties::load_with_lines;
 
     use super::*;
 

@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigProblem;
-use krabka_format_formatter::voters::reachability::is_own_machine;
+use krabka_format_formatter::internal::voters::reachability::is_own_machine;
 
 use super::objects::{KubernetesObject, Lookup, MAX_OBJECTS_PER_NAME, ObjectKind, Objects};
 use super::workload::{DOMAIN, POD_NAME, Pod, Workload, number};

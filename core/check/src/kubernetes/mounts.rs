@@ -6,7 +6,7 @@ use alloc::rc::Rc;
 use alloc::string::String;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_formatter::filesystem::{clean, join};
+use krabka_format_formatter::internal::filesystem::{clean, join};
 
 use super::init_containers::InitEffects;
 use super::objects::ObjectKind;

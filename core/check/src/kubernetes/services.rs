@@ -6,7 +6,7 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
-use krabka_format_formatter::voters::reachability::is_own_machine;
+use krabka_format_formatter::internal::voters::reachability::is_own_machine;
 
 use super::cluster_dns::{
     ClusterDns, DnsTarget, SelectedPods, is_headless, name_not_given, no_cluster_dns, no_selector,

@@ -2,7 +2,7 @@
 
 use alloc::string::String;
 
-use krabka_format_formatter::mask::HIDDEN;
+use krabka_format_formatter::internal::mask::HIDDEN;
 use zeroize::Zeroizing;
 
 /// A raw configuration value, which cannot be displayed.

@@ -3,7 +3,7 @@
 use alloc::string::String;
 use core::str::FromStr;
 
-use krabka_format_formatter::voters::reachability::Destination;
+use krabka_format_formatter::internal::voters::reachability::Destination;
 
 use super::dialect::Dialect;
 

@@ -6,8 +6,9 @@ use alloc::string::String;
 
 use krabka_format_config::definitions::{Definitions, Scope};
 use krabka_format_config::finding::ConfigProblem;
-use krabka_format_formatter::features::{
-    Build, ConfigBehavior, KafkaRelease, KafkaVersion, MetadataVersion, Patches, ToolBehavior,
+use krabka_format_formatter::features::MetadataVersion;
+use krabka_format_formatter::internal::features::{
+    Build, ConfigBehavior, KafkaRelease, KafkaVersion, Patches, ToolBehavior,
 };
 
 use crate::rule::declare_rules;

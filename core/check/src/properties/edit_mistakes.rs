@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use krabka_format_config::definitions::{Key, Scope};
 use krabka_format_config::finding::ConfigFinding;
-use krabka_format_formatter::java::text::trim;
+use krabka_format_formatter::internal::java::text::trim;
 
 use super::entry::Entry;
 use super::keys::consequence_of_change;

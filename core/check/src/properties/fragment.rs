@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use core::mem;
 
 use krabka_format_config::finding::{ClusterFacts, ConfigFinding, Place};
-use krabka_format_formatter::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::Detail;
 
 use super::review::Review;
 use super::script_edits::{ScriptEdits, curable_by};

@@ -5,8 +5,8 @@ use alloc::string::String;
 
 use krabka_format_config::definitions::{Key, Scope};
 use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::pasted;
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::pasted;
 
 use super::entry::Entry;
 use super::keys;

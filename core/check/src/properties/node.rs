@@ -4,10 +4,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
-use krabka_format_formatter::features::KafkaVersion;
-use krabka_format_formatter::format::{ConfiguredRole, QuorumSettings, Settings};
+use krabka_format_formatter::format::QuorumSettings;
 use krabka_format_formatter::ids::NodeId;
-use krabka_format_formatter::voters::reachability::Destination;
+use krabka_format_formatter::internal::features::KafkaVersion;
+use krabka_format_formatter::internal::format::{ConfiguredRole, RawSettings};
+use krabka_format_formatter::internal::voters::reachability::Destination;
 
 use super::dialect::Dialect;
 use super::identity::{self, Roles};
@@ -132,7 +133,7 @@ impl NodeConfig {
     }
 
     /// Returns the format settings that follow from the configuration alone, without any flag.
-    pub(crate) fn settings(&self) -> Settings {
+    pub(crate) fn settings(&self) -> RawSettings {
         let mut settings = self.storage.settings(self.node_id);
         settings.features.unstable = self.is_unstable;
         settings.uses_scram = self.uses_scram;

@@ -1,7 +1,7 @@
 //! Compares the addresses on which a node listens with those that its configuration gives to others.
 
 use krabka_format_config::finding::ConfigFinding;
-use krabka_format_formatter::voters::reachability::is_loopback;
+use krabka_format_formatter::internal::voters::reachability::is_loopback;
 
 use super::address::is_unknown_host;
 use super::keys::{ADVERTISED, VOTERS};

@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
-use krabka_format_formatter::filesystem::{components, is_below, join};
+use krabka_format_formatter::internal::filesystem::{components, is_below, join};
 
 use super::findings::NodeFindings;
 use super::keys;

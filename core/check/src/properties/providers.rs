@@ -5,9 +5,10 @@ use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigProblem;
 use krabka_format_config::mask::masked;
-use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::filesystem::{ErrorKind, Fault, join};
-use krabka_format_formatter::java::properties::load;
+use krabka_format_formatter::filesystem::{ErrorKind, Fault};
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::java::properties::load;
 use zeroize::Zeroizing;
 
 use crate::rule::declare_rules;
@@ -47,13 +48,11 @@ pub trait Sources {
     fn variable(&self, name: &str) -> Option<String>;
 
     /// Returns whether a variable is set although its value is hidden, as in the sandbox.
-    #[doc(hidden)]
     fn is_withheld(&self, _name: &str) -> bool {
         false
     }
 
     /// Returns whether the user's paths are those of Windows.
-    #[doc(hidden)]
     fn has_windows_paths(&self) -> bool {
         false
     }

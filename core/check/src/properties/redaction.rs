@@ -10,8 +10,8 @@ use alloc::string::{String, ToString as _};
 use krabka_format_config::finding::ConfigProblem;
 use krabka_format_config::mask::known::{ValueSyntax, is_known};
 use krabka_format_config::mask::value;
-use krabka_format_formatter::mask::HIDDEN;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::mask::HIDDEN;
+use krabka_format_formatter::internal::shown::Shown;
 use zeroize::Zeroize as _;
 
 /// The words, in upper case, that no message about a node may quote.

@@ -52,7 +52,6 @@ impl Refusal {
     }
 
     /// Returns whether the cause is a Kafka version newer than this program knows.
-    #[doc(hidden)]
     pub fn is_about_newer_kafka(&self) -> bool {
         self.newer_kafka.is_some()
     }

@@ -5,8 +5,8 @@ use alloc::format;
 use alloc::string::String;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::features::{KafkaRelease, ParsedVersion};
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::features::{KafkaRelease, ParsedVersion};
 
 use super::dialect::Dialect;
 use super::refusal::Refusal;

@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 
 use krabka_format_config::definitions::{Key, Scope};
 use krabka_format_config::finding::ConfigFinding;
-use krabka_format_formatter::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::Detail;
 
 use crate::rule::declare_rules;
 

@@ -11,10 +11,10 @@ use core::cell::RefCell;
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_config::mask::has_secret;
 use krabka_format_config::mask::known::ValueSyntax;
-use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::java::properties::{load_with_lines, store_ascii};
-use krabka_format_formatter::java::text::trim;
-use krabka_format_formatter::mask::HIDDEN;
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::java::properties::{load_with_lines, store_ascii};
+use krabka_format_formatter::internal::java::text::trim;
+use krabka_format_formatter::internal::mask::HIDDEN;
 use zeroize::Zeroizing;
 
 use super::dialect::Dialect;

@@ -6,10 +6,10 @@ use alloc::vec::Vec;
 use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::mask::known::ValueSyntax;
 use krabka_format_config::mask::value::hidden_suffix;
-use krabka_format_formatter::features::KafkaRelease;
-use krabka_format_formatter::format::Settings;
 use krabka_format_formatter::ids::NodeId;
-use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::internal::features::KafkaRelease;
+use krabka_format_formatter::internal::format::RawSettings;
+use krabka_format_formatter::internal::layout::Layout;
 
 use super::identity::{self, BROKER};
 use super::keys::{
@@ -162,8 +162,8 @@ impl Storage {
     }
 
     /// Returns the format settings that follow from the directories alone.
-    pub(crate) fn settings(&self, node_id: NodeId) -> Settings {
-        let mut settings = Settings::new(sorted(self.log_dirs.clone()), node_id);
+    pub(crate) fn settings(&self, node_id: NodeId) -> RawSettings {
+        let mut settings = RawSettings::new(sorted(self.log_dirs.clone()), node_id);
         settings.metadata_log_directory = Some(self.metadata_log_dir.clone());
         settings.layout = Layout::Kafka;
         settings.like_kafka_storage = true;

@@ -3,7 +3,5 @@
 pub(crate) mod result;
 pub(crate) mod verdict;
 
-#[doc(hidden)]
 pub use result::{Checked, Finding};
-#[doc(hidden)]
 pub use verdict::{ClusterVerdict, Verdict};

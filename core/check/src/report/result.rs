@@ -10,8 +10,8 @@ use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::mask::MarkedMessage;
-use krabka_format_formatter::format::{FormatError, SCHEMA};
-use krabka_format_formatter::json::encoded;
+use krabka_format_formatter::internal::format::{FormatError, SCHEMA};
+use krabka_format_formatter::internal::json::encoded;
 use krabka_format_formatter::{Code, ExitCode};
 use serde::{Deserialize, Serialize};
 
@@ -58,7 +58,6 @@ pub struct Checked {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub not_checked: Vec<String>,
     /// The display names of the Kafka or krabka versions whose rules were applied.
-    #[doc(hidden)]
     #[serde(skip)]
     pub releases: BTreeSet<String>,
     /// The verdict on each cluster. Empty if the only input is a file of command lines.
@@ -98,11 +97,9 @@ pub struct Finding {
     pub ignored: bool,
     /// The key or variable that the finding is about. It may be absent from the line if the value
     /// is an image's default.
-    #[doc(hidden)]
     #[serde(skip)]
     pub key: Option<String>,
     /// The line of another node that contradicts this one.
-    #[doc(hidden)]
     #[serde(skip)]
     pub other: Option<Box<OtherLine>>,
     /// True for a note that a file has no node to check. Such a note is not a gap.
@@ -121,7 +118,6 @@ pub struct Finding {
 }
 
 /// The second line of a [`Finding`] about two nodes.
-#[doc(hidden)]
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct OtherLine {
@@ -209,7 +205,6 @@ impl Finding {
     }
 
     /// Returns the message without its prefix of service names.
-    #[doc(hidden)]
     pub fn reason(&self) -> &str {
         self.message
             .get(self.prefix_length..)
@@ -265,7 +260,6 @@ impl Finding {
 
 impl Checked {
     /// Creates a result. The first error that is not ignored decides the exit code.
-    #[doc(hidden)]
     pub fn with(nodes: usize, findings: Vec<Finding>) -> Self {
         Self {
             schema: SCHEMA,
@@ -285,7 +279,6 @@ impl Checked {
 
     /// Merges the results of independent checks. A finding that several of them report, because
     /// they read the same file, is kept once.
-    #[doc(hidden)]
     pub fn joined(parts: Vec<Self>) -> Self {
         let mut merged = Self::with(0, Vec::new());
         let mut not_checked = BTreeSet::new();
@@ -329,7 +322,6 @@ impl Checked {
     }
 
     /// Marks the findings with these codes as ignored.
-    #[doc(hidden)]
     pub fn ignore(&mut self, codes: &[Code]) {
         self.ignore_matching(&mut |finding| codes.contains(&finding.code));
     }
@@ -425,7 +417,6 @@ impl Checked {
     }
 
     /// Turns a success into exit code 4, for a check that found no node or fails `--strict`.
-    #[doc(hidden)]
     pub fn refuse_success(&mut self) {
         if self.exit_code == ExitCode::Success {
             self.exit_code = ExitCode::Write;

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use krabka_format_config::mask::known::{ValueSyntax, is_setting_name_char};
 use krabka_format_config::mask::value;
-use krabka_format_formatter::mask::HIDDEN;
+use krabka_format_formatter::internal::mask::HIDDEN;
 
 /// The words that may come before the flags.
 const COMMANDS: [&str; 15] = [
@@ -185,7 +185,6 @@ fn is_feature_or_acl(name: &str, value: &str) -> bool {
 /// Masks the arguments of a command, so that a parser's error message can quote them.
 ///
 /// The values of `--add-scram` are kept, because their parser never quotes its input.
-#[doc(hidden)]
 pub fn masked_arguments(words: &[String]) -> Vec<String> {
     let mut command = CommandMasker {
         keeps_credentials: true,

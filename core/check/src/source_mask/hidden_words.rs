@@ -3,15 +3,14 @@
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 
-use krabka_format_formatter::mask::HIDDEN;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::mask::HIDDEN;
+use krabka_format_formatter::internal::shown::Shown;
 use zeroize::{Zeroize as _, Zeroizing};
 
 use super::masked_arguments;
 
 /// The words that occur only in the masked parts of the added commands. Masking works on words,
 /// because a parser may split or reorder a value before quoting it.
-#[doc(hidden)]
 #[derive(Default, derive_more::Debug)]
 #[debug("HiddenWords {{ .. }}")]
 pub struct HiddenWords(BTreeSet<String>);

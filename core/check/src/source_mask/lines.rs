@@ -9,8 +9,8 @@ use alloc::vec::Vec;
 
 use krabka_format_config::mask::known::{ValueSyntax, is_harmless, is_known, is_setting_name_char};
 use krabka_format_config::mask::value;
-use krabka_format_formatter::mask::HIDDEN;
-use krabka_format_formatter::text_file::TextFile;
+use krabka_format_formatter::internal::mask::HIDDEN;
+use krabka_format_formatter::internal::text_file::TextFile;
 use zeroize::Zeroizing;
 
 use super::arguments::CommandMasker;
@@ -24,7 +24,6 @@ const QUOTES: [char; 2] = ['"', '\''];
 /// The first element is line 1. A file that [`TextFile`] cannot decode has no lines.
 ///
 /// Control characters are left as they are.
-#[doc(hidden)]
 pub fn masked_lines(bytes: &[u8]) -> Vec<String> {
     let Ok(file) = TextFile::decode(bytes) else {
         return Vec::new();
@@ -45,7 +44,6 @@ pub fn masked_lines(bytes: &[u8]) -> Vec<String> {
 }
 
 /// Hides the value in a line of [`masked_lines`], for a line that a parser has refused.
-#[doc(hidden)]
 pub fn without_value(masked_line: &str) -> String {
     let line = Line::parse(masked_line);
     let value = line.setting().map_or(line.text, |setting| setting.value);

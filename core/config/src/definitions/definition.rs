@@ -5,10 +5,10 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::java::number::{parse_i16, parse_i32};
-use krabka_format_formatter::java::text::trim;
-use krabka_format_formatter::key_table::KeyRow;
-use krabka_format_formatter::shown::{Refused, Shown};
+use krabka_format_formatter::internal::java::number::{parse_i16, parse_i32};
+use krabka_format_formatter::internal::java::text::trim;
+use krabka_format_formatter::internal::key_table::KeyRow;
+use krabka_format_formatter::internal::shown::{Refused, Shown};
 
 use super::double::parse_f64;
 use super::validator::{Validator, Value, Violation};

@@ -1,6 +1,6 @@
 //! Parses the value of a key of type `DOUBLE`.
 
-use krabka_format_formatter::java::number::parse_i32;
+use krabka_format_formatter::internal::java::number::parse_i32;
 
 /// Parses `text` as Java's `Double.parseDouble` does. Returns `None` if Java throws
 /// `NumberFormatException`.

@@ -11,8 +11,8 @@ pub use definition::{Definition, InvalidValue};
 
 use alloc::string::{String, ToString as _};
 
-use krabka_format_formatter::features::KafkaRelease;
-use krabka_format_formatter::key_table;
+use krabka_format_formatter::internal::features::KafkaRelease;
+use krabka_format_formatter::internal::key_table;
 
 /// The resource type that a key configures.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use core::cmp::Ordering;
 use core::fmt::{self, Display};
 
-use krabka_format_formatter::java::double;
+use krabka_format_formatter::internal::java::double;
 
 /// A parsed value. It is displayed as Java prints it.
 #[derive(Debug)]

@@ -5,7 +5,7 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Consequence;
+use krabka_format_formatter::internal::diagnostics::Consequence;
 use krabka_format_formatter::records::ScramMechanism;
 use zeroize::Zeroizing;
 

@@ -5,8 +5,9 @@ use alloc::format;
 use alloc::sync::Arc;
 use core::fmt::Display;
 
-use krabka_format_formatter::diagnostics::Consequence;
-use krabka_format_formatter::{Code, Note, Severity as NoteSeverity};
+use krabka_format_formatter::internal::Severity as NoteSeverity;
+use krabka_format_formatter::internal::diagnostics::Consequence;
+use krabka_format_formatter::{Code, Note};
 
 use super::place::Place;
 use super::problem::ConfigProblem;

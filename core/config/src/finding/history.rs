@@ -4,7 +4,7 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::format::{Quorum, Request};
+use krabka_format_formatter::internal::format::{CheckedRequest, Quorum};
 use krabka_format_formatter::records::{MetadataRecord, ScramCredential, ScramMechanism};
 use krabka_format_formatter::seed::ScramSpecification;
 
@@ -22,7 +22,7 @@ pub struct PlannedBootstrap {
 }
 
 impl PlannedBootstrap {
-    pub fn from_request(request: &Request) -> Self {
+    pub fn from_request(request: &CheckedRequest) -> Self {
         let voter_ports = match request.quorum() {
             Quorum::Standalone(own) => [(request.node_id().get(), own.port)].into(),
             Quorum::InitialControllers(voters) => voters

@@ -3,7 +3,7 @@
 use alloc::sync::Arc;
 use core::fmt;
 
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::shown::Shown;
 
 use crate::mask::Masked;
 

@@ -5,8 +5,8 @@ use alloc::string::{String, ToString as _};
 use core::fmt::Arguments;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::rule::{Rule, Severity};
 use crate::mask::{MarkedMessage, Quoted};

@@ -6,7 +6,7 @@
 use alloc::boxed::Box;
 use alloc::string::String;
 
-use krabka_format_formatter::diagnostics::Consequence;
+use krabka_format_formatter::internal::diagnostics::Consequence;
 use krabka_format_formatter::records::ScramMechanism;
 use zeroize::Zeroizing;
 

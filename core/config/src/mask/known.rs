@@ -5,7 +5,7 @@
 
 use alloc::string::String;
 
-use krabka_format_formatter::mask::{
+use krabka_format_formatter::internal::mask::{
     is_allowlisted_key, is_harmless_key, is_known_key, is_password_key,
 };
 

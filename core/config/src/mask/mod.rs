@@ -20,7 +20,7 @@ pub mod value;
 use alloc::borrow::Cow;
 use core::fmt;
 
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::shown::Shown;
 
 use known::ValueSyntax;
 pub use known::is_name_of_secret;

@@ -3,7 +3,7 @@
 use alloc::string::String;
 use core::fmt;
 
-use krabka_format_formatter::mask::HIDDEN;
+use krabka_format_formatter::internal::mask::HIDDEN;
 
 use super::known::is_known;
 

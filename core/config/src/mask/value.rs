@@ -7,7 +7,7 @@
 use alloc::borrow::Cow;
 use core::iter;
 
-use krabka_format_formatter::mask::HIDDEN;
+use krabka_format_formatter::internal::mask::HIDDEN;
 
 use super::known::{ValueSyntax, is_harmless, is_name_of_secret, is_setting_name_char};
 

@@ -3,8 +3,8 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Consequence::Note;
-use krabka_format_formatter::diagnostics::{Finding, problems};
+use krabka_format_formatter::internal::diagnostics::Consequence::Note;
+use krabka_format_formatter::internal::diagnostics::{Finding, problems};
 
 use super::{Quorum, join_ids};
 use crate::node::Replica;

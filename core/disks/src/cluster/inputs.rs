@@ -7,7 +7,7 @@ use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::voters::VoterSet;
+use krabka_format_formatter::internal::voters::VoterSet;
 use sha2::{Digest as _, Sha256};
 
 use super::join_ids;

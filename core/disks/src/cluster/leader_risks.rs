@@ -9,10 +9,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note};
-use krabka_format_formatter::diagnostics::{Finding, problems};
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::shown::joined;
+use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Note};
+use krabka_format_formatter::internal::diagnostics::{Finding, problems};
+use krabka_format_formatter::internal::shown::joined;
 use serde::Serialize;
 
 use super::Quorum;

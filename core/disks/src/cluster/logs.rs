@@ -5,12 +5,12 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Consequence::{Degraded, Fails, Note};
-use krabka_format_formatter::diagnostics::{Detail, Finding, Problem, problems};
-use krabka_format_formatter::filesystem::join;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::layout::METADATA_PARTITION;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Fails, Note};
+use krabka_format_formatter::internal::diagnostics::{Detail, Finding, Problem, problems};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::METADATA_PARTITION;
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::{NodeLabel, Quorum, is_same_cluster, join_ids, outdated, recorded_voters};
 use crate::node::{Replica, ReplicaKey};

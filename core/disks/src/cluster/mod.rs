@@ -42,10 +42,10 @@ use core::cmp::Reverse;
 use core::fmt;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Consequence::{Fails, MayNotStart, Unknown};
-use krabka_format_formatter::diagnostics::{self, Finding};
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::diagnostics::Consequence::{Fails, MayNotStart, Unknown};
+use krabka_format_formatter::internal::diagnostics::{self, Finding};
+use krabka_format_formatter::internal::shown::Shown;
 
 use crate::node::{Coverage, RecordedVoter, Replica, ReplicaKey, Replicas};
 use crate::startup::unused::holds_no_data;

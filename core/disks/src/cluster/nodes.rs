@@ -4,13 +4,13 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note};
-use krabka_format_formatter::diagnostics::bootstrap::run_doctor_remedy;
-use krabka_format_formatter::diagnostics::{Detail, Finding, problems};
-use krabka_format_formatter::filesystem::join;
-use krabka_format_formatter::layout::QUORUM_STATE;
-use krabka_format_formatter::log_directories::{State, Unreadable};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Note};
+use krabka_format_formatter::internal::diagnostics::bootstrap::run_doctor_remedy;
+use krabka_format_formatter::internal::diagnostics::{Detail, Finding, problems};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::QUORUM_STATE;
+use krabka_format_formatter::internal::log_directories::{State, Unreadable};
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::NodeLabel;
 use super::report::{NodeDiagnosis, Partitions};

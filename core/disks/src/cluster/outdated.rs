@@ -8,8 +8,8 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Consequence::Fails;
-use krabka_format_formatter::diagnostics::{Detail, Finding, problems};
+use krabka_format_formatter::internal::diagnostics::Consequence::Fails;
+use krabka_format_formatter::internal::diagnostics::{Detail, Finding, problems};
 
 use super::{NodeLabel, Quorum, join_ids};
 use crate::node::Replica;

@@ -6,9 +6,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::bootstrap::run_doctor_remedy;
-use krabka_format_formatter::diagnostics::{Consequence, Detail, Finding, Problem, problems};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::diagnostics::bootstrap::run_doctor_remedy;
+use krabka_format_formatter::internal::diagnostics::{
+    Consequence, Detail, Finding, Problem, problems,
+};
+use krabka_format_formatter::internal::shown::Shown;
 use serde::{Deserialize, Serialize};
 
 use super::Quorum;

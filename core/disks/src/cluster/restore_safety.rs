@@ -3,8 +3,8 @@
 use alloc::string::{String, ToString as _};
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Consequence::Note;
-use krabka_format_formatter::diagnostics::Finding;
+use krabka_format_formatter::internal::diagnostics::Consequence::Note;
+use krabka_format_formatter::internal::diagnostics::Finding;
 
 use super::{NodeLabel, Quorum};
 use crate::node::Replica;

@@ -3,8 +3,8 @@
 
 use alloc::format;
 
-use krabka_format_formatter::diagnostics::Problem;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::diagnostics::Problem;
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::parser_exception::ParserException;
 

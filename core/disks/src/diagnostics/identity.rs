@@ -4,19 +4,19 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Consequence::{
-    self, Fails, MayNotStart, NeedsFormat, Note, Unknown,
-};
-use krabka_format_formatter::diagnostics::{
-    Detail, DirectoryFacts, Finding, NodeFacts, Problem, Remedy, id_conflicts, problems,
-};
 use krabka_format_formatter::filesystem::ErrorKind;
 use krabka_format_formatter::ids::NodeId;
-use krabka_format_formatter::layout::Layout;
-use krabka_format_formatter::log_directories::{
+use krabka_format_formatter::internal::diagnostics::Consequence::{
+    self, Fails, MayNotStart, NeedsFormat, Note, Unknown,
+};
+use krabka_format_formatter::internal::diagnostics::{
+    Detail, DirectoryFacts, Finding, NodeFacts, Problem, Remedy, id_conflicts, problems,
+};
+use krabka_format_formatter::internal::layout::Layout;
+use krabka_format_formatter::internal::log_directories::{
     EnsembleError, State, Survey, SurveyError, Unreadable, node_id_mismatch,
 };
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::shown::Shown;
 
 problems! {
     // `kafka-storage info` prints some of the first four texts too.

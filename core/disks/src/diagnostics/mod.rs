@@ -1,5 +1,5 @@
 //! The findings that several commands share and that no format reports. They build on
-//! [`krabka_format_formatter::diagnostics`].
+//! [`krabka_format_formatter::internal::diagnostics`].
 
 mod effects;
 pub(crate) mod identity;

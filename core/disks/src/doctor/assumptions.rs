@@ -3,8 +3,8 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::features::KafkaVersion;
-use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::internal::features::KafkaVersion;
+use krabka_format_formatter::internal::layout::Layout;
 
 use super::Question;
 use super::examination::Assumed;

@@ -4,8 +4,9 @@
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::Filesystem;
-use krabka_format_formatter::format::Plan;
-use krabka_format_formatter::{Code, Note, Severity};
+use krabka_format_formatter::internal::Severity;
+use krabka_format_formatter::internal::format::Plan;
+use krabka_format_formatter::{Code, Note};
 
 use super::examination::{Effect, Entry};
 use super::preview::Preview;
@@ -14,7 +15,6 @@ use crate::metadata_log::Output;
 use krabka_format_config::finding::{self, ConfigFinding};
 
 /// The plan of a format, and what the format has reported about its input.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy)]
 pub struct PlannedFormat<'a> {
     pub plan: &'a Plan,
@@ -27,7 +27,6 @@ pub struct PlannedFormat<'a> {
 /// Examines the node as the plan would leave it, and revises the `notes` on that plan.
 ///
 /// Adds a warning for each new prediction that the node fails or loses data.
-#[doc(hidden)]
 pub fn review_format(
     question: &Question,
     format: PlannedFormat<'_>,

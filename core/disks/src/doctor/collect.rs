@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::Filesystem;
-use krabka_format_formatter::format::SCHEMA;
+use krabka_format_formatter::internal::format::SCHEMA;
 use krabka_format_formatter::{Code, ExitCode};
 
 use super::group::Group;

@@ -5,10 +5,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Consequence, Finding, Remedy};
-use krabka_format_formatter::json::encoded;
-use krabka_format_formatter::layout::Layout;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::diagnostics::{Consequence, Finding, Remedy};
+use krabka_format_formatter::internal::json::encoded;
+use krabka_format_formatter::internal::layout::Layout;
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode, Note};
 use serde::Serialize;
 
@@ -159,7 +159,6 @@ pub struct Entry {
     #[serde(skip_serializing_if = "core::ops::Not::not")]
     pub ignored: bool,
     /// Differing messages of further findings about the same `path`.
-    #[doc(hidden)]
     #[serde(skip)]
     pub messages_of_path: Vec<String>,
     #[serde(skip)]
@@ -172,7 +171,6 @@ pub struct Entry {
 }
 
 /// The parts of a message about a line of the configuration, for a terminal that shows the line.
-#[doc(hidden)]
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Source {
@@ -187,7 +185,6 @@ pub struct Source {
 }
 
 /// A line of a file.
-#[doc(hidden)]
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct SourceLine {
@@ -206,7 +203,6 @@ impl Examination {
 
 impl Entry {
     /// Returns the message as a note, followed by the sentence `advice`.
-    #[doc(hidden)]
     pub fn to_note(&self, advice: &str) -> Note {
         let message = alloc::format!("{}. {advice}", self.message.trim_end_matches('.'));
         let code = self.code;
@@ -214,7 +210,6 @@ impl Entry {
     }
 
     /// Returns the configuration line that the finding refers to, if any.
-    #[doc(hidden)]
     pub fn source(&self) -> Option<&Source> {
         self.source.as_deref()
     }

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Remedy;
+use krabka_format_formatter::internal::diagnostics::Remedy;
 
 use super::Entry;
 

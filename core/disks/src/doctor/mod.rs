@@ -27,13 +27,14 @@ use alloc::vec::Vec;
 
 use krabka_format_config::node::Configuration;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::{Depth, Finding, NodeFacts, Problem};
-use krabka_format_formatter::features::KafkaVersion;
-use krabka_format_formatter::filesystem::{Filesystem, NodeUser};
-use krabka_format_formatter::layout::{
+use krabka_format_formatter::filesystem::Filesystem;
+use krabka_format_formatter::internal::diagnostics::{Depth, Finding, NodeFacts, Problem};
+use krabka_format_formatter::internal::features::KafkaVersion;
+use krabka_format_formatter::internal::filesystem::NodeUser;
+use krabka_format_formatter::internal::layout::{
     BROKER_FILES, CLEAN_SHUTDOWN, Layout, META_PROPERTIES_TMP, PARTITION_FILES,
 };
-use krabka_format_formatter::log_directories::{
+use krabka_format_formatter::internal::log_directories::{
     AllowedParents, Nesting, PathSource, Survey, SurveyError, observe_nested,
 };
 
@@ -51,10 +52,8 @@ use repair_flags::RepairFlags;
 use repairs::StoppedNode;
 
 pub use crate::node::{OpenLinked, node_user};
-#[doc(hidden)]
 pub use before_format::{PlannedFormat, review_format};
 pub use examination::{Assumed, Effect, Entry, Examination, Source, SourceLine, Verdict};
-#[doc(hidden)]
 pub use server_log::{
     HEAD_BYTES, OpenLog, examine_log, examine_logs, is_server_log, matches_known_cause,
 };
@@ -89,10 +88,8 @@ pub struct Question {
     /// The program name in printed `repair` commands. The default is `krabka-format`.
     pub program: Option<String>,
     /// The result of checking the node's configuration, if it was read.
-    #[doc(hidden)]
     pub configuration: Option<Configuration>,
     /// The problem to report if the node's Kafka version was named, but is unknown to this program.
-    #[doc(hidden)]
     pub unknown_release: Option<Problem>,
 }
 
@@ -116,7 +113,6 @@ impl Question {
 
 /// Returns whether the startup checks read a file with this name. [`examine`] also searches other
 /// files for misplaced records.
-#[doc(hidden)]
 pub fn reads_file(name: &str) -> bool {
     let is_checkpoint = BROKER_FILES.contains(&name) && name.ends_with("-checkpoint");
     let unswapped = name.strip_suffix(".swap").unwrap_or(name);
@@ -132,7 +128,6 @@ pub fn reads_file(name: &str) -> bool {
 
 /// Returns whether the startup checks enter a directory with this name, although it is not a
 /// partition.
-#[doc(hidden)]
 pub fn enters_other(name: &str) -> bool {
     name == CLEAN_SHUTDOWN
 }

@@ -3,7 +3,8 @@
 //! Both are empty directories of a node that has run. But the metadata log assigns replicas only to
 //! the second, and `doctor` reports those as missing.
 
-use krabka_format_formatter::{Code, Note, Severity};
+use krabka_format_formatter::internal::Severity;
+use krabka_format_formatter::{Code, Note};
 
 use super::examination::{Effect, Entry};
 use crate::node::LoadedLog;

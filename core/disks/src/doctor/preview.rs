@@ -13,13 +13,15 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::{
     Access, Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Filesystem, Holder,
-    Identity, Lock, Opened, Operation, ReadFile, Readers, Room, clean,
+    Identity, Lock, Opened, Operation, ReadFile, Readers, Room,
 };
-use krabka_format_formatter::format::Plan;
-use krabka_format_formatter::layout::{METADATA_PARTITION, ZERO_CHECKPOINT};
-use krabka_format_formatter::log_directories::{Progress, Step};
-use krabka_format_formatter::memory::MemoryFile;
-use krabka_format_formatter::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
+use krabka_format_formatter::internal::filesystem::clean;
+use krabka_format_formatter::internal::format::Plan;
+use krabka_format_formatter::internal::layout::{METADATA_PARTITION, ZERO_CHECKPOINT};
+use krabka_format_formatter::internal::log_directories::{Progress, Step};
+use krabka_format_formatter::internal::memory::MemoryFile;
+use krabka_format_formatter::internal::meta_properties::TEMPORARY_FILE_NAME;
+use krabka_format_formatter::meta_properties::FILE_NAME;
 
 /// An overlay of a format plan on the real file system.
 #[derive(derive_more::Debug)]

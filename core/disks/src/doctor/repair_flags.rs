@@ -6,9 +6,9 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::features::KafkaVersion;
-use krabka_format_formatter::layout::{BOOTSTRAP_CHECKPOINT, Layout, OLD_ASIDE};
-use krabka_format_formatter::log_directories::AllowedParents;
+use krabka_format_formatter::internal::features::KafkaVersion;
+use krabka_format_formatter::internal::layout::{BOOTSTRAP_CHECKPOINT, Layout, OLD_ASIDE};
+use krabka_format_formatter::internal::log_directories::AllowedParents;
 
 use super::group::Group;
 use super::{Question, assumptions, nesting};

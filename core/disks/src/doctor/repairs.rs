@@ -6,10 +6,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::LazyCell;
 
-use krabka_format_formatter::diagnostics::Action;
-use krabka_format_formatter::filesystem::{Filesystem, join};
+use krabka_format_formatter::filesystem::Filesystem;
+use krabka_format_formatter::internal::diagnostics::Action;
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties};
-use krabka_format_formatter::shown::Shown;
 
 use super::group::Group;
 use super::repair_flags::{self, RepairFlags};

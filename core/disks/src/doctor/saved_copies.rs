@@ -9,8 +9,9 @@ use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::filesystem::{Directory, Filesystem, fill, join_all};
-use krabka_format_formatter::layout::ASIDE;
+use krabka_format_formatter::filesystem::{Directory, Filesystem};
+use krabka_format_formatter::internal::filesystem::{fill, join_all};
+use krabka_format_formatter::internal::layout::ASIDE;
 use serde::Deserialize;
 
 use crate::remedy::{EntryPath, LastSegment, REPAIR_COPIES, REPAIR_DONE, Work};

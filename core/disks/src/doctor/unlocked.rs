@@ -7,7 +7,7 @@
 use alloc::string::String;
 
 use krabka_format_formatter::filesystem::{Directory, Filesystem};
-use krabka_format_formatter::layout::{
+use krabka_format_formatter::internal::layout::{
     BOOTSTRAP_CHECKPOINT, BROKER_FILES, BROKER_LOCK, INCARNATION_ID, METADATA_PARTITION,
     PARTITION_METADATA,
 };

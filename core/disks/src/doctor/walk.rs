@@ -4,7 +4,7 @@
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Finding;
+use krabka_format_formatter::internal::diagnostics::Finding;
 
 use crate::node::search::Search;
 use crate::node::{OpenNode, PartitionFacts, SegmentReader};

@@ -6,7 +6,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Action, Condition, Target};
+use krabka_format_formatter::internal::diagnostics::{Action, Condition, Target};
 use krabka_format_formatter::meta_properties::FILE_NAME;
 
 use super::group::Group;

@@ -5,9 +5,11 @@ use alloc::format;
 use alloc::string::String;
 
 use krabka_format_formatter::filesystem::Directory;
-use krabka_format_formatter::layout::{BROKER_FILES, METADATA_PARTITION, OBSERVER, SEEDED_FILES};
+use krabka_format_formatter::internal::layout::{
+    BROKER_FILES, METADATA_PARTITION, OBSERVER, SEEDED_FILES,
+};
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::meta_properties::FILE_NAME;
-use krabka_format_formatter::shown::Shown;
 use krabka_format_formatter::{Code, Note};
 
 use crate::metadata_log::file_name::FileKind;

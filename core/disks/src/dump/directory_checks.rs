@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{
+use krabka_format_formatter::internal::diagnostics::{
     Consequence, DirectoryFacts, Finding, NodeFacts, bootstrap, placement,
 };
 use krabka_format_formatter::{Code, Note};

@@ -19,8 +19,8 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ExitCode;
-use krabka_format_formatter::diagnostics::DirectoryFacts;
 use krabka_format_formatter::filesystem::{Directory, Fault, Filesystem, FsError, ReadFile};
+use krabka_format_formatter::internal::diagnostics::DirectoryFacts;
 
 use crate::metadata_log::{Purpose, Scan, Sink, Totals};
 
@@ -31,8 +31,8 @@ pub use crate::metadata_log::output::{Both, Output};
 pub use crate::metadata_log::scan::Wait;
 pub use crate::metadata_log::verdict::{Contents, Extent, Findings, NotRead, State, Verdict};
 pub use filter::{Filter, GivenTime};
-pub(crate) use krabka_format_formatter::date_time::IsoTime;
-pub use krabka_format_formatter::date_time::parse_time;
+pub(crate) use krabka_format_formatter::internal::date_time::IsoTime;
+pub use krabka_format_formatter::internal::date_time::parse_time;
 pub use options::{Form, Options, reads_directory};
 pub use verified::{FileState, Verified, VerifiedFile};
 

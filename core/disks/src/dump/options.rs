@@ -1,8 +1,8 @@
 //! The options of a dump.
 
-use krabka_format_formatter::layout::{METADATA_PARTITION, OBSERVER, is_aside};
-use krabka_format_formatter::partition_name::PartitionName;
-use krabka_format_formatter::records::kafka::log::Log;
+use krabka_format_formatter::internal::layout::{METADATA_PARTITION, OBSERVER, is_aside};
+use krabka_format_formatter::internal::partition_name::PartitionName;
+use krabka_format_formatter::internal::records::kafka::log::Log;
 
 use super::filter::Filter;
 

@@ -3,8 +3,8 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::format::SCHEMA;
-use krabka_format_formatter::json::encoded;
+use krabka_format_formatter::internal::format::SCHEMA;
+use krabka_format_formatter::internal::json::encoded;
 use krabka_format_formatter::{Code, ExitCode, Note};
 use serde::{Deserialize, Serialize};
 

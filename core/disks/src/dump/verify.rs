@@ -4,16 +4,17 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Depth, DirectoryFacts, Target};
 use krabka_format_formatter::filesystem::{
-    Directory, Entry, EntryKind, ErrorKind, Fault, Operation, join,
+    Directory, Entry, EntryKind, ErrorKind, Fault, Operation,
 };
-use krabka_format_formatter::layout::{
+use krabka_format_formatter::internal::diagnostics::{Depth, DirectoryFacts, Target};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, BROKER_FILES, CLEAN_SHUTDOWN,
     LOST_AND_FOUND, METADATA_PARTITION, OBSERVER, ZERO_CHECKPOINT,
 };
-use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
-use krabka_format_formatter::records::kafka::log::{Log, ReadEnd};
+use krabka_format_formatter::internal::partition_name::{PartitionName, PartitionState};
+use krabka_format_formatter::internal::records::kafka::log::{Log, ReadEnd};
 use krabka_format_formatter::{Code, meta_properties};
 
 use super::directory_checks;

@@ -17,7 +17,6 @@ in the `code` field. `krabka-format explain CODE` prints the explanation from th
 ";
 
 /// Returns the page that explains every code.
-#[doc(hidden)]
 pub fn troubleshooting() -> String {
     let mut page = String::from(PAGE_HEADER);
     page.extend(SECTIONS.iter().map(section));

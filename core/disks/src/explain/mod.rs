@@ -53,7 +53,6 @@ pub(super) const SECTIONS: &[Section] = &[
 ];
 
 /// The explanation of a code, as in `docs/reference/codes.md`. The texts are Markdown.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Explanation {
@@ -70,7 +69,6 @@ pub struct Explanation {
 }
 
 /// Returns the explanation of a code. A test ensures that every code has one.
-#[doc(hidden)]
 pub fn explanation(code: Code) -> Option<Explanation> {
     SECTIONS.iter().find_map(|section| {
         let row = section.rows.iter().find(|row| row.codes.contains(&code))?;

@@ -5,10 +5,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{DirectoryFacts, MetadataLogState};
-use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::internal::diagnostics::{DirectoryFacts, MetadataLogState};
+use krabka_format_formatter::internal::layout::Layout;
+use krabka_format_formatter::internal::voters::Voter;
 use krabka_format_formatter::records::MetadataRecord;
-use krabka_format_formatter::voters::Voter;
 use serde::{Deserialize, Serialize};
 
 /// The settings in the files that the formatter wrote into a metadata log directory. A node that

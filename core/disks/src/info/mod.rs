@@ -8,15 +8,15 @@ mod metadata;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{
+use krabka_format_formatter::filesystem::Filesystem;
+use krabka_format_formatter::ids::DirectoryId;
+use krabka_format_formatter::internal::diagnostics::{
     Consequence, Depth, DirectoryFacts, Finding, NodeFacts, bootstrap, partitions, placement,
 };
-use krabka_format_formatter::filesystem::Filesystem;
-use krabka_format_formatter::format::SCHEMA;
-use krabka_format_formatter::ids::DirectoryId;
-use krabka_format_formatter::json::encoded;
-use krabka_format_formatter::layout::Layout;
-use krabka_format_formatter::log_directories::{
+use krabka_format_formatter::internal::format::SCHEMA;
+use krabka_format_formatter::internal::json::encoded;
+use krabka_format_formatter::internal::layout::Layout;
+use krabka_format_formatter::internal::log_directories::{
     AllowedParents, DirectoryState, Nesting, SurveyError, observe, observe_nested,
 };
 use krabka_format_formatter::meta_properties::MetaProperties;

@@ -5,10 +5,10 @@ use alloc::format;
 use alloc::string::ToString as _;
 
 use krabka_format_formatter::filesystem::Fault;
+use krabka_format_formatter::internal::records::kafka::log::{Window, to_u64};
+use krabka_format_formatter::internal::records::kafka::metadata;
+use krabka_format_formatter::internal::records::krabka::{ManifestFile, record};
 use krabka_format_formatter::records::MetadataRecord::{ClientQuota, FeaturesEpoch, TopicConfig};
-use krabka_format_formatter::records::kafka::log::{Window, to_u64};
-use krabka_format_formatter::records::kafka::metadata;
-use krabka_format_formatter::records::krabka::{ManifestFile, record};
 
 use super::damage::Damage;
 use super::report::Report;

@@ -1,9 +1,11 @@
 //! Decodes the content of a record: metadata, a control record, or the data of a topic.
 
-use krabka_format_formatter::records::kafka::control::{self, ABORT, COMMIT, ControlError};
-use krabka_format_formatter::records::kafka::log::{Batch, Log, Record};
-use krabka_format_formatter::records::kafka::message::Reader;
-use krabka_format_formatter::records::kafka::schema::{
+use krabka_format_formatter::internal::records::kafka::control::{
+    self, ABORT, COMMIT, ControlError,
+};
+use krabka_format_formatter::internal::records::kafka::log::{Batch, Log, Record};
+use krabka_format_formatter::internal::records::kafka::message::Reader;
+use krabka_format_formatter::internal::records::kafka::schema::{
     ControlType, EncodedMessage, Message, PayloadError, decode_control, decode_metadata,
     later_version,
 };

@@ -4,10 +4,10 @@ use alloc::string::String;
 use core::ops::Range;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::records::kafka::control::ControlError;
-use krabka_format_formatter::records::kafka::log::LogDamage;
-use krabka_format_formatter::records::kafka::schema::{PayloadError, metadata_records};
-use krabka_format_formatter::shown::{Shown, counted};
+use krabka_format_formatter::internal::records::kafka::control::ControlError;
+use krabka_format_formatter::internal::records::kafka::log::LogDamage;
+use krabka_format_formatter::internal::records::kafka::schema::{PayloadError, metadata_records};
+use krabka_format_formatter::internal::shown::{Shown, counted};
 
 use super::verdict::NotRead;
 

@@ -3,10 +3,11 @@
 use alloc::format;
 use alloc::string::String;
 
-use krabka_format_formatter::filesystem::{Directory, EntryKind, join};
-use krabka_format_formatter::layout::{METADATA_PARTITION, OBSERVER};
-use krabka_format_formatter::records::kafka::log::Log;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::filesystem::{Directory, EntryKind};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::{METADATA_PARTITION, OBSERVER};
+use krabka_format_formatter::internal::records::kafka::log::Log;
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, Note};
 
 use super::Purpose;

@@ -4,11 +4,11 @@ use alloc::format;
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{Fault, ReadFile};
-use krabka_format_formatter::records::kafka::log::{
+use krabka_format_formatter::internal::records::kafka::log::{
     Batch, ExpectedBatch, Log, LogDamage, ReadEnd, Record, Unread, Visitor, Window, read,
 };
-use krabka_format_formatter::records::kafka::schema::ControlType;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::records::kafka::schema::ControlType;
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::content::{Content, encoded_metadata, newer_version_damage};
 use super::damage::Damage;

@@ -1,6 +1,6 @@
 //! Classifies files by name, following Kafka (`LogFileUtils`, `Snapshots`) and krabka.
 
-use krabka_format_formatter::layout::{
+use krabka_format_formatter::internal::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, BROKER_FILES, PARTITION_FILES,
 };
 use krabka_format_formatter::meta_properties;

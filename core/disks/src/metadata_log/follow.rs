@@ -7,11 +7,12 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::{
-    Directory, ErrorKind, Fault, Filesystem, Operation, ReadFile, join,
+    Directory, ErrorKind, Fault, Filesystem, Operation, ReadFile,
 };
-use krabka_format_formatter::layout::METADATA_PARTITION;
-use krabka_format_formatter::records::kafka::log::{Window, to_u64};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::METADATA_PARTITION;
+use krabka_format_formatter::internal::records::kafka::log::{Window, to_u64};
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, Note};
 
 use super::file_name::{file_name, is_segment};

@@ -5,7 +5,7 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::fmt;
 
-use krabka_format_formatter::shown::{Shown, counted};
+use krabka_format_formatter::internal::shown::{Shown, counted};
 
 use super::file_name::is_without_records;
 

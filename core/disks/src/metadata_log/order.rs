@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::filesystem::{
     Directory, Entry, EntryKind, ErrorKind, Fault, Operation,
 };
-use krabka_format_formatter::layout::METADATA_PARTITION;
+use krabka_format_formatter::internal::layout::METADATA_PARTITION;
 
 use super::file_name::{FileKind, file_name, java_path};
 

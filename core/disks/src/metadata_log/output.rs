@@ -8,7 +8,6 @@ use super::verdict::Verdict;
 
 /// Runs two closures, possibly in parallel, and returns when both have finished, like
 /// `rayon::join`. Only the first may run on another thread.
-#[doc(hidden)]
 pub type Both = fn(&mut (dyn FnMut() + Send), &mut dyn FnMut());
 
 /// The destination of a dump.
@@ -45,14 +44,12 @@ pub trait Output {
     }
 
     /// Prints complete lines, including their newlines, that a second core has rendered.
-    #[doc(hidden)]
     fn printed(&mut self, text: &str) {
         self.text().push_str(text);
         self.end_part();
     }
 
     /// Returns a function that runs work on two cores, if the platform supports it.
-    #[doc(hidden)]
     fn second_core(&self) -> Option<Both> {
         None
     }

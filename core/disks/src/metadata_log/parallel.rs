@@ -14,8 +14,8 @@ use core::ops::Range;
 
 use krabka_format_formatter::Note;
 use krabka_format_formatter::filesystem::Fault;
-use krabka_format_formatter::records::kafka::batch::{BatchHeader, HEADER_LENGTH};
-use krabka_format_formatter::records::kafka::log::{
+use krabka_format_formatter::internal::records::kafka::batch::{BatchHeader, HEADER_LENGTH};
+use krabka_format_formatter::internal::records::kafka::log::{
     Batch, ExpectedBatch, Records, Visitor, Window, read_until, to_u64,
 };
 

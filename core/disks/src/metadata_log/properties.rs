@@ -4,10 +4,11 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::Fault;
-use krabka_format_formatter::meta_properties::{
-    KafkaMetaProperties, MOST_BYTES, MetaProperties, MetaPropertiesError,
+use krabka_format_formatter::internal::meta_properties::{
+    KafkaMetaProperties, MOST_BYTES, MetaPropertiesError,
 };
-use krabka_format_formatter::records::kafka::log::{Window, to_u64};
+use krabka_format_formatter::internal::records::kafka::log::{Window, to_u64};
+use krabka_format_formatter::meta_properties::MetaProperties;
 
 use super::damage::Damage;
 use super::report::Report;

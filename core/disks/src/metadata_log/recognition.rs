@@ -1,18 +1,20 @@
 //! Distinguishes a segment of the metadata log from a segment of a topic's partition.
 
 use krabka_format_formatter::filesystem::{Entry, Fault};
-use krabka_format_formatter::layout::{METADATA_PARTITION, PARTITION_METADATA, QUORUM_STATE};
-use krabka_format_formatter::partition_name::PartitionName;
-use krabka_format_formatter::records::crc32c;
-use krabka_format_formatter::records::kafka::batch::{
+use krabka_format_formatter::internal::layout::{
+    METADATA_PARTITION, PARTITION_METADATA, QUORUM_STATE,
+};
+use krabka_format_formatter::internal::partition_name::PartitionName;
+use krabka_format_formatter::internal::records::crc32c;
+use krabka_format_formatter::internal::records::kafka::batch::{
     BatchHeader, HEADER_LENGTH, UNCHECKED_LENGTH,
 };
-use krabka_format_formatter::records::kafka::compression::MAX_HELD_BYTES;
-use krabka_format_formatter::records::kafka::control::type_code;
-use krabka_format_formatter::records::kafka::log::{
+use krabka_format_formatter::internal::records::kafka::compression::MAX_HELD_BYTES;
+use krabka_format_formatter::internal::records::kafka::control::type_code;
+use krabka_format_formatter::internal::records::kafka::log::{
     BatchPrefix, LENGTH_TO_MAGIC, Log, Records, Window,
 };
-use krabka_format_formatter::records::kafka::schema::{ControlType, decode_metadata};
+use krabka_format_formatter::internal::records::kafka::schema::{ControlType, decode_metadata};
 
 use super::file_name::parent_name;
 use super::scan::Purpose;

@@ -4,8 +4,8 @@ use alloc::format;
 use alloc::string::String;
 use core::fmt;
 
-use krabka_format_formatter::records::kafka::log::{Batch, ReadEnd, Unread};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::records::kafka::log::{Batch, ReadEnd, Unread};
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, Note};
 
 use super::damage::Damage;

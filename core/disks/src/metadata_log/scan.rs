@@ -6,8 +6,8 @@ use alloc::string::{String, ToString as _};
 
 use krabka_format_formatter::Note;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, FsError};
-use krabka_format_formatter::records::kafka::log::Log;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::records::kafka::log::Log;
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::file_name::file_name;
 use super::left_out::LeftOut;

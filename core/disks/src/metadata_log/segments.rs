@@ -1,7 +1,7 @@
 //! Checks that the segments of a log do not overlap. In a metadata log, no record may be missing
 //! between them, and a snapshot has to contain the records before the first segment.
 
-use krabka_format_formatter::records::kafka::log::Log;
+use krabka_format_formatter::internal::records::kafka::log::Log;
 
 use super::continuity::{Continuity, lacks_beginning};
 use super::damage::Damage;

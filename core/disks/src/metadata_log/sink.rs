@@ -3,9 +3,9 @@
 use alloc::boxed::Box;
 
 use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::internal::records::kafka::log::{Batch, Record};
+use krabka_format_formatter::internal::records::kafka::schema::Message;
 use krabka_format_formatter::records::MetadataRecord;
-use krabka_format_formatter::records::kafka::log::{Batch, Record};
-use krabka_format_formatter::records::kafka::schema::Message;
 
 use super::file_name::FileKind;
 use super::output::Output;

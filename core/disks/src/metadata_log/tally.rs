@@ -3,7 +3,7 @@
 use alloc::string::ToString as _;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::records::kafka::log::{Log, ReadEnd, Unread};
+use krabka_format_formatter::internal::records::kafka::log::{Log, ReadEnd, Unread};
 
 use super::damage::Damage;
 use super::verdict::{Contents, Extent, Findings, NotRead, State};

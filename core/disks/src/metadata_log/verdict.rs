@@ -7,8 +7,8 @@ use core::fmt;
 use derive_more::Display;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::Fault;
-use krabka_format_formatter::records::kafka::log::{Log, Unread};
-use krabka_format_formatter::shown::{Shown, counted};
+use krabka_format_formatter::internal::records::kafka::log::{Log, Unread};
+use krabka_format_formatter::internal::shown::{Shown, counted};
 
 use super::left_out::LeftOut;
 

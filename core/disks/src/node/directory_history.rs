@@ -13,8 +13,8 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::records::kafka::message::Reader;
-use krabka_format_formatter::records::kafka::schema::{Frame, decode_metadata};
+use krabka_format_formatter::internal::records::kafka::message::Reader;
+use krabka_format_formatter::internal::records::kafka::schema::{Frame, decode_metadata};
 
 use crate::metadata_log::image::{ClusterImage, PartitionUpdate, key};
 

@@ -5,16 +5,17 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Depth, DirectoryFacts};
-use krabka_format_formatter::filesystem::{Access, EntryKind, Fault, Holder, Room, fill, join};
-use krabka_format_formatter::layout::{
+use krabka_format_formatter::filesystem::{Access, EntryKind, Fault, Holder, Room};
+use krabka_format_formatter::internal::diagnostics::{Depth, DirectoryFacts};
+use krabka_format_formatter::internal::filesystem::{fill, join};
+use krabka_format_formatter::internal::layout::{
     BOOTSTRAP_CHECKPOINT, BROKER_LOCK, CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS,
     LOG_START_OFFSETS, METADATA_TOPIC, RECOVERY_POINTS, REMOTE_INDEX_CACHE,
 };
-use krabka_format_formatter::log_directories::restoring::MARKER_COMMENT;
-use krabka_format_formatter::log_directories::{State, Unreadable};
+use krabka_format_formatter::internal::log_directories::restoring::MARKER_COMMENT;
+use krabka_format_formatter::internal::log_directories::{State, Unreadable};
+use krabka_format_formatter::internal::partition_name::PartitionName;
 use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties};
-use krabka_format_formatter::partition_name::PartitionName;
 
 use super::folder::{AccessProblems, Folder, NodeFiles, read_all};
 use super::listing::Listing;

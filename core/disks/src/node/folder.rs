@@ -15,10 +15,10 @@ use krabka_format_formatter::filesystem::ErrorKind::{
     self, DanglingLink, NotADirectory, NotFound, TooManyLinks,
 };
 use krabka_format_formatter::filesystem::{
-    Access, Directory, EntryKind, Fault, Filesystem, FsError, NodeUser, Operation, ReadFile, fill,
-    join,
+    Access, Directory, EntryKind, Fault, Filesystem, FsError, Operation, ReadFile,
 };
-use krabka_format_formatter::layout::{HIGH_WATERMARKS, METADATA_PARTITION};
+use krabka_format_formatter::internal::filesystem::{NodeUser, fill, join};
+use krabka_format_formatter::internal::layout::{HIGH_WATERMARKS, METADATA_PARTITION};
 use krabka_format_formatter::meta_properties::FILE_NAME;
 
 use super::listing::Listing;
@@ -49,7 +49,6 @@ pub(crate) struct NodeFiles<'a> {
 ///
 /// A node seldom runs as root, but a mount point often belongs to root. The best evidence is the
 /// high watermark checkpoint, which a broker rewrites every few seconds.
-#[doc(hidden)]
 pub fn node_user(log_directories: &[&dyn Directory]) -> Option<NodeUser> {
     let names = [
         Some(HIGH_WATERMARKS),

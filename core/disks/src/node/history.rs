@@ -5,8 +5,8 @@ use alloc::collections::VecDeque;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::records::kafka::batch::BatchHeader;
-use krabka_format_formatter::records::{ControlRecord, VoterRecord};
+use krabka_format_formatter::internal::records::kafka::batch::BatchHeader;
+use krabka_format_formatter::internal::records::{ControlRecord, VoterRecord};
 use serde::{Deserialize, Serialize};
 
 use crate::metadata_log::continuity::Continuity;

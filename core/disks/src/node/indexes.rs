@@ -2,7 +2,8 @@
 //!
 //! Kafka preallocates the indexes of an active segment, so a file may end in zeroed entries.
 
-use krabka_format_formatter::filesystem::{Fault, ReadFile, fill};
+use krabka_format_formatter::filesystem::{Fault, ReadFile};
+use krabka_format_formatter::internal::filesystem::fill;
 
 /// An entry of an offset index.
 #[derive(Clone, Copy, PartialEq, Eq)]

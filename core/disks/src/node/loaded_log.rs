@@ -7,7 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use krabka_format_formatter::layout::QUORUM_STATE;
+use krabka_format_formatter::internal::layout::QUORUM_STATE;
 use serde::{Deserialize, Serialize};
 
 use super::folder::{AccessProblems, Folder};

@@ -1,7 +1,7 @@
 //! Recognises the names that Kafka gives its files. Any other file has to be identified by its
 //! content: see `search`.
 
-use krabka_format_formatter::layout::{
+use krabka_format_formatter::internal::layout::{
     BROKER_FILES, PARTITION_FILES, SEEDED_FILES, ZERO_CHECKPOINT, is_snapshot_or_segment,
 };
 use krabka_format_formatter::meta_properties::FILE_NAME;

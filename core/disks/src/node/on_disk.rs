@@ -3,15 +3,16 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{
+use krabka_format_formatter::filesystem::EntryKind;
+use krabka_format_formatter::internal::diagnostics::{
     Consequence, DirectoryFacts, Finding, NodeFacts, other_product,
 };
-use krabka_format_formatter::filesystem::{EntryKind, join};
-use krabka_format_formatter::layout::{
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_RECORDS, INCARNATION_ID, Layout, METADATA_PARTITION,
     PARTITION_METADATA,
 };
-use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
+use krabka_format_formatter::internal::partition_name::{PartitionName, PartitionState};
 
 use super::folder::{AccessProblems, Folder, NodeFiles};
 use super::transactions::OpenTransactions;

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::EntryKind;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::layout::{LEADER_EPOCHS, PARTITION_METADATA};
+use krabka_format_formatter::internal::layout::{LEADER_EPOCHS, PARTITION_METADATA};
 
 use super::folder::Folder;
 use super::names::is_kafka_file_name;

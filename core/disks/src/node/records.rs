@@ -6,13 +6,14 @@ use alloc::vec::Vec;
 use core::ops::Range;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, Fault, Operation, join};
-use krabka_format_formatter::records::kafka::batch::MAGIC;
-use krabka_format_formatter::records::kafka::control;
-use krabka_format_formatter::records::kafka::log::{Batch, Log, Record};
-use krabka_format_formatter::records::kafka::message::Reader;
-use krabka_format_formatter::records::kafka::schema::Frame;
-use krabka_format_formatter::records::{ControlRecord, crc32c_append};
+use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, Fault, Operation};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::records::kafka::batch::MAGIC;
+use krabka_format_formatter::internal::records::kafka::control;
+use krabka_format_formatter::internal::records::kafka::log::{Batch, Log, Record};
+use krabka_format_formatter::internal::records::kafka::message::Reader;
+use krabka_format_formatter::internal::records::kafka::schema::Frame;
+use krabka_format_formatter::internal::records::{ControlRecord, crc32c_append};
 
 use super::directory_history::DirectoryHistory;
 use super::folder::Folder;

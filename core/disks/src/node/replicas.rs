@@ -7,11 +7,11 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Depth, DirectoryFacts, NodeFacts};
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::layout::Layout;
-use krabka_format_formatter::log_directories::{State, Unreadable};
-use krabka_format_formatter::records::kafka::batch::BatchHeader;
+use krabka_format_formatter::internal::diagnostics::{Depth, DirectoryFacts, NodeFacts};
+use krabka_format_formatter::internal::layout::Layout;
+use krabka_format_formatter::internal::log_directories::{State, Unreadable};
+use krabka_format_formatter::internal::records::kafka::batch::BatchHeader;
 
 use super::folder::Folder;
 use super::walk::HeaderCursor;

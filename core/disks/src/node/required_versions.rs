@@ -4,8 +4,8 @@
 use alloc::collections::BTreeMap;
 use alloc::string::String;
 
-use krabka_format_formatter::layout::ZERO_CHECKPOINT;
-use krabka_format_formatter::records::kafka::schema::{Frame, decode_metadata};
+use krabka_format_formatter::internal::layout::ZERO_CHECKPOINT;
+use krabka_format_formatter::internal::records::kafka::schema::{Frame, decode_metadata};
 
 use crate::metadata_log::image::key;
 

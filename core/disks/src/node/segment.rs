@@ -8,7 +8,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::{ControlFlow, RangeInclusive};
 
-use krabka_format_formatter::filesystem::{Identity, join};
+use krabka_format_formatter::filesystem::Identity;
+use krabka_format_formatter::internal::filesystem::join;
 
 use super::folder::{Folder, read_all};
 use super::indexes::{IndexEntry, is_time_index_valid, last_entry, last_used_entry, time_entries};

@@ -7,8 +7,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::java::number::parse_i32;
-use krabka_format_formatter::partition_name::is_java_space;
+use krabka_format_formatter::internal::java::number::parse_i32;
+use krabka_format_formatter::internal::partition_name::is_java_space;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 

@@ -7,11 +7,11 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::DirectoryFacts;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::layout::Layout;
-use krabka_format_formatter::records::{VoterEndpoint, VoterRecord};
-use krabka_format_formatter::voters::Endpoint;
+use krabka_format_formatter::internal::diagnostics::DirectoryFacts;
+use krabka_format_formatter::internal::layout::Layout;
+use krabka_format_formatter::internal::records::{VoterEndpoint, VoterRecord};
+use krabka_format_formatter::internal::voters::Endpoint;
 use serde::{Deserialize, Serialize};
 
 use super::history::{Change, EpochRange, History, MAX_EPOCHS};

@@ -7,7 +7,7 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
-use krabka_format_formatter::records::kafka::message::Reader;
+use krabka_format_formatter::internal::records::kafka::message::Reader;
 
 use super::folder::{Folder, read_all};
 use super::walk::VisitedBatch;

@@ -10,14 +10,14 @@ use alloc::vec::Vec;
 use core::ops::ControlFlow;
 
 use krabka_format_formatter::filesystem::{Fault, ReadFile};
-use krabka_format_formatter::records::kafka::batch::{
+use krabka_format_formatter::internal::records::kafka::batch::{
     BatchHeader, HEADER_LENGTH, MAGIC, UNCHECKED_LENGTH,
 };
-use krabka_format_formatter::records::kafka::control;
-use krabka_format_formatter::records::kafka::log::{
+use krabka_format_formatter::internal::records::kafka::control;
+use krabka_format_formatter::internal::records::kafka::log::{
     BatchPrefix, LENGTH_TO_MAGIC, LogDamage, Records, to_u64,
 };
-use krabka_format_formatter::records::{CRC_32, crc32c_append};
+use krabka_format_formatter::internal::records::{CRC_32, crc32c_append};
 
 /// The size of one read, chosen to fit into the CPU cache.
 const CHUNK_BYTES: usize = 256 << 10;

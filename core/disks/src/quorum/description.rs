@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::json::encoded;
+use krabka_format_formatter::internal::json::encoded;
 use serde::Serialize;
 
 use crate::cluster::leader_risks::Risk;

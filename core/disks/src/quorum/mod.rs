@@ -14,11 +14,11 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Consequence, Finding};
 use krabka_format_formatter::filesystem::Filesystem;
-use krabka_format_formatter::format::SCHEMA;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::diagnostics::{Consequence, Finding};
+use krabka_format_formatter::internal::format::SCHEMA;
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
 
 use crate::cluster::leader_risks::{find_risks, risk_findings};
@@ -303,7 +303,6 @@ fn describe_recovery(quorum: &Quorum<'_>) -> Option<Recovery> {
 }
 
 /// What is left to do if no node has metadata records. No command can rebuild them.
-#[doc(hidden)]
 pub const NO_METADATA_ADVICE: &str = "If no other node or backup has one, the topics, settings and \
     users are lost, and krabka-format cannot rebuild them. Do not start the nodes: Kafka would rename \
     every partition to -stray, and serve nothing. The records are still on the disks, so keep them. \

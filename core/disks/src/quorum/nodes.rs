@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Depth, DirectoryFacts};
+use krabka_format_formatter::internal::diagnostics::{Depth, DirectoryFacts};
 
 use crate::node::{NodeFiles, observe_directory};
 

@@ -6,9 +6,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::{Depth, DirectoryFacts, Finding, NodeFacts};
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::partition_name::PartitionState;
+use krabka_format_formatter::internal::diagnostics::{Depth, DirectoryFacts, Finding, NodeFacts};
+use krabka_format_formatter::internal::partition_name::PartitionState;
 
 use crate::cluster::leaders::latest_log_end;
 use crate::cluster::report::Partitions;

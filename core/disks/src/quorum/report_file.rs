@@ -7,11 +7,12 @@
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::filesystem::{FsError, ReadFile, fill};
-use krabka_format_formatter::json::encoded;
-use krabka_format_formatter::records::crc32c;
-use krabka_format_formatter::shown::Shown;
-use krabka_format_formatter::text_file::{EncodingError, TextFile};
+use krabka_format_formatter::filesystem::{FsError, ReadFile};
+use krabka_format_formatter::internal::filesystem::fill;
+use krabka_format_formatter::internal::json::encoded;
+use krabka_format_formatter::internal::records::crc32c;
+use krabka_format_formatter::internal::shown::Shown;
+use krabka_format_formatter::internal::text_file::{EncodingError, TextFile};
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Serialize};
 use serde_json::error::Category;

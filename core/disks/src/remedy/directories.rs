@@ -4,14 +4,15 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Action, Remedy, Target};
-use krabka_format_formatter::features::{KafkaVersion, MetadataVersion};
+use krabka_format_formatter::features::MetadataVersion;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::layout::{
+use krabka_format_formatter::internal::diagnostics::{Action, Remedy, Target};
+use krabka_format_formatter::internal::features::KafkaVersion;
+use krabka_format_formatter::internal::layout::{
     CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS, LOST_AND_FOUND,
 };
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::meta_properties::FILE_NAME;
-use krabka_format_formatter::shown::Shown;
 
 use super::PATH;
 

@@ -7,7 +7,7 @@ use alloc::string::String;
 use core::fmt;
 use core::str::FromStr;
 
-use krabka_format_formatter::json::encoded;
+use krabka_format_formatter::internal::json::encoded;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 

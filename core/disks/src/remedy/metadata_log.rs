@@ -3,7 +3,7 @@
 use alloc::format;
 use alloc::string::String;
 
-use krabka_format_formatter::diagnostics::{Action, Remedy, Target};
+use krabka_format_formatter::internal::diagnostics::{Action, Remedy, Target};
 
 use super::PATH;
 

@@ -36,7 +36,7 @@ pub(crate) use work::{ByteRange, Change, Edit, EntryPath, LogFile, RestoredLog, 
 
 /// A placeholder for the finding's path in advice. Findings with equal advice are listed together,
 /// so `doctor` substitutes the path only after it has grouped them.
-pub(crate) const PATH: &str = krabka_format_formatter::diagnostics::Remedy::PATH;
+pub(crate) const PATH: &str = krabka_format_formatter::internal::diagnostics::Remedy::PATH;
 
 /// The record in the folder of a finished repair.
 pub(crate) const REPAIR_DONE: &str = "done.json";

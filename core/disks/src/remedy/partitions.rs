@@ -3,13 +3,13 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Action, Remedy, Target};
-use krabka_format_formatter::filesystem::join;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::layout::{
+use krabka_format_formatter::internal::diagnostics::{Action, Remedy, Target};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::{
     CLEAN_SHUTDOWN, CLEANER_OFFSETS, LOG_START_OFFSETS, PARTITION_METADATA,
 };
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::PATH;
 

@@ -9,8 +9,8 @@
 //! match it. These steps are therefore only for a running cluster in which other nodes lead. Any
 //! other cluster needs a restore.
 
-use krabka_format_formatter::diagnostics::Remedy;
-use krabka_format_formatter::diagnostics::rejoin::{
+use krabka_format_formatter::internal::diagnostics::Remedy;
+use krabka_format_formatter::internal::diagnostics::rejoin::{
     COPY_LOG, START_LAST, VERIFY_SAME_CLUSTER, WAIT_FOR_OTHER_LEADERS, steps,
 };
 use serde::{Deserialize, Serialize};

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use core::fmt::Write as _;
 
-use krabka_format_formatter::shown::needs_terminal_escape;
+use krabka_format_formatter::internal::shown::needs_terminal_escape;
 
 /// A shell variable that holds a newline. `$(printf …)` cannot produce one, because command
 /// substitution strips trailing newlines.

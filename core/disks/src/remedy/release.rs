@@ -7,8 +7,8 @@
 use alloc::format;
 use alloc::string::String;
 
-use krabka_format_formatter::diagnostics::{Action, Remedy};
 use krabka_format_formatter::features::MetadataVersion;
+use krabka_format_formatter::internal::diagnostics::{Action, Remedy};
 
 /// Follows a change of level, because a node replays the old level until it has a newer snapshot.
 const WAIT: &str = "Then keep the current Kafka version running until each node has written a \

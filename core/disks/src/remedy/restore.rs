@@ -2,7 +2,7 @@
 
 use alloc::format;
 
-use krabka_format_formatter::diagnostics::Remedy;
+use krabka_format_formatter::internal::diagnostics::Remedy;
 
 pub(crate) fn restore_the_cluster() -> Remedy {
     Remedy::new(

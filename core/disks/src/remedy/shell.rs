@@ -7,7 +7,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Action;
+use krabka_format_formatter::internal::diagnostics::Action;
 
 use super::FindingId;
 use super::offer::Consent;
@@ -161,7 +161,7 @@ pub(crate) fn command_on(program: &str, paths: &[&str]) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use krabka_format_formatter::diagnostics::Target;
+    use krabka_format_formatter::internal::diagnostics::Target;
 
     #[test]
     fn leaves_the_entries_of_a_node_to_repair() {

@@ -8,10 +8,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Transfer;
-use krabka_format_formatter::filesystem::join;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::diagnostics::Transfer;
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::shown::Shown;
 use serde::{Deserialize, Serialize};
 
 /// An entry of a log directory, or of a directory in it.

@@ -10,14 +10,13 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Transfer;
-use krabka_format_formatter::filesystem::{
-    EntryKind, ErrorKind, FsError, Owner, ReadFile, join_all,
-};
+use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, FsError, Owner, ReadFile};
 use krabka_format_formatter::ids::{DirectoryId, NodeId};
-use krabka_format_formatter::json::encoded;
+use krabka_format_formatter::internal::diagnostics::Transfer;
+use krabka_format_formatter::internal::filesystem::join_all;
+use krabka_format_formatter::internal::json::encoded;
+use krabka_format_formatter::internal::records::kafka::compression::GzipFile;
 use krabka_format_formatter::meta_properties::MetaProperties;
-use krabka_format_formatter::records::kafka::compression::GzipFile;
 
 use super::create::{self, FolderEntry};
 use super::disks::Disks;

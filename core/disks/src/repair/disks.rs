@@ -10,9 +10,9 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::{
     EntryKind, ErrorKind, Fault, Filesystem, FsError, Holder, Identity, Operation, Owner, Room,
-    join,
 };
-use krabka_format_formatter::layout::BROKER_LOCK;
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::BROKER_LOCK;
 use krabka_format_formatter::meta_properties::FILE_NAME;
 
 use super::blocker::Blocker;

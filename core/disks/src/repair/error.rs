@@ -5,7 +5,7 @@ use alloc::string::String;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{FsError, Holder};
 use krabka_format_formatter::ids::EntropyError;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::blocker::Blocker;
 use crate::remedy::FindingId;

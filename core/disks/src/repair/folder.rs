@@ -6,9 +6,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::{
-    Directory, Entry, EntryKind, ErrorKind, Fault, FsError, Operation, Owner, ReadFile, Repairable,
-    join,
+    Directory, Entry, EntryKind, ErrorKind, Fault, FsError, Operation, Owner, ReadFile,
 };
+use krabka_format_formatter::internal::filesystem::{Repairable, join};
 
 use crate::metadata_log::order::list_at_most;
 

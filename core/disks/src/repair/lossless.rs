@@ -7,9 +7,10 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::filesystem::{EntryKind, FsError, join};
-use krabka_format_formatter::layout::{is_aside, is_snapshot_or_segment};
-use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
+use krabka_format_formatter::filesystem::{EntryKind, FsError};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::{is_aside, is_snapshot_or_segment};
+use krabka_format_formatter::internal::partition_name::{PartitionName, PartitionState};
 
 use super::disks::Disks;
 use super::folder::Folder;

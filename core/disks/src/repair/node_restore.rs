@@ -8,8 +8,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Note;
-use krabka_format_formatter::filesystem::{Filesystem, FsError, join};
-use krabka_format_formatter::layout::METADATA_PARTITION;
+use krabka_format_formatter::filesystem::{Filesystem, FsError};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::METADATA_PARTITION;
 use krabka_format_formatter::meta_properties::FILE_NAME;
 
 use super::apply::{self, OpenSource, rename, sync_former_parent};

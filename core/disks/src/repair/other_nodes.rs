@@ -4,7 +4,7 @@
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, FsError};
-use krabka_format_formatter::layout::is_aside;
+use krabka_format_formatter::internal::layout::is_aside;
 use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties};
 
 use super::create::too_large;

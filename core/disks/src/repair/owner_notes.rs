@@ -4,8 +4,8 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::{Filesystem, Owner};
-use krabka_format_formatter::format::foreign_link;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::format::foreign_link;
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, Note};
 
 use super::disks::Disks;

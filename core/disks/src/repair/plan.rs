@@ -5,7 +5,7 @@
 
 use alloc::collections::BTreeSet;
 
-use krabka_format_formatter::layout::METADATA_PARTITION;
+use krabka_format_formatter::internal::layout::METADATA_PARTITION;
 
 use super::previous_run::{PreviousRun, RecordedAttempt};
 use super::progress::Stage;
@@ -200,8 +200,8 @@ mod tests {
     use crate::doctor::Question;
     use crate::remedy::{EntryPath, FindingId, Offer, Work};
     use crate::repair::progress::Progress;
-    use krabka_format_formatter::diagnostics::Transfer;
-    use krabka_format_formatter::layout::ASIDE;
+    use krabka_format_formatter::internal::diagnostics::Transfer;
+    use krabka_format_formatter::internal::layout::ASIDE;
 
     #[derive(Debug, PartialEq, Eq)]
     enum Verdict {

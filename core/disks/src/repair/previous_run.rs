@@ -7,8 +7,9 @@
 use alloc::collections::BTreeSet;
 use alloc::format;
 
-use krabka_format_formatter::filesystem::{FsError, join_all};
-use krabka_format_formatter::layout::{ASIDE, OLD_ASIDE};
+use krabka_format_formatter::filesystem::FsError;
+use krabka_format_formatter::internal::filesystem::join_all;
+use krabka_format_formatter::internal::layout::{ASIDE, OLD_ASIDE};
 
 use super::RepairError;
 use super::disks::Disks;

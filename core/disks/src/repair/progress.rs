@@ -5,9 +5,9 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Transfer;
 use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, FsError};
-use krabka_format_formatter::layout::{LEGACY_META_PROPERTIES, is_aside};
+use krabka_format_formatter::internal::diagnostics::Transfer;
+use krabka_format_formatter::internal::layout::{LEGACY_META_PROPERTIES, is_aside};
 
 use super::disks::Disks;
 use super::folder::Folder;

@@ -17,9 +17,10 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Transfer;
-use krabka_format_formatter::filesystem::{Entry, FsError, join_all};
-use krabka_format_formatter::layout::{ASIDE, REPAIR_BEGUN, is_aside};
+use krabka_format_formatter::filesystem::{Entry, FsError};
+use krabka_format_formatter::internal::diagnostics::Transfer;
+use krabka_format_formatter::internal::filesystem::join_all;
+use krabka_format_formatter::internal::layout::{ASIDE, REPAIR_BEGUN, is_aside};
 use serde::{Deserialize, Serialize};
 
 use super::RepairError;

@@ -5,10 +5,12 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Transfer;
-use krabka_format_formatter::filesystem::{Owner, join, join_all};
-use krabka_format_formatter::format::{Failure, SCHEMA};
-use krabka_format_formatter::json::encoded;
+use krabka_format_formatter::filesystem::Owner;
+use krabka_format_formatter::format::Failure;
+use krabka_format_formatter::internal::diagnostics::Transfer;
+use krabka_format_formatter::internal::filesystem::{join, join_all};
+use krabka_format_formatter::internal::format::SCHEMA;
+use krabka_format_formatter::internal::json::encoded;
 use krabka_format_formatter::{ExitCode, Note};
 use serde::Serialize;
 
@@ -108,7 +110,6 @@ impl Report {
     }
 
     /// Returns the command that runs [`undo_file`](Self::undo_file) as the user who owns it.
-    #[doc(hidden)]
     pub fn undo_file_command(&self) -> Option<String> {
         let shell = match self.owner {
             Some(Owner { user, group, .. }) => {

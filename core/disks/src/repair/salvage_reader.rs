@@ -4,7 +4,7 @@
 use alloc::boxed::Box;
 
 use krabka_format_formatter::filesystem::{Fault, ReadFile};
-use krabka_format_formatter::records::kafka::log::to_u64;
+use krabka_format_formatter::internal::records::kafka::log::to_u64;
 
 use crate::remedy::ByteRange;
 

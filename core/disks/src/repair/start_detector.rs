@@ -7,8 +7,11 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::filesystem::{EntryKind, Filesystem, join};
-use krabka_format_formatter::layout::{METADATA_PARTITION, QUORUM_STATE, is_snapshot_or_segment};
+use krabka_format_formatter::filesystem::{EntryKind, Filesystem};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::{
+    METADATA_PARTITION, QUORUM_STATE, is_snapshot_or_segment,
+};
 
 use super::RepairError;
 use super::disks::Disks;

@@ -6,8 +6,9 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Transfer;
-use krabka_format_formatter::filesystem::{FsError, join, join_all};
+use krabka_format_formatter::filesystem::FsError;
+use krabka_format_formatter::internal::diagnostics::Transfer;
+use krabka_format_formatter::internal::filesystem::{join, join_all};
 
 use super::disks::Disks;
 use super::progress::has_text;

@@ -5,8 +5,9 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::format::{Failure, SCHEMA};
-use krabka_format_formatter::json::encoded;
+use krabka_format_formatter::format::Failure;
+use krabka_format_formatter::internal::format::SCHEMA;
+use krabka_format_formatter::internal::json::encoded;
 use krabka_format_formatter::{Code, ExitCode, Note};
 use serde::Serialize;
 

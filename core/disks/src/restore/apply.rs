@@ -10,9 +10,11 @@
 use alloc::format;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::filesystem::join;
-use krabka_format_formatter::layout::{ASIDE, METADATA_PARTITION, is_snapshot_or_segment};
-use krabka_format_formatter::shown::{Shown, counted};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::{
+    ASIDE, METADATA_PARTITION, is_snapshot_or_segment,
+};
+use krabka_format_formatter::internal::shown::{Shown, counted};
 
 use super::answer::{Answer, restore_command};
 use super::checksums::content_id;

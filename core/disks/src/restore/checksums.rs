@@ -7,8 +7,9 @@
 use alloc::format;
 use alloc::string::String;
 
-use krabka_format_formatter::filesystem::{Fault, ReadFile, fill, in_blocks};
-use krabka_format_formatter::json::encoded;
+use krabka_format_formatter::filesystem::{Fault, ReadFile};
+use krabka_format_formatter::internal::filesystem::{fill, in_blocks};
+use krabka_format_formatter::internal::json::encoded;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use sha2::{Digest as _, Sha256};

@@ -7,10 +7,13 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::filesystem::{FsError, join};
-use krabka_format_formatter::layout::{METADATA_PARTITION, QUORUM_STATE, is_snapshot_or_segment};
+use krabka_format_formatter::filesystem::FsError;
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::{
+    METADATA_PARTITION, QUORUM_STATE, is_snapshot_or_segment,
+};
+use krabka_format_formatter::internal::shown::{Shown, counted};
 use krabka_format_formatter::meta_properties::FILE_NAME;
-use krabka_format_formatter::shown::{Shown, counted};
 use krabka_format_formatter::{Code, Note};
 
 use super::answer::{Answer, restore_command};

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use core::ops::Range;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Target;
+use krabka_format_formatter::internal::diagnostics::Target;
 
 use super::offsets::OffsetSet;
 use super::schema::Damage;

@@ -9,9 +9,9 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Target;
-use krabka_format_formatter::json::encoded;
-use krabka_format_formatter::shown::joined;
+use krabka_format_formatter::internal::diagnostics::Target;
+use krabka_format_formatter::internal::json::encoded;
+use krabka_format_formatter::internal::shown::joined;
 use serde::Serialize;
 
 use super::store::DELETE_RECORDS;

@@ -8,15 +8,16 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Depth, DirectoryFacts};
-use krabka_format_formatter::filesystem::{EntryKind, FsError, Identity, NodeUser, Opened, join};
+use krabka_format_formatter::filesystem::{EntryKind, FsError, Identity, Opened};
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::layout::{
+use krabka_format_formatter::internal::diagnostics::{Depth, DirectoryFacts};
+use krabka_format_formatter::internal::filesystem::{NodeUser, join};
+use krabka_format_formatter::internal::layout::{
     BROKER_LOCK, HIGH_WATERMARKS, METADATA_PARTITION, QUORUM_STATE, ZERO_CHECKPOINT, is_aside,
     is_snapshot_or_segment,
 };
+use krabka_format_formatter::internal::partition_name::PartitionName;
 use krabka_format_formatter::meta_properties::MetaProperties;
-use krabka_format_formatter::partition_name::PartitionName;
 use sha2::{Digest as _, Sha256};
 
 use super::checksums::{checksum_file, to_hex};

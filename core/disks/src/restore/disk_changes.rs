@@ -10,10 +10,11 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::filesystem::{FsError, join};
+use krabka_format_formatter::filesystem::FsError;
 use krabka_format_formatter::ids::{DirectoryId, NodeId, Uuid};
-use krabka_format_formatter::layout::{LEADER_EPOCHS, METADATA_PARTITION};
-use krabka_format_formatter::log_directories::restoring::MARKER_COMMENT;
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::{LEADER_EPOCHS, METADATA_PARTITION};
+use krabka_format_formatter::internal::log_directories::restoring::MARKER_COMMENT;
 use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties};
 use sha2::{Digest as _, Sha256};
 

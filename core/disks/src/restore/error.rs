@@ -5,7 +5,7 @@ use alloc::string::String;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::FsError;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::refusal::PlanRefusal;
 use crate::quorum::NO_METADATA_ADVICE;

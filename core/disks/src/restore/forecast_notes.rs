@@ -5,8 +5,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use krabka_format_formatter::layout::ASIDE;
-use krabka_format_formatter::shown::{Shown, counted};
+use krabka_format_formatter::internal::layout::ASIDE;
+use krabka_format_formatter::internal::shown::{Shown, counted};
 use krabka_format_formatter::{Code, Note};
 
 use super::forecast::{Forecast, SetAsideLog};

@@ -9,7 +9,7 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::mem;
 
-use krabka_format_formatter::shown::{Shown, counted, joined};
+use krabka_format_formatter::internal::shown::{Shown, counted, joined};
 use krabka_format_formatter::{Code, Note};
 
 use super::answer::Answer;

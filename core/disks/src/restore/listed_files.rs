@@ -12,9 +12,10 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::{
     Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Filesystem, Holder, Identity, Lock,
-    Opened, Operation, ReadFile, Readers, Room, join,
+    Opened, Operation, ReadFile, Readers, Room,
 };
-use krabka_format_formatter::layout::METADATA_PARTITION;
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::METADATA_PARTITION;
 
 use crate::remedy::LogFile;
 

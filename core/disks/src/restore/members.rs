@@ -12,10 +12,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::{Consequence, Finding};
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::shown::Shown;
-use krabka_format_formatter::voters::VoterSet;
+use krabka_format_formatter::internal::diagnostics::{Consequence, Finding};
+use krabka_format_formatter::internal::shown::Shown;
+use krabka_format_formatter::internal::voters::VoterSet;
 use sha2::{Digest as _, Sha256};
 
 use super::error::KitError;

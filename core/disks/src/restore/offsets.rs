@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use core::fmt;
 use core::ops::Range;
 
-use krabka_format_formatter::shown::{joined, noun};
+use krabka_format_formatter::internal::shown::{joined, noun};
 use serde::{Deserialize, Serialize};
 
 /// The number of ranges that a message shows.

@@ -3,7 +3,8 @@
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 
-use krabka_format_formatter::voters::{Addresses, ListenerName};
+use krabka_format_formatter::internal::voters::Addresses;
+use krabka_format_formatter::voters::ListenerName;
 
 /// Facts about a cluster that the operator supplies, because its disks do not show them.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -11,8 +11,8 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::mem;
 
-use krabka_format_formatter::filesystem::{FinishProgram, join};
-use krabka_format_formatter::layout::METADATA_PARTITION;
+use krabka_format_formatter::internal::filesystem::{FinishProgram, join};
+use krabka_format_formatter::internal::layout::METADATA_PARTITION;
 
 use super::answer::{Answer, restore_command};
 use super::checksums::{checksum_file, content_id};

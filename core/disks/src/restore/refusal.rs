@@ -2,7 +2,7 @@
 
 use alloc::string::String;
 
-use krabka_format_formatter::voters::VoterSetError;
+use krabka_format_formatter::internal::voters::VoterSetError;
 
 use crate::cluster::restore_safety::UnsafeRestore;
 

@@ -8,12 +8,14 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Consequence, Depth, Finding, NodeFacts, Target};
-use krabka_format_formatter::filesystem::join;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::layout::{Layout, METADATA_PARTITION};
-use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::diagnostics::{
+    Consequence, Depth, Finding, NodeFacts, Target,
+};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::{Layout, METADATA_PARTITION};
+use krabka_format_formatter::internal::partition_name::{PartitionName, PartitionState};
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, Note};
 
 use super::directories::LogDirectories;

@@ -205,7 +205,7 @@ pub(super) enum ReceiptState {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use krabka_format_formatter::json::encoded;
+    use krabka_format_formatter::internal::json::encoded;
 
     fn assert_round_trip<T: Serialize + serde::de::DeserializeOwned>(json: &str) {
         assert_eq!(encoded(&serde_json::from_str::<T>(json).unwrap()), json);

@@ -21,7 +21,7 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::shown::Shown;
 use sha2::{Digest as _, Sha256};
 
 use super::checksums::to_hex;

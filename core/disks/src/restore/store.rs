@@ -12,8 +12,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::hint::black_box;
 
-use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, FsError, ReadFile, Readers, join};
-use krabka_format_formatter::layout::METADATA_PARTITION;
+use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, FsError, ReadFile, Readers};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::METADATA_PARTITION;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 

@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::shown::{Shown, noun};
+use krabka_format_formatter::internal::shown::{Shown, noun};
 use krabka_format_formatter::{Code, Note};
 
 use crate::cluster::forecast::{KeptPartitions, Stray, StrayCause};

@@ -9,8 +9,8 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::filesystem::join;
-use krabka_format_formatter::shown::{Shown, counted, joined};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::shown::{Shown, counted, joined};
 
 use super::answer::{Answer, restore_command};
 use super::checksums::content_id;

@@ -7,7 +7,8 @@ use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::voters::{ControllerListener, Endpoint, ListenerName, Voter};
+use krabka_format_formatter::internal::voters::{Endpoint, Voter};
+use krabka_format_formatter::voters::{ControllerListener, ListenerName};
 use sha2::{Digest as _, Sha256};
 
 use super::options::PlanOptions;

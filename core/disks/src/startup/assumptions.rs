@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_formatter::features::KafkaVersion;
+use krabka_format_formatter::internal::features::KafkaVersion;
 
 use super::Startup;
 use crate::node::{NodeOnDisk, QuorumState};

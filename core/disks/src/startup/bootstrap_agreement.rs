@@ -5,17 +5,18 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note};
-use krabka_format_formatter::diagnostics::{
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Note};
+use krabka_format_formatter::internal::diagnostics::{
     DirectoryFacts, Finding, Problem, UnreadReason, is_same_cluster, problems,
 };
-use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::layout::{
+use krabka_format_formatter::internal::layout::{
     BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, Layout, ZERO_CHECKPOINT,
 };
-use krabka_format_formatter::records::krabka::{ManifestFile, read_payloads, record};
-use krabka_format_formatter::records::{LeaderRecoveryState, MetadataRecord, keep_last_configs};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::records::keep_last_configs;
+use krabka_format_formatter::internal::records::krabka::{ManifestFile, read_payloads, record};
+use krabka_format_formatter::internal::shown::Shown;
+use krabka_format_formatter::records::{LeaderRecoveryState, MetadataRecord};
 
 problems! {
     not_compared() => NotCompared, "the bootstrap records are too long to be compared";

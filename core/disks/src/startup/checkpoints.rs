@@ -5,7 +5,7 @@
 
 use alloc::collections::BTreeSet;
 
-use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
+use krabka_format_formatter::internal::partition_name::{PartitionName, PartitionState};
 
 use super::files::LogFolder;
 use super::{AssignedReplica, LogDir, PartitionDirectory, Startup};

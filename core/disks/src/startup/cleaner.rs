@@ -9,12 +9,13 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note, Unknown};
-use krabka_format_formatter::diagnostics::{Finding, problems};
-use krabka_format_formatter::filesystem::{EntryKind, join};
-use krabka_format_formatter::layout::CLEANER_OFFSETS;
-use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::filesystem::EntryKind;
+use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Note, Unknown};
+use krabka_format_formatter::internal::diagnostics::{Finding, problems};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::CLEANER_OFFSETS;
+use krabka_format_formatter::internal::partition_name::{PartitionName, PartitionState};
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::{LogDir, Startup};
 use crate::remedy::directories::reset_the_cleaner;

@@ -6,8 +6,8 @@
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Finding;
-use krabka_format_formatter::layout::METADATA_PARTITION;
+use krabka_format_formatter::internal::diagnostics::Finding;
+use krabka_format_formatter::internal::layout::METADATA_PARTITION;
 
 use super::Startup;
 use super::replica_inventory::ReplicaInventory;

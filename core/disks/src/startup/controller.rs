@@ -4,16 +4,19 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Consequence::{Degraded, Fails, Note, Unknown};
-use krabka_format_formatter::diagnostics::bootstrap::{
+use krabka_format_formatter::filesystem::ErrorKind;
+use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Fails, Note, Unknown};
+use krabka_format_formatter::internal::diagnostics::bootstrap::{
     self, bootstrap_damaged, replace_bootstrap_files,
 };
-use krabka_format_formatter::diagnostics::partitions::{OrphanCause, Orphans};
-use krabka_format_formatter::diagnostics::{
+use krabka_format_formatter::internal::diagnostics::partitions::{OrphanCause, Orphans};
+use krabka_format_formatter::internal::diagnostics::{
     Detail, DirectoryFacts, Finding, MetadataLogState, UnreadReason, placement, problems,
 };
-use krabka_format_formatter::filesystem::{ErrorKind, join};
-use krabka_format_formatter::layout::{BOOTSTRAP_CHECKPOINT, METADATA_PARTITION, ZERO_CHECKPOINT};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::{
+    BOOTSTRAP_CHECKPOINT, METADATA_PARTITION, ZERO_CHECKPOINT,
+};
 
 use super::{LogDir, Startup, migration, newer_format, raft, seed};
 use crate::diagnostics::Effects as _;

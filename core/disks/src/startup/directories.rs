@@ -1,10 +1,11 @@
 //! Checks the top level of each log directory: locks, entry names, offset checkpoints, free space
 //! and permissions (`LogManager`, `ReplicaManager`).
 
-use krabka_format_formatter::diagnostics::Consequence::{Degraded, Fails, Note, Unknown};
-use krabka_format_formatter::diagnostics::{Detail, Finding, problems};
-use krabka_format_formatter::filesystem::{ErrorKind, join};
-use krabka_format_formatter::layout::{
+use krabka_format_formatter::filesystem::ErrorKind;
+use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Fails, Note, Unknown};
+use krabka_format_formatter::internal::diagnostics::{Detail, Finding, problems};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::{
     CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS, META_PROPERTIES_TMP,
     METADATA_PARTITION,
 };

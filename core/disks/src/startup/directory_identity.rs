@@ -8,14 +8,18 @@
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Consequence::{Fails, NeedsFormat, Note, Unknown};
-use krabka_format_formatter::diagnostics::{
+use krabka_format_formatter::filesystem::{ErrorKind, FsError};
+use krabka_format_formatter::ids::{NodeId, Uuid};
+use krabka_format_formatter::internal::diagnostics::Consequence::{
+    Fails, NeedsFormat, Note, Unknown,
+};
+use krabka_format_formatter::internal::diagnostics::{
     Detail, DirectoryFacts, Finding, Problem, Remedy, bootstrap, id_conflicts, problems,
 };
-use krabka_format_formatter::filesystem::{ErrorKind, FsError, join};
-use krabka_format_formatter::ids::{NodeId, Uuid};
-use krabka_format_formatter::log_directories::{EnsembleError, State, Unreadable};
-use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties, MetaPropertiesError};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::log_directories::{EnsembleError, State, Unreadable};
+use krabka_format_formatter::internal::meta_properties::MetaPropertiesError;
+use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties};
 
 use super::cloned_disks::ClonedDisk;
 use super::replica_inventory::AssignmentCounts;

@@ -12,9 +12,9 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note};
-use krabka_format_formatter::diagnostics::{Finding, Remedy, problems};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Note};
+use krabka_format_formatter::internal::diagnostics::{Finding, Remedy, problems};
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::files::LogFolder;
 use super::{AssignedReplica, CheckScope, PartitionDirectory, Startup};

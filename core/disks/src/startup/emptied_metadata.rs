@@ -3,7 +3,7 @@
 //!
 //! An empty last segment is normal after a roll or a fetched snapshot, so more evidence is needed.
 
-use krabka_format_formatter::diagnostics::{Problem, problems};
+use krabka_format_formatter::internal::diagnostics::{Problem, problems};
 
 use super::Startup;
 use crate::node::LoadedLog;

@@ -4,11 +4,13 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Consequence::Fails;
-use krabka_format_formatter::diagnostics::{Finding, Problem, Remedy, Target, problems};
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::layout::{LEADER_EPOCHS, METADATA_PARTITION, PARTITION_METADATA};
-use krabka_format_formatter::partition_name::PartitionState;
+use krabka_format_formatter::internal::diagnostics::Consequence::Fails;
+use krabka_format_formatter::internal::diagnostics::{Finding, Problem, Remedy, Target, problems};
+use krabka_format_formatter::internal::layout::{
+    LEADER_EPOCHS, METADATA_PARTITION, PARTITION_METADATA,
+};
+use krabka_format_formatter::internal::partition_name::PartitionState;
 
 use super::{AssignedReplica, PartitionDirectory, Startup, replace_log_remedy};
 use crate::diagnostics::{Effects as _, ParserException};

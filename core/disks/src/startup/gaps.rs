@@ -2,9 +2,9 @@
 //!
 //! Retention and compaction remove records too, so each rule must tell their traces from a loss.
 
-use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note};
-use krabka_format_formatter::diagnostics::{Finding, Problem, problems};
-use krabka_format_formatter::layout::LOG_START_OFFSETS;
+use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Note};
+use krabka_format_formatter::internal::diagnostics::{Finding, Problem, problems};
+use krabka_format_formatter::internal::layout::LOG_START_OFFSETS;
 
 use super::files::LogFolder;
 use super::segments::PartitionLog;

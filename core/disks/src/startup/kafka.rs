@@ -6,10 +6,10 @@
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Consequence::{Fails, Note};
-use krabka_format_formatter::diagnostics::{Finding, placement};
-use krabka_format_formatter::log_directories::State;
-use krabka_format_formatter::partition_name::PartitionState;
+use krabka_format_formatter::internal::diagnostics::Consequence::{Fails, Note};
+use krabka_format_formatter::internal::diagnostics::{Finding, placement};
+use krabka_format_formatter::internal::log_directories::State;
+use krabka_format_formatter::internal::partition_name::PartitionState;
 
 use super::cloned_disks::{self, ClonedDisk};
 use super::dropped_disks::DroppedDisks;
@@ -369,7 +369,7 @@ mod tests {
     use super::*;
     use crate::startup::gaps::{shorter_than_checkpoint, unexplained_gap};
     use crate::startup::transactions::aborts_torn;
-    use krabka_format_formatter::diagnostics::Consequence::Degraded;
+    use krabka_format_formatter::internal::diagnostics::Consequence::Degraded;
 
     #[test]
     fn an_accepted_loss_hides_no_other_one() {

@@ -7,16 +7,17 @@ use alloc::format;
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Consequence::{Degraded, Fails, Note, Unknown};
-use krabka_format_formatter::diagnostics::{
+use krabka_format_formatter::filesystem::EntryKind;
+use krabka_format_formatter::ids::NodeId;
+use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Fails, Note, Unknown};
+use krabka_format_formatter::internal::diagnostics::{
     Detail, DirectoryFacts, Finding, MetadataLogState, bootstrap, id_conflicts, partitions,
     placement, problems,
 };
-use krabka_format_formatter::filesystem::{EntryKind, join};
-use krabka_format_formatter::ids::NodeId;
-use krabka_format_formatter::layout::{LOST_AND_FOUND, METADATA_TOPIC, QUORUM_STATE};
-use krabka_format_formatter::log_directories::{State, Unreadable};
-use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::{LOST_AND_FOUND, METADATA_TOPIC, QUORUM_STATE};
+use krabka_format_formatter::internal::log_directories::{State, Unreadable};
+use krabka_format_formatter::internal::partition_name::{PartitionName, PartitionState};
 
 use super::directories::access_denied;
 use super::{LogDir, Startup};

@@ -12,9 +12,9 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Consequence::Note;
-use krabka_format_formatter::diagnostics::{Finding, Remedy, problems};
-use krabka_format_formatter::layout::is_aside;
+use krabka_format_formatter::internal::diagnostics::Consequence::Note;
+use krabka_format_formatter::internal::diagnostics::{Finding, Remedy, problems};
+use krabka_format_formatter::internal::layout::is_aside;
 
 use super::files::LogFolder;
 use super::{AssignedReplica, CheckScope, Startup, loss_finding, restored, stale_disks};

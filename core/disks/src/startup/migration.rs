@@ -4,8 +4,8 @@
 //! The first leader records that state if it has `zookeeper.metadata.migration.enable`. Only a
 //! migration ends the state, so removing the setting does not help. Kafka 4 ignores the record.
 
-use krabka_format_formatter::diagnostics::Consequence::{Fails, Unknown};
-use krabka_format_formatter::diagnostics::{Finding, Remedy, problems};
+use krabka_format_formatter::internal::diagnostics::Consequence::{Fails, Unknown};
+use krabka_format_formatter::internal::diagnostics::{Finding, Remedy, problems};
 
 use super::Startup;
 use krabka_format_config::finding::MigrationState;

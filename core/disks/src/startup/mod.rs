@@ -48,12 +48,14 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Consequence::{self, Degraded, Fails, Note, Unknown};
-use krabka_format_formatter::diagnostics::{Finding, NodeFacts, Problem, Remedy, Target};
-use krabka_format_formatter::features::KafkaVersion;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::layout::{Layout, METADATA_PARTITION};
-use krabka_format_formatter::partition_name::PartitionName;
+use krabka_format_formatter::internal::diagnostics::Consequence::{
+    self, Degraded, Fails, Note, Unknown,
+};
+use krabka_format_formatter::internal::diagnostics::{Finding, NodeFacts, Problem, Remedy, Target};
+use krabka_format_formatter::internal::features::KafkaVersion;
+use krabka_format_formatter::internal::layout::{Layout, METADATA_PARTITION};
+use krabka_format_formatter::internal::partition_name::PartitionName;
 
 use crate::diagnostics::{Effects as _, OfflineRole};
 use crate::metadata_log::image::{

@@ -1,8 +1,8 @@
 //! Reports files and records that a newer Kafka may have written. They are not damaged, and no
 //! remedy moves or replaces them (INV-13).
 
-use krabka_format_formatter::diagnostics::Consequence::Unknown;
-use krabka_format_formatter::diagnostics::{Detail, Finding, Problem, problems};
+use krabka_format_formatter::internal::diagnostics::Consequence::Unknown;
+use krabka_format_formatter::internal::diagnostics::{Detail, Finding, Problem, problems};
 
 use super::Startup;
 use crate::diagnostics::Effects as _;

@@ -8,11 +8,15 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Consequence::{self, Degraded, Fails, Note, Unknown};
-use krabka_format_formatter::diagnostics::{Detail, Finding, Problem, Remedy, Target, problems};
-use krabka_format_formatter::filesystem::join;
-use krabka_format_formatter::layout::{METADATA_PARTITION, QUORUM_STATE};
-use krabka_format_formatter::partition_name::PartitionState;
+use krabka_format_formatter::internal::diagnostics::Consequence::{
+    self, Degraded, Fails, Note, Unknown,
+};
+use krabka_format_formatter::internal::diagnostics::{
+    Detail, Finding, Problem, Remedy, Target, problems,
+};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::{METADATA_PARTITION, QUORUM_STATE};
+use krabka_format_formatter::internal::partition_name::PartitionState;
 
 use super::files::{self, LogFolder};
 use super::{Startup, directories, emptied_metadata, newer_format, replace_log_remedy, voters};
@@ -424,7 +428,7 @@ mod tests {
     use super::*;
     use crate::node::NodeOnDisk;
     use crate::startup::testing::{ONE_OF_THREE, SOLE_VOTER, node_with, startup};
-    use krabka_format_formatter::diagnostics::Action;
+    use krabka_format_formatter::internal::diagnostics::Action;
 
     fn only_finding(node: &NodeOnDisk, voters: &[i32]) -> (Code, Consequence, Vec<Action>) {
         let startup = startup(node, voters);

@@ -6,13 +6,14 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Consequence::{self, Fails, Note, Unknown};
-use krabka_format_formatter::diagnostics::{Finding, Remedy, Target, problems};
-use krabka_format_formatter::features::{
-    Feature, KafkaRelease, KafkaVersion, MetadataVersion, Support, ZeroCheckpointRecords,
+use krabka_format_formatter::features::{Feature, MetadataVersion};
+use krabka_format_formatter::internal::diagnostics::Consequence::{self, Fails, Note, Unknown};
+use krabka_format_formatter::internal::diagnostics::{Finding, Remedy, Target, problems};
+use krabka_format_formatter::internal::features::{
+    KafkaRelease, KafkaVersion, Support, ZeroCheckpointRecords,
 };
-use krabka_format_formatter::layout::BOOTSTRAP_CHECKPOINT;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::layout::BOOTSTRAP_CHECKPOINT;
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::Startup;
 use crate::node::{LoadedLog, RequiredLevel};

@@ -9,13 +9,14 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Consequence::{Degraded, Fails, Note};
-use krabka_format_formatter::diagnostics::{Finding, Target, problems};
-use krabka_format_formatter::filesystem::{EntryKind, Identity, join};
+use krabka_format_formatter::filesystem::{EntryKind, Identity};
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::log_directories::State;
-use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Fails, Note};
+use krabka_format_formatter::internal::diagnostics::{Finding, Target, problems};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::log_directories::State;
+use krabka_format_formatter::internal::partition_name::{PartitionName, PartitionState};
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::checkpoints::{Checkpoints, TopicPartition};
 use super::files::LogFolder;

@@ -1,9 +1,9 @@
 //! Notes on a restored node: replicas that are missing on purpose before its first start, and
 //! retention that is still suspended.
 
-use krabka_format_formatter::diagnostics::Consequence::Note;
-use krabka_format_formatter::diagnostics::{Detail, Finding, problems};
-use krabka_format_formatter::shown::{Shown, counted};
+use krabka_format_formatter::internal::diagnostics::Consequence::Note;
+use krabka_format_formatter::internal::diagnostics::{Detail, Finding, problems};
+use krabka_format_formatter::internal::shown::{Shown, counted};
 
 use super::{CheckScope, Startup};
 use crate::metadata_log::image::{ConfigResourceType, Partition, PartitionList};

@@ -7,9 +7,9 @@
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use krabka_format_formatter::diagnostics::Consequence::{Degraded, Fails, Note};
-use krabka_format_formatter::diagnostics::{Detail, Finding, Remedy, Target, problems};
-use krabka_format_formatter::records::kafka::log::LogDamage;
+use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Fails, Note};
+use krabka_format_formatter::internal::diagnostics::{Detail, Finding, Remedy, Target, problems};
+use krabka_format_formatter::internal::records::kafka::log::LogDamage;
 
 use super::files::LogFolder;
 use super::{Startup, loss_finding};
@@ -314,7 +314,10 @@ mod tests {
     fn torn(
         is_clean: bool,
         checkpoint: i64,
-    ) -> (Code, krabka_format_formatter::diagnostics::Consequence) {
+    ) -> (
+        Code,
+        krabka_format_formatter::internal::diagnostics::Consequence,
+    ) {
         let node = node_with(&[], |_| ());
         let startup = &startup(&node, SOLE_VOTER);
         let batches = WalkSummary {

@@ -7,11 +7,11 @@
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Consequence::{Fails, Note};
-use krabka_format_formatter::diagnostics::{Detail, Finding, Remedy, problems};
-use krabka_format_formatter::features::KafkaVersion;
-use krabka_format_formatter::records::kafka::schema::REDACTED;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::diagnostics::Consequence::{Fails, Note};
+use krabka_format_formatter::internal::diagnostics::{Detail, Finding, Remedy, problems};
+use krabka_format_formatter::internal::features::KafkaVersion;
+use krabka_format_formatter::internal::records::kafka::schema::REDACTED;
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::Startup;
 use crate::metadata_log::image::{ConfigResourceType, Topic};

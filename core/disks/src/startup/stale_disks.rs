@@ -11,9 +11,9 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Consequence::{Degraded, Unknown};
-use krabka_format_formatter::diagnostics::{Finding, Remedy, problems};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Unknown};
+use krabka_format_formatter::internal::diagnostics::{Finding, Remedy, problems};
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::dropped_disks::epochs_since_displacement;
 use super::{AssignedReplica, CheckScope, LogDir, Startup, loss_finding, restored};

@@ -9,11 +9,11 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Consequence::Degraded;
-use krabka_format_formatter::diagnostics::{Action, Finding, Remedy, problems};
-use krabka_format_formatter::layout::LOG_START_OFFSETS;
-use krabka_format_formatter::partition_name::PartitionState;
-use krabka_format_formatter::shown::{Shown, counted};
+use krabka_format_formatter::internal::diagnostics::Consequence::Degraded;
+use krabka_format_formatter::internal::diagnostics::{Action, Finding, Remedy, problems};
+use krabka_format_formatter::internal::layout::LOG_START_OFFSETS;
+use krabka_format_formatter::internal::partition_name::PartitionState;
+use krabka_format_formatter::internal::shown::{Shown, counted};
 
 use super::checkpoints::is_former_disk;
 use super::files::LogFolder;

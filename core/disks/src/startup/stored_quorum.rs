@@ -4,10 +4,10 @@
 use alloc::collections::BTreeSet;
 
 use krabka_format_config::node::ConfiguredQuorum;
-use krabka_format_formatter::diagnostics::Consequence::{Fails, Note, Unknown};
-use krabka_format_formatter::diagnostics::{Detail, Finding, problems};
-use krabka_format_formatter::records::{VoterEndpoint, VoterRecord};
-use krabka_format_formatter::voters::reachability::Destination;
+use krabka_format_formatter::internal::diagnostics::Consequence::{Fails, Note, Unknown};
+use krabka_format_formatter::internal::diagnostics::{Detail, Finding, problems};
+use krabka_format_formatter::internal::records::{VoterEndpoint, VoterRecord};
+use krabka_format_formatter::internal::voters::reachability::Destination;
 
 use super::Startup;
 use super::voters::last_voters;

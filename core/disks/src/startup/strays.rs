@@ -6,13 +6,14 @@
 
 use alloc::format;
 
-use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note};
-use krabka_format_formatter::diagnostics::{Finding, problems};
-use krabka_format_formatter::filesystem::{EntryKind, join};
+use krabka_format_formatter::filesystem::EntryKind;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::layout::PARTITION_METADATA;
-use krabka_format_formatter::partition_name::PartitionName;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Note};
+use krabka_format_formatter::internal::diagnostics::{Finding, problems};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::PARTITION_METADATA;
+use krabka_format_formatter::internal::partition_name::PartitionName;
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::files::LogFolder;
 use super::{AssignedReplica, PartitionDirectory, Startup, loss_finding};

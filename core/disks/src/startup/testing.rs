@@ -1,6 +1,6 @@
 //! In-memory nodes for the unit tests of the rules.
 
-use krabka_format_formatter::diagnostics::{DirectoryFacts, NodeFacts};
+use krabka_format_formatter::internal::diagnostics::{DirectoryFacts, NodeFacts};
 
 use super::{GivenConfig, Roles, Startup};
 use crate::node::{LoadedLog, NodeOnDisk, segment_file};

@@ -3,8 +3,8 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note};
-use krabka_format_formatter::diagnostics::{Finding, problems};
+use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Note};
+use krabka_format_formatter::internal::diagnostics::{Finding, problems};
 
 use super::segments::PartitionLog;
 use crate::node::Segment;

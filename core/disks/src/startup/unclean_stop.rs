@@ -1,8 +1,8 @@
 //! Notes an unclean shutdown of a broker with replicated partitions. A power cut loses unsynced
 //! records, and only a comparison with the other replicas may reveal that.
 
-use krabka_format_formatter::diagnostics::Consequence::Note;
-use krabka_format_formatter::diagnostics::{Finding, problems};
+use krabka_format_formatter::internal::diagnostics::Consequence::Note;
+use krabka_format_formatter::internal::diagnostics::{Finding, problems};
 
 use super::{CheckScope, Startup, restored};
 use crate::metadata_log::image::PartitionList;

@@ -2,7 +2,7 @@
 //! id is wrong.
 
 use krabka_format_formatter::filesystem::EntryKind;
-use krabka_format_formatter::layout::{LOST_AND_FOUND, METADATA_PARTITION};
+use krabka_format_formatter::internal::layout::{LOST_AND_FOUND, METADATA_PARTITION};
 
 use crate::node::{Disk, LoadedLog};
 

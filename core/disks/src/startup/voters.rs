@@ -4,8 +4,8 @@ use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Consequence::{Degraded, Unknown};
-use krabka_format_formatter::diagnostics::{Finding, problems};
+use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Unknown};
+use krabka_format_formatter::internal::diagnostics::{Finding, problems};
 
 use super::Startup;
 use crate::node::{LoadedLog, QuorumState};

@@ -2,14 +2,7 @@
 //! (Kafka's `KafkaRaftServer.initializeLogDirs`). It reads every `meta.properties`,
 //! checks that they agree, and adds missing files and directory ids.
 //!
-//! ```text
-//! BootSettings --observe(fs)--> Findings --check--> Boot --apply(fs)--> Node
-//! ```
-//!
-//! [`run`] takes all three steps. `Findings` holds the observed state of each directory.
-//!
-//! [`check`] is a pure function of the settings, the findings, entropy and the
-//! time. Nothing is written until it has decided that the node may start.
+//! Nothing is written until [`run`] has decided that the node may start.
 //!
 //! | a log directory is | the metadata log directory | a data directory |
 //! |---|---|---|
@@ -62,14 +55,15 @@
 //! }
 //! ```
 
-mod apply;
-mod check;
-mod error;
-mod findings;
+pub(crate) mod apply;
+pub(crate) mod check;
+pub(crate) mod error;
+pub(crate) mod findings;
 mod run;
 
-pub use apply::{LogDirectory, Node, apply};
-pub use check::{Boot, Change, ChangeKind, UsableDirectory, check};
-pub use error::{BootError, Unusable, UnusableDirectory};
-pub use findings::{BootSettings, Findings, observe};
+pub use crate::log_directories::Progress;
+pub use apply::{LogDirectory, Node};
+pub(crate) use error::BootError;
+pub use error::UnusableDirectory;
+pub use findings::BootSettings;
 pub use run::run;

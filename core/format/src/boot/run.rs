@@ -2,22 +2,22 @@
 
 use super::apply::Node;
 use super::check::check;
-use super::error::BootError;
 use super::findings::{BootSettings, observe};
+use crate::Error;
 use crate::format::Platform;
 use crate::log_directories::Progress;
 
-/// Checks the log directories of a broker, and makes them ready: [`observe`], [`check`] and
-/// [`apply`](super::apply) in turn. `on_progress` is called before each file is written.
+/// Checks the log directories of a broker, and makes them ready. `on_progress` is called before each
+/// file is written.
 ///
 /// # Errors
-/// The first [`BootError`].
+/// The node must not start. [`Error::code`] has the cause.
 pub fn run(
     settings: &BootSettings,
     platform: &mut dyn Platform,
     on_progress: &mut dyn FnMut(&Progress),
-) -> Result<Node, BootError> {
+) -> Result<Node, Error> {
     let findings = observe(platform.filesystem(), settings)?;
     let now_ms = platform.now_ms();
-    check(settings, &findings, platform, now_ms)?.apply(&findings, on_progress)
+    Ok(check(settings, &findings, platform, now_ms)?.apply(&findings, on_progress)?)
 }

@@ -498,7 +498,6 @@ impl Code {
     }
 
     /// Parses a value of a format's `--ignore`. Only notes and findings can be ignored.
-    #[doc(hidden)]
     pub fn of_format_note(name: &str) -> Option<Self> {
         Self::from_name(name).filter(|code| matches!(code.category(), Note | Finding))
     }

@@ -91,14 +91,12 @@ impl Finding {
     }
 
     /// Describes a file that could not be read.
-    #[doc(hidden)]
     pub fn unread(error: &FsError) -> Self {
         let problem = Problem::from_error(error.fault.code(), error);
         Consequence::Unknown.about(&error.path, problem)
     }
 
     /// Sets the remedy.
-    #[doc(hidden)]
     #[must_use]
     pub fn with(mut self, remedy: impl Into<Option<Remedy>>) -> Self {
         self.remedy = remedy.into().map(Box::new);
@@ -106,7 +104,6 @@ impl Finding {
     }
 
     /// Adapts the finding to an offline log directory, where the problem cannot stop the node.
-    #[doc(hidden)]
     #[must_use]
     pub fn once_online(mut self) -> Self {
         self.consequence = self.consequence.min(Consequence::Degraded);
@@ -117,29 +114,24 @@ impl Finding {
     }
 
     /// Clears the log line, for a node that may never reach this problem.
-    #[doc(hidden)]
     #[must_use]
     pub fn not_logged(mut self) -> Self {
         self.problem = self.problem.not_logged();
         self
     }
 
-    #[doc(hidden)]
     pub const fn problem(&self) -> &Problem {
         &self.problem
     }
 
-    #[doc(hidden)]
     pub const fn consequence(&self) -> Consequence {
         self.consequence
     }
 
-    #[doc(hidden)]
     pub fn remedy(&self) -> Option<&Remedy> {
         self.remedy.as_deref()
     }
 
-    #[doc(hidden)]
     pub fn path(&self) -> Option<&str> {
         match &self.subject {
             Subject::Implicit(path) => path.as_deref(),
@@ -148,13 +140,11 @@ impl Finding {
     }
 
     /// Returns whether the finding is about how the files of a log directory fit together.
-    #[doc(hidden)]
     pub const fn is_of_directory(&self) -> bool {
         matches!(self.subject, Subject::Directory(_))
     }
 
     /// Returns the text without the remedy.
-    #[doc(hidden)]
     pub fn message(&self) -> String {
         let text = self.problem.text();
         match &self.subject {

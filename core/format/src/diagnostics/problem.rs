@@ -10,19 +10,20 @@ use crate::Code;
 ///
 /// Each row becomes a function. `logs` gives a fragment of the line that Kafka logs. List the
 /// module's `LOGGED` in `core/disks/src/explain/causes/logged.rs`.
+// `macro_export` puts it at the root of the crate.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! problems {
     ($(
         $name:ident($($field:ident: $kind:ty),*) => $code:ident, $text:literal $(, logs $line:literal)?;
     )+) => {
-        $(pub fn $name($($field: $kind),*) -> $crate::diagnostics::Problem {
+        $(pub fn $name($($field: $kind),*) -> $crate::internal::diagnostics::Problem {
             let log_line = [$($line)?].first().copied();
-            $crate::diagnostics::Problem::new($crate::Code::$code, format_args!($text), log_line)
+            $crate::internal::diagnostics::Problem::new($crate::Code::$code, format_args!($text), log_line)
         })+
 
-        pub const LOGGED: &[$crate::diagnostics::Logged] = &[$($(
-            $crate::diagnostics::Logged { code: $crate::Code::$code, line: $line },
+        pub const LOGGED: &[$crate::internal::diagnostics::Logged] = &[$($(
+            $crate::internal::diagnostics::Logged { code: $crate::Code::$code, line: $line },
         )?)+];
     };
 }

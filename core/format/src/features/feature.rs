@@ -75,7 +75,6 @@ impl Feature {
     }
 
     /// Formats `NAME=LEVEL`. For metadata.version, the version's name follows in parentheses.
-    #[doc(hidden)]
     pub fn at(self, level: i16) -> String {
         match MetadataVersion::from_feature_level(level) {
             Some(version) if self == Self::MetadataVersion => format!("{self}={level} ({version})"),

@@ -19,7 +19,6 @@ pub struct KafkaVersion {
 
 /// A Kafka version's support for a feature level.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Support {
     Supported,
     /// The level needs `unstable.feature.versions.enable`.
@@ -47,7 +46,6 @@ impl KafkaVersion {
     }
 
     /// Checks a level as `QuorumFeatures.localSupportedFeature` does. Level 0 is "off".
-    #[doc(hidden)]
     pub fn support(self, name: &str, level: i16) -> Support {
         let release = self.release;
         let feature = Feature::from_name(name);
@@ -71,7 +69,6 @@ impl KafkaVersion {
 
     /// Returns the first later release that can read this record type and version. Returns `None`
     /// if this release can read it, or if no later one can.
-    #[doc(hidden)]
     pub fn lacks_record(self, api_key: i16, version: i16) -> Option<&'static str> {
         if self.release.reads_record(api_key, version) {
             return None;
@@ -83,7 +80,6 @@ impl KafkaVersion {
 
     /// Returns whether the node looks up the `metadata.version` of `bootstrap.checkpoint` at every
     /// start, if that is known.
-    #[doc(hidden)]
     pub fn checks_bootstrap_version(self) -> Option<bool> {
         self.release
             .node()

@@ -42,11 +42,9 @@ impl MetadataVersion {
     pub const SCRAM: Self = Self::at_most(11);
 
     /// 3.4-IV0, the first version that supports a migration from `ZooKeeper` (KIP-866).
-    #[doc(hidden)]
     pub const MIGRATION: Self = Self::at_most(8);
 
     /// 3.6-IV1, the first version with metadata transactions (KIP-868).
-    #[doc(hidden)]
     pub const TRANSACTIONS: Self = Self::at_most(13);
 
     /// Returns the highest known version whose level is at most `level`, or else the lowest one.
@@ -105,7 +103,6 @@ impl MetadataVersion {
     }
 
     /// Finds the version of a release among the versions up to this one.
-    #[doc(hidden)]
     pub fn find_release(self, text: &str) -> Option<Self> {
         let key = release_key(text);
         self.up_to()

@@ -8,7 +8,6 @@ const CONFLUENT_MAJOR_OFFSET: u16 = 4;
 
 /// The product whose releases a version counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Numbering {
     Apache,
     Confluent,
@@ -16,7 +15,6 @@ pub enum Numbering {
 
 /// Who has built a version. A vendor's own patch number says little about Apache's patches.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Build {
     Apache,
     /// Confluent's first build of a release, such as 7.9.0. It is older than Apache's patches.
@@ -26,7 +24,6 @@ pub enum Build {
 
 /// What the text of a version means to this program.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum ParsedVersion {
     Known {
         version: KafkaVersion,
@@ -57,7 +54,6 @@ pub enum InvalidKafkaVersion {
 
 impl InvalidKafkaVersion {
     /// Returns the message without its subject, which the command line supplies.
-    #[doc(hidden)]
     pub const fn requirement(self) -> &'static str {
         match self {
             Self::TooOld => {

@@ -81,7 +81,6 @@ pub enum KafkaVersionError {
 
 impl KafkaVersionError {
     /// Returns whether a rerun can do without the setting. A rerun still compares the cluster id.
-    #[doc(hidden)]
     pub const fn is_only_for_bootstrap(&self) -> bool {
         match self {
             Self::ClusterId { .. } => false,
@@ -92,14 +91,12 @@ impl KafkaVersionError {
 
 impl KafkaVersion {
     /// Returns the default of `--release-version`.
-    #[doc(hidden)]
     pub fn default_version(self, is_unstable: bool) -> MetadataVersion {
         let release = self.release;
         release.latest(is_unstable && release.tool().defaults_to_unstable)
     }
 
     /// Returns the cluster id as the release stores it: as typed, or before 3.7 as a parsed UUID.
-    #[doc(hidden)]
     pub fn cluster_id(self, text: &str) -> Result<GivenClusterId, KafkaVersionError> {
         if self.release.tool().compares_ids {
             return Ok(GivenClusterId::as_typed(text));
@@ -115,7 +112,6 @@ impl KafkaVersion {
 
     /// Returns whether `controller.quorum.voters`, rather than a format flag, decides between a
     /// static and a dynamic quorum. An unknown patch version counts as the first one.
-    #[doc(hidden)]
     pub fn has_quorum_in_config(self) -> bool {
         let patches = self.release.tool().takes_quorum_from_config;
         patches.include(self.patch) == Some(true)
@@ -123,7 +119,6 @@ impl KafkaVersion {
 
     /// Applies the feature level checks that only older Kafka versions have. `data_directories` is
     /// the number of directories that hold partitions.
-    #[doc(hidden)]
     pub fn check_levels(
         self,
         features: &FinalizedFeatures,

@@ -29,9 +29,9 @@ struct Permissions {
 }
 
 /// The user that a node presumably runs as, inferred from the owner of its files.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct NodeUser {
+    /// The user and the group.
     pub owner: Owner,
     /// The log directory's group, as Kubernetes' `fsGroup` sets it. The user is assumed to be a
     /// member.
@@ -53,7 +53,6 @@ impl NodeUser {
 
 impl Access {
     /// Creates the access of root to an entry.
-    #[doc(hidden)]
     pub const fn of_root(owner: Owner, mode: u32, is_directory: bool) -> Self {
         Self {
             user: Some(0),
@@ -69,7 +68,6 @@ impl Access {
 
     /// Converts root's access to the access that the mode bits grant `user`. POSIX ACLs are
     /// ignored. Returns `self` if there is no user, or if this process does not run as root.
-    #[doc(hidden)]
     #[must_use]
     pub fn of(self, user: Option<NodeUser>) -> Self {
         let Some((user, entry)) = user.zip(self.permissions) else {

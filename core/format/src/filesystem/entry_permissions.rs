@@ -7,10 +7,11 @@ use super::{Owner, Users};
 
 /// The permissions of a file or a directory. A node *uses* a file if it reads the file, and a
 /// directory if it creates entries there.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct EntryPermissions {
+    /// The user and the group of the entry.
     pub owner: Owner,
+    /// True if the owner may use the entry.
     pub owner_may_use: bool,
     /// Who may use the entry besides its owner.
     pub other_users: Users,
@@ -37,9 +38,9 @@ impl EntryPermissions {
 }
 
 /// What the file system has done with a throwaway file.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TrialFile {
+    /// The permissions that the file got.
     pub permissions: EntryPermissions,
     /// True if this process may not change the file's mode.
     pub refuses_mode_change: bool,

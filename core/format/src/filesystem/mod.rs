@@ -11,17 +11,17 @@
 //!
 //! [`MemoryFilesystem`]: crate::memory::MemoryFilesystem
 
-mod access;
+pub(crate) mod access;
 mod entry_permissions;
 mod fault;
-mod finish_program;
+pub(crate) mod finish_program;
 mod free_space;
 mod lock_holder;
 mod nearest;
-mod path;
-mod read_file;
-mod repairable;
-mod volume;
+pub(crate) mod path;
+pub(crate) mod read_file;
+pub(crate) mod repairable;
+pub(crate) mod volume;
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -29,26 +29,22 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-pub use access::{Access, NodeUser};
-#[doc(hidden)]
+pub use access::Access;
 pub use entry_permissions::{EntryPermissions, TrialFile};
 pub use fault::{ErrorKind, Fault, FsError, Operation};
-#[doc(hidden)]
-pub use finish_program::FinishProgram;
+pub(crate) use finish_program::FinishProgram;
 pub use free_space::Room;
 pub use lock_holder::Holder;
 pub use nearest::{Nearest, nearest};
-pub use path::{clean, components, join, join_all};
-#[doc(hidden)]
-pub use path::{is_absolute, is_below, split_drive};
+pub(crate) use path::{clean, components, join, join_all};
+pub(crate) use path::{is_absolute, split_drive};
 pub use read_file::ReadFile;
-#[doc(hidden)]
-pub use read_file::fill;
-#[doc(hidden)]
-pub use read_file::in_blocks;
-pub use repairable::{Owner, RenameLimits, Repairable};
-#[doc(hidden)]
-pub use volume::{Users, Volume, VolumeOwner};
+pub(crate) use read_file::fill;
+pub(crate) use read_file::in_blocks;
+pub use repairable::Owner;
+pub(crate) use repairable::Repairable;
+pub use volume::Volume;
+pub(crate) use volume::{Users, VolumeOwner};
 
 /// A file system that opens log directories by the path that the user gave.
 pub trait Filesystem {
@@ -73,21 +69,18 @@ pub trait Filesystem {
     }
 
     /// Returns whether `path` is absolute, but leads into the WASI runtime's preopened `.`.
-    #[doc(hidden)]
     fn is_below_relative_preopen(&self, _path: &str) -> bool {
         false
     }
 
     /// Returns the permissions of the directory that [`open`](Self::open) has found for `path`, or
     /// `None` if the platform hides them. `found` is the path of that directory.
-    #[doc(hidden)]
     fn volume(&self, _path: &str, _found: &str) -> Option<Volume> {
         None
     }
 
     /// Returns whether a user other than root owns an entry on `path` that any user could have
     /// created, as in `/tmp`.
-    #[doc(hidden)]
     fn could_be_planted(&self, _path: &str) -> bool {
         false
     }
@@ -370,14 +363,12 @@ pub trait Directory: core::fmt::Debug {
 
     /// Returns whether the platform has refused to change the owner of an entry, through this handle
     /// or one that it opened. Such an entry stays as the platform has created it.
-    #[doc(hidden)]
     fn was_owner_refused(&self) -> bool {
         false
     }
 
     /// Makes this handle, and the handles that it opens, open each new file of [`Readers::Owner`] to
     /// the users who may write its log directory.
-    #[doc(hidden)]
     fn share_credentials(&self) {}
 
     /// Opens the empty directory `name` to the users who may write this directory, and to nobody else.
@@ -389,14 +380,12 @@ pub trait Directory: core::fmt::Debug {
     ///
     /// # After a crash
     /// The change may be lost until the directory `name` is synced.
-    #[doc(hidden)]
     fn restrict_directory(&self, _name: &str) -> Result<(), Fault> {
         Ok(())
     }
 
     /// Returns whether all who may enter the directory `name` may also write it, as after
     /// [`restrict_directory`](Self::restrict_directory). Returns false if that is not known.
-    #[doc(hidden)]
     fn is_restricted(&self, _name: &str) -> bool {
         false
     }
@@ -406,7 +395,6 @@ pub trait Directory: core::fmt::Debug {
     ///
     /// # Errors
     /// [`ErrorKind::NotFound`], [`ErrorKind::PermissionDenied`], [`ErrorKind::InputOutput`].
-    #[doc(hidden)]
     fn permissions(&self, _name: &str) -> Result<Option<EntryPermissions>, Fault> {
         Ok(None)
     }
@@ -416,7 +404,6 @@ pub trait Directory: core::fmt::Debug {
     ///
     /// # Errors
     /// The same as `create_file`.
-    #[doc(hidden)]
     fn try_file(&self, _readers: Readers) -> Result<Option<TrialFile>, Fault> {
         Ok(None)
     }
@@ -427,7 +414,6 @@ pub trait Directory: core::fmt::Debug {
     ///
     /// # Errors
     /// The same as `create_directory`.
-    #[doc(hidden)]
     fn try_owner(&self, _name: &str) -> Result<Option<EntryPermissions>, Fault> {
         Ok(None)
     }

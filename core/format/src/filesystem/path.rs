@@ -36,7 +36,6 @@ pub fn join_all(directory: &str, names: &[&str]) -> String {
 }
 
 /// Splits a Windows path into its drive, such as `C:`, and the rest.
-#[doc(hidden)]
 pub fn split_drive(path: &str) -> Option<(&str, &str)> {
     match path.as_bytes() {
         [letter, b':', ..] if letter.is_ascii_alphabetic() => path.split_at_checked(2),
@@ -45,7 +44,6 @@ pub fn split_drive(path: &str) -> Option<(&str, &str)> {
 }
 
 /// Returns whether a path starts at `/`, or at the root of a Windows drive.
-#[doc(hidden)]
 pub fn is_absolute(path: &str) -> bool {
     match split_drive(path) {
         Some((_, rest)) => rest.starts_with(['/', '\\']),
@@ -73,7 +71,6 @@ pub fn components(path: &str) -> Vec<&str> {
 
 /// Returns whether `path` equals `directory` or lies below it. Only the [`components`] are
 /// compared, so a leading `/` is ignored.
-#[doc(hidden)]
 pub fn is_below(path: &str, directory: &str) -> bool {
     // `check` calls this for every pair of path and mount, so allocate only if there are dots.
     let has_dots = |path| raw_components(path).any(|name| matches!(name, b"." | b".."));

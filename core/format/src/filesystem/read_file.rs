@@ -13,7 +13,6 @@ pub trait ReadFile: core::fmt::Debug {
     fn size(&self) -> u64;
 
     /// Returns the identity of the file, if it is known to have several hard links.
-    #[doc(hidden)]
     fn linked_identity(&self) -> Option<super::Identity> {
         None
     }
@@ -50,7 +49,6 @@ pub trait ReadFile: core::fmt::Debug {
 }
 
 /// Reads until `buffer` is full or the file ends, and returns the number of bytes read.
-#[doc(hidden)]
 pub fn fill(file: &mut dyn ReadFile, buffer: &mut [u8]) -> Result<usize, Fault> {
     let mut filled = 0;
     while let Some(unfilled @ [_, ..]) = buffer.get_mut(filled..) {

@@ -22,13 +22,14 @@ impl Owner {
 }
 
 /// The properties of an entry that can make a rename fail.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct RenameLimits {
+    /// The device that holds the entry.
     pub device: u64,
     /// The mount id, which distinguishes bind mounts of one device. Available since Linux 5.8.
     pub mount_id: Option<u64>,
+    /// True if something is mounted on the entry.
     pub is_mount_point: bool,
     /// True if the entry is immutable or append-only.
     pub is_immutable: bool,
@@ -61,14 +62,12 @@ pub trait Repairable {
     fn move_exclusively(&self, from: &[&str], to: &[&str]) -> Result<(), Fault>;
 
     /// Inspects the entry `name`, or this directory. Returns `None` if the platform cannot.
-    #[doc(hidden)]
     fn rename_limits(&self, _name: Option<&str>) -> Option<RenameLimits> {
         None
     }
 
     /// Returns the program that `restore plan` copies into a kit in this directory. It is here so
     /// that every file system that opens native directories can restore.
-    #[doc(hidden)]
     fn finish_program(&self) -> Option<FinishProgram> {
         None
     }
@@ -110,14 +109,12 @@ pub trait Repairable {
     }
 
     /// Returns the permission bits of the group and of others, each if it may write this directory.
-    #[doc(hidden)]
     fn writer_classes(&self) -> u32 {
         0
     }
 
     /// Clears this directory's permission bits for the group and for others, except `classes`. Does
     /// nothing if this user may not change the mode.
-    #[doc(hidden)]
     fn restrict_to(&self, _classes: u32) -> Result<(), Fault> {
         self.make_private()
     }

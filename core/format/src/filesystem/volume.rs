@@ -10,7 +10,6 @@ use derive_more::Display;
 const ROOT: u32 = 0;
 
 /// The users who have a permission. Root always has it.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Display)]
 pub enum Users {
     /// Nobody else.
@@ -22,11 +21,13 @@ pub enum Users {
     /// Several users or a group, which may include any given user.
     #[display("several users")]
     Several,
+    /// Every user.
     #[display("everybody")]
     Everybody,
 }
 
 impl Users {
+    /// Returns the set of this one user. Root does not count.
     pub const fn of(user: u32) -> Self {
         match user {
             ROOT => Self::Root,
@@ -67,11 +68,12 @@ impl Users {
 }
 
 /// The user or the group that a directory was set up for.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Display)]
 pub enum VolumeOwner {
+    /// A user id.
     #[display("user {_0}")]
     User(u32),
+    /// A group id.
     #[display("group {_0}")]
     Group(u32),
 }
@@ -87,11 +89,11 @@ impl VolumeOwner {
 }
 
 /// The permissions of a log directory, or of its nearest existing ancestor.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Volume {
     /// The directory's owner, or else a user or a group that may write it. Never root or its group.
     pub owner: Option<VolumeOwner>,
+    /// Who may create entries here.
     pub writers: Users,
     /// Who may write a new directory besides its owner, given the umask or the default ACL.
     pub new_directory_writers: Users,
@@ -101,6 +103,7 @@ pub struct Volume {
     pub owner_writes_new_directories: bool,
     /// The user id that a user namespace shows for the directory, if that id counts as root.
     pub overflow_owner: Option<u32>,
+    /// The effective user of this process.
     pub process_user: u32,
     /// True if this process may create entries here.
     pub may_create: bool,

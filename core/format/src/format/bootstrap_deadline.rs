@@ -9,19 +9,18 @@ use super::error::FormatError;
 use super::options::RunOptions;
 use super::plan::Plan;
 use super::platform::Platform;
-use super::request::{Quorum, Request};
+use super::request::{CheckedRequest, Quorum};
 use crate::log_directories::{Survey, SurveyedDirectory};
 
 impl RunOptions {
     /// Returns whether `--found-until` has passed, so that the cluster exists.
-    #[doc(hidden)]
     pub fn is_past_deadline(&self, platform: &dyn Platform) -> bool {
         self.found_until_ms
             .is_some_and(|until_ms| platform.now_ms() > until_ms)
     }
 }
 
-impl Request {
+impl CheckedRequest {
     /// Returns the request to use instead of this one, if the deadline has passed.
     ///
     /// The new request records no voters and gets a new directory id, so the node starts as an

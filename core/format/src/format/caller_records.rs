@@ -122,7 +122,7 @@ mod tests {
 
     use crate::Code;
     use crate::exit_code::ExitCode;
-    use crate::format::{Seed, Settings};
+    use crate::format::request::{RawSettings, Seed};
     use crate::ids::NodeId;
     use crate::records::kafka::{Snapshot, Timestamps, zero_checkpoint};
     use crate::records::krabka::{read_records_file, records_file};
@@ -168,7 +168,7 @@ mod tests {
             records,
             ..Seed::default()
         };
-        let settings = Settings::new(["/d"], NodeId::new(1).unwrap());
+        let settings = RawSettings::new(["/d"], NodeId::new(1).unwrap());
         let request = settings.check().unwrap().with_seed(seed)?;
         Ok(request.seed().records.clone())
     }

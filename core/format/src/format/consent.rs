@@ -45,7 +45,6 @@ const fn is_about_disk(code: Code) -> bool {
 
 impl RunOptions {
     /// Returns whether a note refuses a run that would write. `--replaced-nodes` is not considered.
-    #[doc(hidden)]
     pub fn refuses(&self, code: Code, severity: Severity) -> bool {
         let needs_consent = match severity {
             Severity::Note => false,

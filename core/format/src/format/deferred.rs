@@ -13,7 +13,6 @@ use crate::seed::ScramError;
 
 /// The runs for which a value matters.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum NeededFor {
     /// Runs that format the metadata log directory before `--found-until`: credentials and ACLs.
     NewCluster,
@@ -32,7 +31,6 @@ pub(super) struct InvalidValue {
 
 /// The invalid values of a request, in the order of their checks.
 #[derive(Debug, Clone)]
-#[doc(hidden)]
 pub struct Deferred {
     /// False for a first format, which either writes or is refused.
     may_be_rerun: bool,

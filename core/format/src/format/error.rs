@@ -293,7 +293,6 @@ impl From<AclError> for FormatError {
 
 impl FormatError {
     /// Creates the error of a value that the command line's own parser has refused.
-    #[doc(hidden)]
     pub const fn argument(code: Code, message: String) -> Self {
         Self::Argument { code, message }
     }

@@ -11,7 +11,7 @@ use super::error::FormatError;
 use super::options::RunOptions;
 use super::platform::{Event, Platform};
 use super::report::FailedRun;
-use super::request::Request;
+use super::request::CheckedRequest;
 use super::run::{Run, lock};
 use crate::log_directories::observe_unmarked;
 
@@ -24,7 +24,7 @@ use crate::log_directories::observe_unmarked;
 /// # Errors
 /// [`FailedRun`], if the run is refused.
 pub fn check_outside(
-    request: &Request,
+    request: &CheckedRequest,
     options: &RunOptions,
     platform: &mut dyn Platform,
     emit: &mut dyn FnMut(Event<'_>),
@@ -49,7 +49,11 @@ fn first_steps(run: &mut Run<'_>, platform: &mut dyn Platform) -> Result<(), For
 }
 
 /// Returns false if the run has a reason to fail that only the host can see.
-fn guest_can_decide(request: &Request, options: &RunOptions, platform: &dyn Platform) -> bool {
+fn guest_can_decide(
+    request: &CheckedRequest,
+    options: &RunOptions,
+    platform: &dyn Platform,
+) -> bool {
     let Ok(mut survey) = observe_unmarked(
         platform.filesystem(),
         request.log_directories(),

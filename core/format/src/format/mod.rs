@@ -1,10 +1,8 @@
 //! Formats the log directories of a node. Start with [`run()`].
-//!
-//! A [`Request`] has the checked settings, and a [`Survey`](crate::log_directories::Survey) has the
-//! state of the log directories. From both, a run computes a [`Plan`], which it then applies.
 
 // | module | owns |
 // |---|---|
+// | `library`, `builders` | the types and methods of the public interface |
 // | `request` | the settings, checked against each other |
 // | `deferred` | the invalid values that a rerun does not need |
 // | `bootstrap_deadline` | `--found-until` and `--replaced-nodes` |
@@ -20,50 +18,28 @@
 // | `error` | the reasons why a run fails |
 
 mod bootstrap_deadline;
+mod builders;
 mod caller_records;
-mod consent;
-mod deferred;
-mod error;
-mod host_check;
+pub(crate) mod consent;
+pub(crate) mod deferred;
+pub(crate) mod error;
+pub(crate) mod host_check;
+mod library;
 mod new_entries;
 mod newer_kafka;
-mod notes;
+pub(crate) mod notes;
 mod options;
-mod plan;
+pub(crate) mod plan;
 mod planned_file;
 mod platform;
-mod report;
-mod request;
-mod run;
-mod setters;
+pub(crate) mod report;
+pub(crate) mod request;
+pub(crate) mod run;
 
 pub use crate::log_directories::DirectoryState;
-#[doc(hidden)]
-pub use consent::{IGNORE_VARIABLE, UnknownCode, how_to_accept, parse_ignore_variable};
-#[doc(hidden)]
-pub use deferred::{Deferred, NeededFor};
-pub use error::FormatError;
-pub use host_check::check_outside;
-#[doc(hidden)]
-pub use notes::{
-    Declaration, declared_warnings, note_on_later_krabka, note_on_refused_text, note_on_syntax,
-    notes_on_first_format,
-};
-#[doc(hidden)]
-pub use notes::{foreign_link, joined_argument, note_on_product, note_on_sample_id};
-pub use notes::{note_on_refusal, notes_on_plan, notes_on_request, scram_file_exposed};
+pub(crate) use error::FormatError;
+pub use library::{Request, Settings, run};
 pub use options::RunOptions;
-#[doc(hidden)]
-pub use plan::voter_record;
-pub use plan::{IdSource, Plan, PlannedDirectory, PlannedFile, plan};
 pub use platform::{Event, Platform};
-pub use report::{
-    DirectoryReport, FailedRun, Failure, QuorumMode, Refusal, Report, RunResult, SCHEMA, Seeded,
-    SeededCredential,
-};
-#[doc(hidden)]
-pub use request::{ConfiguredRole, KafkaSupport};
-pub use request::{Quorum, QuorumSettings, Request, Seed, Settings};
-#[doc(hidden)]
-pub use run::Run;
-pub use run::run;
+pub use report::{DirectoryReport, FailedRun, Failure, Report, RunResult};
+pub use request::{QuorumSettings, Seed};

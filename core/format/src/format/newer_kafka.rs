@@ -5,7 +5,7 @@
 //! a formatted node gets none.
 
 use super::error::FormatError;
-use super::request::{ConfiguredRole, KafkaSupport, Quorum, Request};
+use super::request::{CheckedRequest, ConfiguredRole, KafkaSupport, Quorum};
 use crate::features::Feature;
 use crate::ids::NodeId;
 use crate::layout::Layout;
@@ -32,12 +32,11 @@ fn require_joining_node(
     Ok(())
 }
 
-impl Request {
+impl CheckedRequest {
     /// Applies the rule, for a run that formats the metadata log directory.
     ///
     /// # Errors
     /// [`FormatError::NewerKafka`].
-    #[doc(hidden)]
     pub fn check_newer_kafka(&self) -> Result<(), FormatError> {
         if !self.has_defaults_of_older_kafka() {
             return Ok(());

@@ -38,10 +38,8 @@ pub struct RunOptions {
     /// directory, so that the node's user can use it. This is the default.
     pub inherit_owner: bool,
     /// The notes on the typed arguments. Only a run that formats a directory reports them.
-    #[doc(hidden)]
     pub argument_notes: Vec<Note>,
     /// True if a person reads the notes on a terminal.
-    #[doc(hidden)]
     pub is_interactive: bool,
 }
 

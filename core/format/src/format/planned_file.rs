@@ -25,7 +25,7 @@ pub struct PlannedFile {
 }
 
 impl PlannedFile {
-    #[doc(hidden)]
+    /// Describes a file with this SHA-256 digest.
     pub fn new(name: String, size_bytes: usize, readers: Readers, digest: &[u8]) -> Self {
         let mut sha256 = String::new();
         for byte in digest {

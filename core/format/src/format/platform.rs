@@ -14,7 +14,6 @@ pub trait Platform: Entropy {
     fn now_ms(&self) -> i64;
 
     /// Returns false if [`now_ms`](Self::now_ms) is known to be earlier than the real time.
-    #[doc(hidden)]
     fn is_clock_set(&self) -> bool {
         true
     }

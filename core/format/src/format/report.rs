@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::error::FormatError;
 use super::plan::{IdSource, Plan, PlannedFile};
-use super::request::{Quorum, Request};
+use super::request::{CheckedRequest, Quorum};
 use crate::btree;
 use crate::exit_code::ExitCode;
 use crate::features::{Feature, MetadataVersion};
@@ -181,7 +181,7 @@ pub struct Failure {
 /// [`Report`] that are known.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
-pub struct Refusal {
+pub struct RefusedRun {
     /// [`SCHEMA`].
     pub schema: u32,
     /// [`RunResult::Refused`].
@@ -192,7 +192,7 @@ pub struct Refusal {
     pub error: Failure,
 }
 
-impl Refusal {
+impl RefusedRun {
     /// Creates a refusal for this reason.
     pub const fn new(error: Failure) -> Self {
         Self {
@@ -245,7 +245,7 @@ impl core::error::Error for FailedRun {
 
 impl Report {
     /// Begins the report on a request.
-    pub(super) fn new(request: &Request, dry_run: bool) -> Self {
+    pub(super) fn new(request: &CheckedRequest, dry_run: bool) -> Self {
         Self {
             schema: SCHEMA,
             result: RunResult::Unchanged,
@@ -276,7 +276,7 @@ impl Report {
     }
 
     /// Adds the state of the log directories before the run.
-    pub(super) fn add_survey(&mut self, request: &Request, survey: &Survey) {
+    pub(super) fn add_survey(&mut self, request: &CheckedRequest, survey: &Survey) {
         let directories = survey.directories.iter().enumerate();
         self.directories = directories
             .map(|(index, directory)| {
@@ -300,7 +300,7 @@ impl Report {
     }
 
     /// Adds the plan.
-    pub(super) fn add_plan(&mut self, request: &Request, plan: &Plan) {
+    pub(super) fn add_plan(&mut self, request: &CheckedRequest, plan: &Plan) {
         self.cluster_id = Uuid::parse(&plan.cluster_id_text).ok().map(ClusterId);
         self.cluster_id_text = Some(plan.cluster_id_text.clone());
         self.cluster_id_source = Some(plan.cluster_id_source);

@@ -1,4 +1,4 @@
-//! Validates the [`Settings`] of a format, and turns them into a [`Request`]. No I/O is involved.
+//! Validates the [`RawSettings`] of a format, and turns them into a [`CheckedRequest`]. No I/O is involved.
 //!
 //! The *seed* is the bootstrap records other than feature levels: credentials, ACLs, and records
 //! that a library caller supplies.
@@ -30,7 +30,7 @@ use crate::voters::{
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "each is a separate setting")]
-pub struct Settings {
+pub struct RawSettings {
     /// The log directories, as they were given. Empty paths are ignored. At least one path must not
     /// be empty, here or in `metadata_log_directory`. The first one is the metadata log directory,
     /// unless `metadata_log_directory` names another.
@@ -65,29 +65,22 @@ pub struct Settings {
     /// cannot start with. Without it, the files are for krabka.
     pub kafka_version: Option<TargetKafka>,
     /// True if the node is known to be only a controller. Its log directories may then be nested.
-    #[doc(hidden)]
     pub is_only_controller: bool,
     /// True for the policy of `kafka-storage`: the cluster id is kept as typed, and a directory
     /// with foreign entries is formatted too.
-    #[doc(hidden)]
     pub like_kafka_storage: bool,
     /// The role that the node's configuration gives it, regardless of the quorum flags.
-    #[doc(hidden)]
     pub role: ConfiguredRole,
     /// The node's Kafka version, compared with those that this program knows.
-    #[doc(hidden)]
     pub kafka_support: KafkaSupport,
     /// The address at which the node's configuration has its controller listener.
-    #[doc(hidden)]
     pub own_address: Option<Destination>,
     /// True if the cluster has SCRAM users, even if this format creates none.
-    #[doc(hidden)]
     pub uses_scram: bool,
 }
 
 /// A node's part in bootstrapping the cluster, according to its configuration.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 #[non_exhaustive]
 pub enum ConfiguredRole {
     /// Only the quorum flags show whether the node is an initial controller.
@@ -102,7 +95,6 @@ pub enum ConfiguredRole {
 
 /// A node's Kafka version, compared with those that this program knows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 #[non_exhaustive]
 pub enum KafkaSupport {
     /// No valid version was given or detected, so it may be a newer one.
@@ -143,7 +135,7 @@ impl QuorumSettings {
         short.map(String::from).collect()
     }
 
-    #[doc(hidden)]
+    /// Returns whether the quorum is static or dynamic.
     pub const fn kind(&self) -> QuorumKind {
         match self {
             Self::Static => QuorumKind::Static,
@@ -163,21 +155,8 @@ impl QuorumSettings {
     }
 }
 
-impl Settings {
-    /// Creates the settings of a node with these log directories: a static quorum, the
-    /// features of the latest stable release, and generated ids.
-    ///
-    /// ```
-    /// use krabka_format_formatter::format::Settings;
-    /// use krabka_format_formatter::ids::NodeId;
-    ///
-    /// let request = Settings::new(["/data/1", "/data/2"], NodeId::new(1)?)
-    ///     .with_kafka_version("4.3.1".parse()?)
-    ///     .with_release("4.2")
-    ///     .check()?;
-    /// assert_eq!(request.features().metadata_version().name(), "4.2-IV1");
-    /// # Ok::<(), Box<dyn std::error::Error>>(())
-    /// ```
+impl RawSettings {
+    /// Creates the settings of a static quorum, with the default features and generated ids.
     pub fn new<P: Into<String>>(
         log_directories: impl IntoIterator<Item = P>,
         node_id: NodeId,
@@ -226,7 +205,6 @@ impl Settings {
 
     /// Replaces `kafka_version` with the settings that it implies. The command line calls this
     /// before [`Self::check`], to report an error as one of its usage.
-    #[doc(hidden)]
     pub fn apply_kafka_version(&mut self) -> Result<(), KafkaVersionError> {
         let Some(target) = self.kafka_version.take() else {
             return Ok(());
@@ -307,7 +285,7 @@ impl Settings {
     /// [`FormatError::InvalidClusterId`], [`FormatError::Voters`],
     /// [`FormatError::InvalidDirectoryId`], [`FormatError::VoterDirectoryId`] or
     /// [`FormatError::NoLogDirectory`].
-    pub fn check(mut self) -> Result<Request, FormatError> {
+    pub fn check(mut self) -> Result<CheckedRequest, FormatError> {
         let supported = self.apply_kafka_version();
         let mut deferred = Deferred::new(self.ignore_formatted, self.layout);
         match supported {
@@ -334,7 +312,7 @@ impl Settings {
         let given_address = unrecorded_endpoint
             .as_ref()
             .map(|own| Destination::new(&own.host, own.port));
-        let mut request = Request {
+        let mut request = CheckedRequest {
             own_address: self.own_address.or(given_address),
             short_hosts: self.quorum.short_ipv4_hosts(),
             log_directories: distinct_paths(self.metadata_log_directory, self.log_directories),
@@ -392,7 +370,7 @@ fn resolve_features(
 /// [`FormatError::OtherFeatureLevel`], [`FormatError::RestoredFeatures`].
 fn extract_feature_levels(
     records: &mut Vec<MetadataRecord>,
-    request: &mut Request,
+    request: &mut CheckedRequest,
 ) -> Result<(), FormatError> {
     let mut levels = BTreeMap::new();
     records.retain(|record| {
@@ -444,7 +422,6 @@ fn check_for_kafka(features: &FinalizedFeatures) -> Result<(), FormatError> {
 /// let alice = ScramSpecification::new(ScramMechanism::Sha256, "alice", "secret")?;
 /// let seed = Seed::default().with_credential(alice);
 /// let request = Settings::new(["/data"], NodeId::new(1)?).check()?.with_seed(seed)?;
-/// assert_eq!(request.seed().credentials.len(), 1);
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -453,7 +430,7 @@ pub struct Seed {
     /// Records that the caller supplies, such as restored topics, each before its partitions.
     ///
     /// They may come from krabka's or Kafka's encoding, which omit different fields.
-    /// [`Request::with_seed`] derives missing fields from other records, such as the name of a
+    /// [`CheckedRequest::with_seed`] derives missing fields from other records, such as the name of a
     /// partition's topic. It moves feature levels into the request, where they replace the
     /// defaults.
     pub records: Vec<MetadataRecord>,
@@ -475,7 +452,6 @@ impl Seed {
     }
 
     /// Returns the effective credentials: the last one for each user and mechanism.
-    #[doc(hidden)]
     pub fn counting_credentials(&self) -> BTreeMap<(&str, ScramMechanism), &ScramSpecification> {
         let credentials = self.credentials.iter();
         btree::collect(credentials.map(|credential| (credential.whose(), credential)))
@@ -489,13 +465,13 @@ impl Seed {
     }
 }
 
-/// The checked settings of one run. [`Settings::check`] and [`with_seed`](Self::with_seed)
+/// The checked settings of one run. [`RawSettings::check`] and [`with_seed`](Self::with_seed)
 /// create it.
 #[derive(Debug, Clone)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a separate setting")]
-pub struct Request {
+pub struct CheckedRequest {
     pub(super) log_directories: Vec<String>,
-    #[doc(hidden)]
+    /// The nesting of log directories that the node can start with.
     pub nesting: Nesting,
     pub(super) node_id: NodeId,
     pub(super) cluster_id: Option<GivenClusterId>,
@@ -504,9 +480,8 @@ pub struct Request {
     /// The features whose level was requested.
     pub(super) requested_features: BTreeSet<Feature>,
     /// The errors of invalid values, which matter only if the run needs those values.
-    #[doc(hidden)]
     pub deferred: Deferred,
-    #[doc(hidden)]
+    /// The node's Kafka version, compared with those that this program knows.
     pub kafka_support: KafkaSupport,
     /// The features as the settings have them, without the levels of the seed.
     pub(super) feature_settings: FeatureSettings,
@@ -522,7 +497,7 @@ pub struct Request {
     pub(super) has_listener_name: bool,
     /// `--controller-listener-name`, if the quorum mode does not record it.
     pub(super) unrecorded_listener_name: Option<ListenerName>,
-    #[doc(hidden)]
+    /// True if directories that are formatted already are left as they are.
     pub ignore_formatted: bool,
     pub(super) layout: Layout,
     pub(super) like_kafka_storage: bool,
@@ -548,7 +523,7 @@ pub enum Quorum {
     NoInitialControllers,
 }
 
-impl Request {
+impl CheckedRequest {
     /// Returns the log directories as they were given, the metadata log directory first.
     pub fn log_directories(&self) -> &[String] {
         &self.log_directories
@@ -591,7 +566,6 @@ impl Request {
     }
 
     /// Returns whether the node's configuration shows that it is only a broker.
-    #[doc(hidden)]
     pub fn is_known_broker(&self) -> bool {
         self.role == ConfiguredRole::Broker
     }
@@ -612,7 +586,6 @@ impl Request {
     }
 
     /// Returns whether neither a version of Kafka nor one of krabka is given.
-    #[doc(hidden)]
     pub fn names_no_broker(&self) -> bool {
         self.layout == Layout::Krabka && self.feature_settings.krabka.is_none()
     }
@@ -620,7 +593,6 @@ impl Request {
     /// Returns whether krabka's layout also gets `bootstrap.checkpoint`. Without a version flag, the
     /// node may be Apache Kafka, which would silently drop the users, ACLs and levels that were asked
     /// for. A caller's topics are no such sign: they come from a restore of krabka.
-    #[doc(hidden)]
     pub fn adds_kafka_checkpoint(&self) -> bool {
         let is_acl = |record| matches!(record, &MetadataRecord::AccessControlEntry(_));
         let has_access_records = self.seed.has_users()
@@ -631,7 +603,6 @@ impl Request {
 
     /// Returns whether the metadata log will hold SCRAM keys. Kafka writes its segments and snapshots
     /// for all to read, so only their directory can keep them private.
-    #[doc(hidden)]
     pub fn needs_private_log(&self) -> bool {
         self.uses_scram || self.seed.holds_credentials()
     }
@@ -645,7 +616,6 @@ impl Request {
     }
 
     /// Returns whether a seed or any explicit feature level was requested.
-    #[doc(hidden)]
     pub fn has_chosen_records(&self) -> bool {
         !self.seed.is_empty() || !self.requested_features.is_empty()
     }
@@ -738,7 +708,6 @@ impl Request {
     }
 
     /// Returns the requested id of the metadata log directory, if there is one.
-    #[doc(hidden)]
     pub fn requested_directory_id(&self) -> Option<DirectoryId> {
         self.directory_id.or_else(|| self.listed_directory_id())
     }
@@ -770,8 +739,8 @@ mod tests {
     use crate::filesystem::{ErrorKind, Fault, Operation};
     use crate::ids::Uuid;
 
-    fn settings(log_directories: &[&str]) -> Settings {
-        Settings::new(log_directories.iter().copied(), NodeId::new(1).unwrap())
+    fn settings(log_directories: &[&str]) -> RawSettings {
+        RawSettings::new(log_directories.iter().copied(), NodeId::new(1).unwrap())
     }
 
     #[test]
@@ -803,27 +772,34 @@ mod tests {
     #[test]
     fn refuses_what_the_layout_cannot_store() {
         let free_form = GivenClusterId::as_typed("my-cluster");
-        let error = settings(&["/d"]).with_cluster_id(free_form).check();
+        let mut krabka = settings(&["/d"]);
+        krabka.cluster_id = Some(free_form);
+        let error = krabka.check();
         assert!(matches!(error, Err(FormatError::InvalidClusterId(_))));
 
-        let mut kafka = settings(&["/d"]).with_release("4.3");
-        kafka.layout = Layout::Kafka;
-        let error = kafka.with_feature(Feature::KrabkaVersion, 1).check();
+        let mut kafka = settings(&["/d"]);
+        kafka.kafka_version = "4.3.1".parse().ok();
+        kafka
+            .features
+            .features
+            .push((Feature::KrabkaVersion.name().into(), 1));
+        let error = kafka.check();
         assert_eq!(error.unwrap_err().code(), Code::UnknownFeature);
     }
 
     /// The message is that of Kafka 3.9.1, in which `KRaftVersion` depends on 3.9-IV0.
     #[test]
     fn only_a_rerun_waives_a_dependency_of_an_older_kafka() {
-        let dynamic = settings(&["/d"])
-            .with_kafka_version("3.9.1".parse().unwrap())
-            .with_release("3.8")
-            .with_quorum(QuorumSettings::NoInitialControllers);
+        let mut dynamic = settings(&["/d"]);
+        dynamic.kafka_version = "3.9.1".parse().ok();
+        dynamic.features.release = Some("3.8".into());
+        dynamic.quorum = QuorumSettings::NoInitialControllers;
         assert_eq!(
             dynamic.clone().check().unwrap_err().to_string(),
             "kraft.version could not be set to 1 because it depends on metadata.version level 21"
         );
-        let rerun = dynamic.with_ignore_formatted(true).check().unwrap();
+        dynamic.ignore_formatted = true;
+        let rerun = dynamic.check().unwrap();
         assert!(rerun.deferred.first_error().is_some());
     }
 

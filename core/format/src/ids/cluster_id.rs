@@ -78,7 +78,6 @@ pub struct GivenClusterId {
 
 impl GivenClusterId {
     /// Accepts any text, as `kafka-storage` does.
-    #[doc(hidden)]
     pub fn as_typed(text: &str) -> Self {
         Self {
             id: ClusterId::from_any_text(text),
@@ -129,7 +128,6 @@ impl GivenClusterId {
 
     /// Returns the text that a new node gets in Kafka's layout. This is the given text, but a
     /// hyphenated UUID is converted to Kafka's form.
-    #[doc(hidden)]
     pub fn kafka_text(&self) -> String {
         if Uuid::parse(&self.text).is_ok() || self.free_form_error().is_some() {
             self.text.clone()

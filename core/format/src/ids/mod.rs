@@ -7,16 +7,18 @@
 mod argument;
 mod cluster_id;
 mod conversions;
-mod directory_id;
+pub(crate) mod directory_id;
 mod entropy;
 mod mistake;
 mod node_id;
 mod uuid;
 
-pub use argument::NotAnId;
+pub(crate) use argument::NotAnId;
 pub use cluster_id::{ClusterId, GivenClusterId, InvalidClusterId};
-pub use directory_id::{DirectoryId, InvalidDirectoryId};
+pub use directory_id::DirectoryId;
+pub(crate) use directory_id::InvalidDirectoryId;
 pub use entropy::{Entropy, EntropyError};
 pub(crate) use mistake::id_in_pasted_text;
 pub use node_id::{NegativeNodeId, NodeId};
-pub use uuid::{Uuid, UuidError};
+pub use uuid::Uuid;
+pub(crate) use uuid::UuidError;

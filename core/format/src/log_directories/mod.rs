@@ -22,20 +22,16 @@ pub mod unfinished;
 pub(crate) use apply::{Executor, classify_concurrent_change, sync_formatted_directory};
 pub use apply::{Foresight, StepError, Walk, apply, confirm, rehearse};
 pub use ensemble::EnsembleError;
-#[doc(hidden)]
 pub use ensemble::node_id_mismatch;
 pub use progress::{Journal, Progress};
 pub use steps::{Place, PlaceOrigin, Step};
 pub(crate) use steps::{Route, Steps};
-#[doc(hidden)]
 pub use survey::PathSource;
-#[doc(hidden)]
 pub use survey::restoring;
 pub(crate) use survey::{
     Adoption, KeptContent, MAX_SURVEYED_ENTRIES, distinct_paths, observe_paths, read_state,
     refuse_unreachable, state_from_entries,
 };
-#[doc(hidden)]
 pub use survey::{AllowedParents, Nesting, observe_nested, observe_unmarked, refuse_nested_paths};
 pub use survey::{
     BrokerData, DirectoryState, EnclosingLogDirectory, ForeignDirectory, Leftovers, LogRemedy,

@@ -171,7 +171,6 @@ struct DirectoryKey {
 
 /// Collects the steps of a plan.
 #[derive(Debug, Default)]
-#[doc(hidden)]
 pub(crate) struct Steps {
     planned: Vec<Step>,
     places: Vec<PlaceOrigin>,

@@ -4,12 +4,10 @@
 //! The [front page](crate) has an example.
 
 mod directory;
-mod file;
+pub(crate) mod file;
 mod filesystem;
 mod platform;
 mod tree;
 
-#[doc(hidden)]
-pub use file::MemoryFile;
 pub use filesystem::{MemoryEntry, MemoryFilesystem};
 pub use platform::MemoryPlatform;

@@ -92,7 +92,6 @@ impl KafkaMetaProperties {
 
     /// Reads the ids from a file whose version is newer than 1. Returns `None` for any other
     /// version, or if the file lacks the ids of version 1.
-    #[doc(hidden)]
     pub fn parse_newer(bytes: &[u8]) -> Option<NewerMetaProperties> {
         let pairs = properties::load(bytes).ok()?;
         let version = u8::try_from(version(&pairs).ok()?).ok()?;
@@ -112,7 +111,6 @@ impl KafkaMetaProperties {
 }
 
 /// The known part of a file that a newer Kafka has written.
-#[doc(hidden)]
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct NewerMetaProperties {

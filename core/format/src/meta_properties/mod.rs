@@ -6,7 +6,9 @@
 //! refuses version 0, and a cluster id that is not 16 bytes long. These extra rules are skipped
 //! when directories are read for Kafka's layout.
 
-mod kafka;
+pub(crate) mod error;
+pub(crate) mod file;
+pub(crate) mod kafka;
 mod start;
 mod stored;
 #[cfg(test)]
@@ -16,29 +18,18 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use thiserror::Error;
-
-#[doc(hidden)]
-pub use kafka::NewerMetaProperties;
-pub use kafka::{KafkaMetaProperties, KafkaMetaPropertiesError};
-pub use start::StartError;
+pub(crate) use error::MetaPropertiesError;
+pub use error::ReadError;
+pub use file::FILE_NAME;
+pub(crate) use file::{MOST_BYTES, TEMPORARY_FILE_NAME};
+pub(crate) use kafka::NewerMetaProperties;
+pub(crate) use kafka::{KafkaMetaProperties, KafkaMetaPropertiesError};
 pub use stored::{Comparison, StoreError};
 
-use crate::filesystem::{Directory, Fault};
-use crate::ids::{ClusterId, DirectoryId, NodeId, Uuid, UuidError};
+use crate::filesystem::Directory;
+use crate::ids::{ClusterId, DirectoryId, NodeId, Uuid};
 use crate::java::properties::{java_date, store};
-use crate::layout::{Layout, META_PROPERTIES_TMP};
-use crate::shown::Shown;
-
-/// The name of the file in a log directory.
-pub const FILE_NAME: &str = "meta.properties";
-
-/// The temporary name under which the file is written, before it is renamed.
-pub const TEMPORARY_FILE_NAME: &str = META_PROPERTIES_TMP;
-
-/// The maximum size of the file, 1 MiB. Kafka and krabka write about 140 bytes, so neither
-/// of them wrote a larger file.
-pub const MOST_BYTES: usize = 1 << 20;
+use crate::layout::Layout;
 
 /// The fields of a `meta.properties`.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -50,65 +41,6 @@ pub struct MetaProperties {
     version: u8,
 }
 
-/// The reason why a `meta.properties` is not accepted.
-#[derive(Debug, Clone, PartialEq, Eq, Error)]
-#[non_exhaustive]
-pub enum MetaPropertiesError {
-    /// Kafka refuses the file too, with this message.
-    #[error(transparent)]
-    Kafka(#[from] KafkaMetaPropertiesError),
-    /// The file is of version 0.
-    #[error(
-        "the file is version 0, which only ZooKeeper brokers write, or is empty or truncated: \
-         restore the file, or pass --kafka-version for a Kafka node"
-    )]
-    Version0,
-    /// The cluster id is not an id of 16 bytes. Kafka accepts any text, but krabka does
-    /// not.
-    #[error(
-        "cluster.id `{}` is not a 22-character base64url id, as krabka requires: {cause}",
-        Shown(text)
-    )]
-    ClusterId {
-        /// The text in the file.
-        text: String,
-        /// The reason why the text is not an id.
-        cause: UuidError,
-    },
-    /// Kafka reads the file, but no node starts with it.
-    #[error("{0}: restore the file")]
-    Start(StartError),
-}
-
-impl MetaPropertiesError {
-    /// Returns whether the file has a higher version than any known Kafka writes.
-    #[doc(hidden)]
-    pub const fn is_newer(&self) -> bool {
-        matches!(
-            self,
-            Self::Kafka(KafkaMetaPropertiesError::UnknownVersion(2..))
-        )
-    }
-}
-
-/// The reason why the `meta.properties` of a log directory cannot be read.
-#[derive(Debug, Clone, PartialEq, Eq, Error)]
-#[non_exhaustive]
-pub enum ReadError {
-    /// The file system failed.
-    #[error("cannot {} {FILE_NAME}: {}", .0.operation, .0.kind)]
-    File(Fault),
-    /// The content is invalid.
-    #[error("cannot read {FILE_NAME}: {0}")]
-    Content(MetaPropertiesError),
-}
-
-impl From<MetaPropertiesError> for ReadError {
-    fn from(cause: MetaPropertiesError) -> Self {
-        Self::Content(cause)
-    }
-}
-
 impl MetaProperties {
     /// Creates the properties of a new log directory.
     pub fn new(cluster_id: ClusterId, node_id: NodeId, directory_id: DirectoryId) -> Self {
@@ -116,7 +48,6 @@ impl MetaProperties {
     }
 
     /// Like [`new`](Self::new), but takes the cluster id as text, which may be free-form.
-    #[doc(hidden)]
     pub fn spelled(text: &str, node_id: NodeId, directory_id: DirectoryId) -> Self {
         Self {
             cluster_id: ClusterId::from_any_text(text),
@@ -179,7 +110,6 @@ impl MetaProperties {
     }
 
     /// Like [`parse`](Self::parse), but also accepts version 0 and a free-form cluster id.
-    #[doc(hidden)]
     pub fn parse_for_kafka(bytes: &[u8]) -> Result<Self, MetaPropertiesError> {
         Self::from_kafka(&KafkaMetaProperties::parse(bytes)?)
     }
@@ -228,7 +158,6 @@ impl MetaProperties {
     }
 
     /// Returns the version of the file. A broker that was migrated from `ZooKeeper` keeps 0.
-    #[doc(hidden)]
     pub fn version(&self) -> u8 {
         self.version
     }

@@ -34,7 +34,6 @@ pub(crate) enum Field {
 /// A probably unintended part of a value. Its text completes a sentence that begins with the
 /// value's name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
-#[doc(hidden)]
 pub enum Artifact {
     #[display("looks like an unexpanded variable or template")]
     Template,
@@ -76,7 +75,6 @@ pub(crate) fn find(text: &str, field: Field) -> Option<Artifact> {
 
 /// Returns the quote, space or invisible character that may explain why an argument is refused. A
 /// message that hides the argument can still name this character.
-#[doc(hidden)]
 pub fn stray_character(argument: &str) -> Option<Artifact> {
     find_stray_character(argument, Field::Name)
 }
@@ -142,4 +140,10 @@ fn opening_quote(text: &str) -> Option<char> {
 fn closing_quote(text: &str) -> Option<char> {
     let last = text.chars().next_back();
     last.filter(|character| is_quote(*character))
+}
+
+/// Returns whether this character often takes the place of a list's comma, through a typo or a
+/// multi-line YAML scalar.
+pub const fn is_mistaken_for_comma(character: char) -> bool {
+    character.is_whitespace() || character == ';'
 }

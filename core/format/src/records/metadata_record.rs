@@ -216,7 +216,6 @@ impl TopicConfig {
 
 impl MetadataRecord {
     /// Describes the record for a message, without keys and salts.
-    #[doc(hidden)]
     pub fn description(&self) -> String {
         match self {
             Self::FeatureLevel(feature) => {

@@ -14,26 +14,26 @@
 
 mod access_control;
 mod client_quota;
-mod control_record;
-mod crc;
-pub mod kafka;
-pub mod krabka;
+pub(crate) mod control_record;
+pub(crate) mod crc;
+#[expect(missing_docs, reason = "the module is internal")]
+pub(crate) mod kafka;
+pub(crate) mod krabka;
 mod metadata_record;
 #[cfg(test)]
 mod testing;
-mod topic_config;
+pub(crate) mod topic_config;
 
+pub use crate::layout::BOOTSTRAP_RECORDS;
 pub use access_control::{
     AccessControlEntry, AclOperation, AclPermission, PatternType, ResourceType,
 };
 pub use client_quota::{ClientQuota, QuotaEntity};
-pub use control_record::{ControlRecord, LeaderChange, VoterEndpoint, VoterRecord};
-#[doc(hidden)]
-pub use crc::CRC_32;
-pub use crc::{crc32c, crc32c_append};
+pub(crate) use control_record::{ControlRecord, VoterEndpoint, VoterRecord};
+pub use kafka::snapshot::read_checkpoint;
+pub use krabka::read_records_file;
 pub use metadata_record::{
     FeatureLevel, LeaderRecoveryState, MetadataRecord, Partition, ScramCredential, ScramMechanism,
     Topic, TopicConfig,
 };
-#[doc(hidden)]
-pub use topic_config::keep_last_configs;
+pub(crate) use topic_config::keep_last_configs;

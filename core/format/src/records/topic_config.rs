@@ -10,7 +10,6 @@ use super::metadata_record::MetadataRecord;
 ///
 /// In krabka, a later record replaces an earlier one, while Kafka's records accumulate. What
 /// remains means the same in both encodings.
-#[doc(hidden)]
 pub fn keep_last_configs(records: &mut Vec<MetadataRecord>) {
     let mut seen = BTreeSet::new();
     records.reverse();

@@ -5,9 +5,9 @@ use alloc::string::String;
 use core::fmt;
 use core::str::FromStr;
 
-use super::is_mistaken_for_comma;
 use super::repeated::RepeatedKey;
 use crate::ids::{Entropy, EntropyError, Uuid};
+use crate::pasted::is_mistaken_for_comma;
 use crate::records::{AccessControlEntry, AclOperation, AclPermission, PatternType, ResourceType};
 use crate::shown::Refused;
 

@@ -6,18 +6,13 @@
 
 mod acl;
 mod repeated;
-mod scram;
-mod scram_file;
+pub(crate) mod scram;
+pub(crate) mod scram_file;
 #[cfg(test)]
 mod testing;
 
-pub use acl::{AclError, AclSpecification};
-pub use scram::{ScramError, ScramSpecification};
-pub use scram_file::{ScramFileError, ScramFileFault, parse_scram_file};
-
-/// Returns whether this character often takes the place of a list's comma, through a typo or a
-/// multi-line YAML scalar.
-#[doc(hidden)]
-pub const fn is_mistaken_for_comma(character: char) -> bool {
-    character.is_whitespace() || character == ';'
-}
+pub(crate) use acl::AclError;
+pub use acl::AclSpecification;
+pub(crate) use scram::ScramError;
+pub use scram::ScramSpecification;
+pub(crate) use scram_file::{ScramFileError, ScramFileFault};

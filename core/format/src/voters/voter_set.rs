@@ -29,7 +29,6 @@ pub struct Endpoint {
 
 impl Endpoint {
     /// Creates an endpoint from a stored record, without normalising its host.
-    #[doc(hidden)]
     pub const fn as_stored(listener: String, host: String, port: u16) -> Self {
         Self {
             listener,
@@ -49,7 +48,6 @@ impl Endpoint {
 
     /// Returns the host and the port, for a comparison with another endpoint. The host is in lower
     /// case, since name resolution ignores case.
-    #[doc(hidden)]
     pub fn address(&self) -> (String, u16) {
         (self.host.to_ascii_lowercase(), self.port)
     }

@@ -16,9 +16,8 @@ use std::os::unix::fs::{FileTypeExt as _, OpenOptionsExt as _, PermissionsExt as
 
 use cap_std::ambient_authority;
 use cap_std::fs::{Dir, MetadataExt};
-use krabka_format_formatter::filesystem::{
-    ErrorKind, Fault, Identity, Operation, join_all, nearest,
-};
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Identity, Operation, nearest};
+use krabka_format_formatter::internal::filesystem::join_all;
 use krabka_format_os::{fault, read_bounded};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::fs::{OFlags, StatVfsMountFlags, fcntl_setfl, statvfs};

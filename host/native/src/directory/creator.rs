@@ -11,7 +11,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use cap_fs_ext::{DirExt as _, FollowSymlinks, OpenOptionsFollowExt as _};
 use cap_std::fs::{Dir, File, MetadataExt as _, OpenOptions, OpenOptionsExt as _};
 use krabka_format_formatter::filesystem::{EntryPermissions, Owner, Readers, TrialFile};
-use krabka_format_formatter::layout::{METADATA_PARTITION, TRIAL_FILE, temporary_directory_name};
+use krabka_format_formatter::internal::layout::{
+    METADATA_PARTITION, TRIAL_FILE, temporary_directory_name,
+};
 use rustix::fs::{Gid, fchown};
 use rustix::io::Errno;
 use rustix::process::geteuid;
@@ -78,7 +80,6 @@ impl EntryCreator {
 
     /// Prepares the directory `name` under its temporary name, where [`Self::create_directory`] finds
     /// it. If the directory does not get its user, removes it and returns the permissions that it had.
-    #[doc(hidden)]
     pub fn try_owner(&self, parent: &Dir, name: &str) -> io::Result<Option<EntryPermissions>> {
         let Some(owner) = self.owner_before_naming(name) else {
             return Ok(None);
@@ -99,7 +100,6 @@ impl EntryCreator {
     }
 
     /// Opens the empty directory `name` to only those who may write `parent`, and gives it its owner.
-    #[doc(hidden)]
     pub fn restrict_directory(&self, parent: &Dir, name: &str) -> io::Result<()> {
         let directory = open_empty_directory(parent, name)?;
         let log_directory = DirectoryPermissions::read(parent)?;
@@ -128,7 +128,6 @@ impl EntryCreator {
 
     /// Creates a throwaway file, inspects it, and removes it again. A `chmod` is never tried on a real
     /// file: with `NFSv4` ACLs, it can discard inherited entries.
-    #[doc(hidden)]
     pub fn try_file(&self, directory: &Dir, readers: Readers) -> io::Result<TrialFile> {
         let create = || self.create_file(directory, TRIAL_FILE, readers);
         let created = create().or_else(|error| match error.kind() {

@@ -15,8 +15,9 @@ use cap_fs_ext::{DirExt, FollowSymlinks, OpenOptionsFollowExt, OpenOptionsSyncEx
 use cap_std::fs::{Dir, DirEntry, File, FileType, OpenOptions};
 use krabka_format_formatter::filesystem::{
     Access, Directory, Durability, Entry, EntryKind, EntryPermissions, ErrorKind, Fault, Holder,
-    Identity, Lock, Operation, Owner, ReadFile, Readers, Repairable, Room, TrialFile, in_blocks,
+    Identity, Lock, Operation, Owner, ReadFile, Readers, Room, TrialFile,
 };
+use krabka_format_formatter::internal::filesystem::{Repairable, in_blocks};
 use krabka_format_os::{OpenFile, fault, read_bounded};
 
 use crate::ambient;
@@ -24,7 +25,6 @@ use crate::lock::{DirectoryLock, RecordLock, directory_lock_holder, record_lock_
 use crate::room::{access_to, room};
 use system_calls::{move_exclusively, sync_directory};
 
-#[doc(hidden)]
 pub use crate::permissions::{entry_permissions, is_restricted};
 pub use creator::EntryCreator;
 pub use system_calls::{open_for_sync, rename_exclusively, sync_to_disk};

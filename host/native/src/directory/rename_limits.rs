@@ -2,7 +2,7 @@
 //! mount points, immutable flags and the sticky bit.
 
 use cap_std::fs::{Dir, MetadataExt as _};
-use krabka_format_formatter::filesystem::RenameLimits;
+use krabka_format_formatter::internal::filesystem::RenameLimits;
 use rustix::process::geteuid;
 
 const STICKY: u32 = 0o1000;

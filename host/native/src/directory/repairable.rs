@@ -6,9 +6,8 @@ use std::sync::Arc;
 
 use cap_fs_ext::{DirExt as _, FollowSymlinks, OpenOptionsFollowExt as _, OpenOptionsSyncExt as _};
 use cap_std::fs::{Dir, File, MetadataExt as _, OpenOptions, Permissions, PermissionsExt as _};
-use krabka_format_formatter::filesystem::{
-    ErrorKind, Fault, FinishProgram, Operation, Owner, Readers, RenameLimits, Repairable,
-};
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation, Owner, Readers};
+use krabka_format_formatter::internal::filesystem::{FinishProgram, RenameLimits, Repairable};
 use krabka_format_os::fault;
 use rustix::fs::{AtFlags, Gid, Mode, Uid, chownat, fchmod, fchown};
 use rustix::process::geteuid;

@@ -3,7 +3,8 @@
 use std::io;
 
 use cap_std::fs::{Dir, File, MetadataExt as _};
-use krabka_format_formatter::filesystem::{EntryPermissions, Users};
+use krabka_format_formatter::filesystem::EntryPermissions;
+use krabka_format_formatter::internal::filesystem::Users;
 use rustix::fs::{Access, Mode, fchmod, fstat};
 use rustix::process::geteuid;
 

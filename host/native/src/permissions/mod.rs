@@ -7,7 +7,8 @@ use std::io;
 use std::os::fd::OwnedFd;
 
 use cap_std::fs::{Dir, File, MetadataExt as _, Permissions, PermissionsExt as _};
-use krabka_format_formatter::filesystem::{Owner, Users, Volume, VolumeOwner};
+use krabka_format_formatter::filesystem::{Owner, Volume};
+use krabka_format_formatter::internal::filesystem::{Users, VolumeOwner};
 use rustix::fs::{Gid, fchown};
 use rustix::io::Errno;
 use rustix::process::geteuid;

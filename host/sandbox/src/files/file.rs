@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use async_trait::async_trait;
 use cap_std::fs::File;
 use krabka_format_formatter::filesystem::ErrorKind;
-use krabka_format_native::directory::sync_to_disk;
+use krabka_format_native::internal::directory::sync_to_disk;
 use wasi_common::file::{FileType, Filestat, WasiFile};
 use wasi_common::sync::file::filetype_from;
 use wasi_common::{Error, ErrorExt};

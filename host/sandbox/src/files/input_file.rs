@@ -14,7 +14,7 @@ use crate::files::file::GuestFile;
 use crate::files::filestat::filestat;
 use crate::grant::ITSELF;
 use crate::limits::Allowances;
-use krabka_format_native::ambient;
+use krabka_format_native::internal::ambient;
 
 /// A handle that looks like a directory whose only entry is the file itself,
 /// named `.`. Preview 1 can only preopen directories. The guest can inspect the

@@ -11,7 +11,7 @@ use wasi_common::sync::file::filetype_from;
 use wasi_common::{Error, ErrorExt};
 
 use crate::files::errno::error;
-use krabka_format_native::directory::file_type;
+use krabka_format_native::internal::directory::file_type;
 
 /// Entries, each read when it is needed.
 pub(super) type Entities = dyn Iterator<Item = Result<ReaddirEntity, Error>> + Send;

@@ -8,8 +8,8 @@ use std::sync::{Mutex, PoisonError};
 use cap_std::fs::Dir;
 use krabka_format_formatter::filesystem::Identity;
 
-use krabka_format_native::ambient;
-use krabka_format_native::lock::DirectoryLock;
+use krabka_format_native::internal::ambient;
+use krabka_format_native::internal::lock::DirectoryLock;
 
 /// The directories that are locked for one run of the guest.
 #[derive(Debug, Default)]

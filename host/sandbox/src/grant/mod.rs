@@ -6,8 +6,8 @@ mod tables;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use krabka_format_formatter::filesystem::NodeUser;
-use krabka_format_formatter::layout::SEEDED_FILES;
+use krabka_format_formatter::internal::filesystem::NodeUser;
+use krabka_format_formatter::internal::layout::SEEDED_FILES;
 
 pub(crate) use tables::{ReadRule, for_info, formatted_log_directory, log_directory};
 

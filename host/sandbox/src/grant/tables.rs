@@ -3,12 +3,13 @@
 
 use krabka_format_disks::doctor;
 use krabka_format_disks::dump::{Form, reads_directory, reads_file};
-use krabka_format_formatter::filesystem::NodeUser;
-use krabka_format_formatter::layout::{
+use krabka_format_formatter::internal::filesystem::NodeUser;
+use krabka_format_formatter::internal::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, METADATA_PARTITION,
     ZERO_CHECKPOINT,
 };
-use krabka_format_formatter::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
+use krabka_format_formatter::internal::meta_properties::TEMPORARY_FILE_NAME;
+use krabka_format_formatter::meta_properties::FILE_NAME;
 
 use super::Operation::{
     self, Create, CreateDirectory, Enter, Inspect, List, Lock, Probe, QuerySpace, Read, ReadPrefix,

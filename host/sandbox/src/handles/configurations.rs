@@ -3,8 +3,9 @@
 
 use krabka_format_check::discovery::{MAX_DEPTH, MAX_FILE_BYTES};
 use krabka_format_cli::SandboxInputs;
-use krabka_format_formatter::filesystem::{ErrorKind, components};
-use krabka_format_native::ambient;
+use krabka_format_formatter::filesystem::ErrorKind;
+use krabka_format_formatter::internal::filesystem::components;
+use krabka_format_native::internal::ambient;
 
 use super::{Preopen, Preopens, add, guest_name, open_for_doctor, open_for_info};
 use crate::files::refused::RefusedDirectory;

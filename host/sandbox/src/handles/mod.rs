@@ -17,7 +17,7 @@ use krabka_format_formatter::filesystem::{
     Directory, ErrorKind, Fault, Identity, Operation, Owner,
 };
 use krabka_format_formatter::meta_properties::FILE_NAME;
-use krabka_format_native::directory::NativeDirectory;
+use krabka_format_native::internal::directory::NativeDirectory;
 use wasi_common::{Error, WasiDir};
 use zeroize::Zeroizing;
 
@@ -30,7 +30,7 @@ use crate::files::tree::ReadOnlyTree;
 use crate::grant::{Grant, ReadRule, for_info, formatted_log_directory, log_directory};
 use crate::handles::bytes_to_dump::bytes_to_dump;
 use crate::limits::Allowances;
-use krabka_format_native::ambient::{self, Found};
+use krabka_format_native::internal::ambient::{self, Found};
 
 /// Handles, each with the path by which the guest finds it.
 pub(crate) type Handles = Vec<(String, Box<dyn WasiDir>)>;

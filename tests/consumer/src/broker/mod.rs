@@ -1,7 +1,7 @@
 //! The part of a broker that checks its log directories at startup.
 
 use krabka_format::boot::{self, BootSettings, Node};
-use krabka_format::{Error, NativeFilesystem, Progress, SystemEntropy};
+use krabka_format::{Error, NativeFilesystem, ThisProcess};
 
 #[cfg(test)]
 mod tests;
@@ -11,9 +11,7 @@ mod tests;
 ///
 /// # Errors
 /// Fails if the broker can't start.
-pub fn start(settings: &BootSettings, now_ms: i64, log: &mut Vec<String>) -> Result<Node, Error> {
-    let findings = boot::observe(&NativeFilesystem, settings)?;
-    let checked = boot::check(settings, &findings, &mut SystemEntropy, now_ms)?;
-    let mut journal = |progress: &Progress| log.push(progress.to_string());
-    Ok(boot::apply(&checked, &findings, &mut journal)?)
+pub fn start(settings: &BootSettings, log: &mut Vec<String>) -> Result<Node, Error> {
+    let platform = &mut ThisProcess::new(NativeFilesystem);
+    boot::run(settings, platform, &mut |step| log.push(step.to_string()))
 }

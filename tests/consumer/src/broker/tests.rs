@@ -2,13 +2,14 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use krabka_format::boot::BootError;
 use krabka_format::filesystem::Durability;
-use krabka_format::log_directories::SurveyError;
-use krabka_format::meta_properties::{FILE_NAME, MetaPropertiesError};
+use krabka_format::meta_properties::FILE_NAME;
+use krabka_format::records::{BOOTSTRAP_RECORDS, read_records_file};
 use krabka_format::{
-    ClusterId, DirectoryId, ExitCode, MetaProperties, NodeId, StoredFile as _, Uuid, run_from_args,
+    ClusterId, Code, DirectoryId, ExitCode, MetaProperties, NodeId, StoredFile as _, Uuid,
+    run_from_args,
 };
+use krabka_format::{MetadataRecord, MetadataVersion, SystemEntropy, java_properties};
 use tempfile::TempDir;
 
 use super::*;
@@ -46,7 +47,7 @@ impl Disks {
         let [metadata] = self.paths(["m"]);
         let settings = BootSettings::new(metadata, self.paths(names), NodeId::new(1).unwrap());
         let mut log = Vec::new();
-        let node = start(&settings, 0, &mut log)?;
+        let node = start(&settings, &mut log)?;
         Ok((node, log))
     }
 }
@@ -111,28 +112,17 @@ fn gives_an_added_disk_its_own_id() {
 }
 
 #[test]
-fn returns_a_typed_error_when_a_node_cannot_start() {
+fn returns_a_code_when_a_node_cannot_start() {
     let disks = Disks::formatted();
     fs::create_dir(disks.0.path().join("foreign")).unwrap();
     fs::write(disks.0.path().join("foreign/letter.txt"), "").unwrap();
-    match disks.start(["a", "foreign"]).unwrap_err() {
-        Error::Boot(error) => match *error {
-            BootError::Foreign(foreign) => assert_eq!(foreign.entries, ["letter.txt"]),
-            other => panic!("{other:?}"),
-        },
-        other => panic!("{other:?}"),
-    }
-    match disks.start(["a", "a/inside"]).unwrap_err() {
-        Error::Survey(SurveyError::Nested { inner, outer, .. }) => {
-            assert_eq!([outer, inner], disks.paths(["a", "a/inside"]));
-        }
-        other => panic!("{other:?}"),
-    }
-    let empty = Disks(TempDir::new().unwrap());
-    match empty.start(["a"]).unwrap_err() {
-        Error::Boot(error) => assert_eq!(*error, BootError::NoneReadable),
-        other => panic!("{other:?}"),
-    }
+    let foreign = disks.start(["a", "foreign"]).unwrap_err();
+    assert_eq!(foreign.code(), Some(Code::ForeignDirectory));
+    assert!(foreign.to_string().contains("letter.txt"), "{foreign}");
+    let nested = disks.start(["a", "a/inside"]).unwrap_err();
+    assert_eq!(nested.code(), Some(Code::NestedLogDirectories));
+    let empty = Disks(TempDir::new().unwrap()).start(["a"]).unwrap_err();
+    assert_eq!(empty.code(), Some(Code::NotFormatted));
 }
 
 #[test]
@@ -166,12 +156,22 @@ fn writes_and_reads_meta_properties() {
          directory.id=ERITFBUWFxgZGhscHR4fIA\nnode.id=7\nversion=1\n"
     );
     assert_eq!(MetaProperties::parse(&bytes), Ok(made));
-    match MetaProperties::parse(b"").unwrap_err() {
-        MetaPropertiesError::Version0 => {}
-        other => panic!("{other:?}"),
-    }
-    match MetaProperties::parse(b"version=1\nnode.id=7\ncluster.id=short\n").unwrap_err() {
-        MetaPropertiesError::ClusterId { text, .. } => assert_eq!(text, "short"),
-        other => panic!("{other:?}"),
-    }
+    assert!(MetaProperties::parse(b"").is_err());
+    let short = MetaProperties::parse(b"version=1\nnode.id=7\ncluster.id=short\n");
+    assert!(short.unwrap_err().to_string().contains("`short`"));
+}
+
+/// What krabka's broker and tools take from the library, besides formats and boots.
+#[test]
+fn reads_the_files_of_a_formatted_node() {
+    let disks = Disks::formatted();
+    let read = |name| fs::read(disks.0.path().join("m").join(name)).unwrap();
+    let records = read_records_file(&read(BOOTSTRAP_RECORDS)).unwrap();
+    assert!(matches!(records[0], MetadataRecord::FeatureLevel(_)));
+    let keys = java_properties::load(&read(FILE_NAME)).unwrap();
+    assert!(format!("{keys:?}").contains(CLUSTER_ID));
+    assert_eq!(properties(&disks.0.path().join("m")).version(), 1);
+    let new_id = Uuid::generate(&mut SystemEntropy, &|_| false).unwrap();
+    assert!(!new_id.is_reserved());
+    assert!(MetadataVersion::LATEST_PRODUCTION > MetadataVersion::MINIMUM);
 }

@@ -86,11 +86,12 @@ impl Restore {
     /// # Errors
     /// Fails if the backup is invalid.
     pub fn request(&self) -> Result<Request, Error> {
-        let mut settings = Settings::new(self.log_directories.clone(), self.node_id.try_into()?);
-        settings.cluster_id = Some(GivenClusterId::parse(&self.cluster_id)?);
-        settings.features.release = Some("4.2".to_owned());
+        let mut settings = Settings::new(self.log_directories.clone(), self.node_id.try_into()?)
+            .with_cluster_id(GivenClusterId::parse(&self.cluster_id)?)
+            .with_release("4.2");
         if let Some(listener) = &self.standalone {
-            settings.quorum = QuorumSettings::Standalone(ControllerListener::parse(listener)?);
+            let listener = ControllerListener::parse(listener)?;
+            settings = settings.with_quorum(QuorumSettings::Standalone(listener));
         }
         let mut seed = Seed::default();
         seed.records = records(&self.topics);
@@ -100,7 +101,7 @@ impl Restore {
         for text in &self.acls {
             seed.acls.push(AclSpecification::parse(text)?);
         }
-        Ok(settings.check()?.with_seed(seed)?)
+        settings.check()?.with_seed(seed)
     }
 
     /// Formats the node.

@@ -4,8 +4,8 @@ use std::fs;
 
 use krabka_format::records::{ClientQuota, FeatureLevel, QuotaEntity, TopicConfig};
 use krabka_format::{
-    ExitCode, MetadataRecord, NodeId, Outcome, Seed, Settings, Stream, run_from_args,
-    run_from_args_with_records,
+    ExitCode, MetadataRecord, NodeId, Outcome, Request, RunOptions, Seed, Settings, Stream, format,
+    run_from_args, run_from_args_with_records,
 };
 use tempfile::TempDir;
 
@@ -98,14 +98,18 @@ fn feature_levels_replace_the_defaults() {
 
 #[test]
 fn a_second_seed_drops_the_levels_of_the_first() {
-    let settings = Settings::new(["/d"], NodeId::new(1).unwrap());
+    let folder = TempDir::new().unwrap();
+    let settings = Settings::new([text(folder.path())], NodeId::new(1).unwrap());
+    let version = |request: &Request| {
+        let report = format(request, &RunOptions::default().with_dry_run(true));
+        report.unwrap().metadata_version
+    };
     let plain = settings.check().unwrap();
-    let mut seed = Seed::default();
-    seed.records = vec![level("metadata", 21)];
+    let seed = Seed::default().with_records([level("metadata", 21)]);
     let first = plain.clone().with_seed(seed).unwrap();
-    assert_eq!(first.features().metadata_version().name(), "3.9-IV0");
+    assert_eq!(version(&first).name(), "3.9-IV0");
     let second = first.with_seed(Seed::default()).unwrap();
-    assert_eq!(second.features(), plain.features());
+    assert_eq!(version(&second), version(&plain));
 }
 
 #[test]

@@ -2,12 +2,12 @@ use std::fs;
 use std::path::Path;
 
 use krabka_format::filesystem::Filesystem;
-use krabka_format::records::kafka::Snapshot;
-use krabka_format::records::krabka::read_records_file;
-use krabka_format::records::{AclOperation, ScramMechanism};
+use krabka_format::format::{Event, Platform};
+use krabka_format::ids::{Entropy, EntropyError};
+use krabka_format::records::{AclOperation, ScramMechanism, read_checkpoint, read_records_file};
 use krabka_format::{
-    Code, Entropy, EntropyError, Event, ExitCode, MetaProperties, NativeFilesystem, NodeId,
-    Platform, Stream, format_on, run_from_args, run_from_args_with_records,
+    Code, ExitCode, MetaProperties, NativeFilesystem, NodeId, Stream, run_from_args,
+    run_from_args_with_records,
 };
 use tempfile::TempDir;
 
@@ -157,8 +157,7 @@ pub(super) fn back_up(directory: &Path, file: &str) -> Vec<MetadataRecord> {
     if file == RECORDS {
         return read_back(directory);
     }
-    let snapshot = Snapshot::decode(&fs::read(directory.join(file)).unwrap()).unwrap();
-    snapshot.into_metadata_records().collect()
+    read_checkpoint(&fs::read(directory.join(file)).unwrap()).unwrap()
 }
 
 /// Returns the sorted lines of `dump --state`. The ids of access control entries are left out,
@@ -321,22 +320,25 @@ fn returns_the_same_report_from_the_sandbox() {
 }
 
 #[test]
-fn returns_typed_errors_for_an_invalid_backup() {
+fn returns_errors_for_an_invalid_backup() {
     let folder = TempDir::new().unwrap();
     let restore = restore(folder.path());
     let negative = Restore {
         node_id: -1,
         ..restore.clone()
     };
-    assert!(matches!(negative.run(), Err(Error::NodeId(_))));
+    assert!(negative.run().unwrap_err().to_string().contains("negative"));
     let no_secret = Restore {
         scram: vec!["SCRAM-SHA-256=[name=alice]".to_owned()],
         ..restore.clone()
     };
-    assert!(matches!(no_secret.run(), Err(Error::Scram(_))));
-    let mut settings = Settings::new([text(folder.path())], NodeId::new(1).unwrap());
-    settings.features.release = Some("1.0".to_owned());
-    assert_eq!(settings.check().unwrap_err().code(), Code::UnknownRelease);
+    assert_eq!(
+        no_secret.run().unwrap_err().code(),
+        Some(Code::InvalidCredential)
+    );
+    let settings = Settings::new([text(folder.path())], NodeId::new(1).unwrap());
+    let error = settings.with_release("1.0").check().unwrap_err();
+    assert_eq!(error.code(), Some(Code::UnknownRelease));
     assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 0);
 }
 
@@ -345,9 +347,7 @@ fn changes_nothing_when_a_record_cannot_be_written() {
     let folder = TempDir::new().unwrap();
     let mut restore = restore(folder.path());
     restore.topics[0].replicas[0] = vec![-1];
-    let Err(Error::Run(failed)) = restore.run() else {
-        panic!("the restore succeeded");
-    };
+    let failed = format(&restore.request().unwrap(), &RunOptions::default()).unwrap_err();
     assert_eq!(failed.report.exit_code(), ExitCode::Write);
     assert!(!failed.report.changed);
     assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 0);
@@ -381,7 +381,7 @@ fn writes_reproducible_bytes_on_a_custom_platform() {
         let mut begun = 0;
         let mut tell = |event: Event<'_>| begun += u8::from(matches!(event, Event::Progress(_)));
         let options = RunOptions::default();
-        format_on(&request, &options, &mut Foreseeable(0), &mut tell).unwrap();
+        format::run(&request, &options, &mut Foreseeable(0), &mut tell).unwrap();
         assert_eq!(begun, 1);
         ["meta.properties", "bootstrap.records.bin", "bootstrap.json"]
             .map(|name| fs::read(folder.path().join(name)).unwrap())

@@ -3,8 +3,9 @@
 //! of states.
 
 use krabka_format_cli::SystemEntropy;
-use krabka_format_formatter::boot::{self, BootSettings, ChangeKind};
+use krabka_format_formatter::boot::BootSettings;
 use krabka_format_formatter::ids::NodeId;
+use krabka_format_formatter::internal::boot::{self, ChangeKind};
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_native::NativeFilesystem;
 

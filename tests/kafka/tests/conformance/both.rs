@@ -6,8 +6,8 @@ use std::fmt::{self, Display};
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use krabka_format_formatter::internal::records::krabka::read_records_file;
 use krabka_format_formatter::records::MetadataRecord;
-use krabka_format_formatter::records::krabka::read_records_file;
 use krabka_format_kafka_tests::node::Node;
 use krabka_format_kafka_tests::oracle::{JavaException, ToolRun, ask, run_tool};
 use krabka_format_kafka_tests::release::Release;

@@ -9,8 +9,8 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use krabka_format_formatter::features::MetadataVersion;
-use krabka_format_formatter::records::ControlRecord;
-use krabka_format_formatter::records::kafka::snapshot::{Snapshot, SnapshotRecords};
+use krabka_format_formatter::internal::records::ControlRecord;
+use krabka_format_formatter::internal::records::kafka::snapshot::{Snapshot, SnapshotRecords};
 use krabka_format_kafka_tests::node::{Node, Quorum};
 use krabka_format_kafka_tests::oracle::{ask, run_tool};
 use krabka_format_kafka_tests::release::Release;

@@ -7,9 +7,8 @@
 
 use std::collections::BTreeMap;
 
-use krabka_format_formatter::features::{
-    Feature, FeatureSettings, MetadataVersion, QuorumKind, resolve,
-};
+use krabka_format_formatter::features::{Feature, MetadataVersion};
+use krabka_format_formatter::internal::features::{FeatureSettings, QuorumKind, resolve};
 use krabka_format_kafka_tests::node::{Node, Quorum};
 use krabka_format_kafka_tests::oracle::ask;
 use krabka_format_kafka_tests::release::Release;

@@ -4,10 +4,11 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::format::{
-    Request, RunOptions, Seed, Settings, notes_on_first_format, notes_on_request,
-};
+use krabka_format_formatter::format::{RunOptions, Seed};
 use krabka_format_formatter::ids::NodeId;
+use krabka_format_formatter::internal::format::{
+    CheckedRequest, RawSettings, notes_on_first_format, notes_on_request,
+};
 use krabka_format_formatter::records::{AclOperation, ResourceType, ScramMechanism};
 use krabka_format_formatter::seed::{AclSpecification, ScramSpecification};
 use krabka_format_kafka_tests::oracle::ask;
@@ -26,9 +27,9 @@ const NAME_PIECES: [&str; 14] = [
     "a", "Z", "7", ".", "@", "=", ",", "=2C", "=3D", "a b", "\\", "~", "ü", "名",
 ];
 
-fn request(seed: Seed) -> Request {
-    let settings = Settings::new(["/d"], NodeId::new(1).unwrap());
-    let settings = settings.with_kafka_version("4.3.1".parse().unwrap());
+fn request(seed: Seed) -> CheckedRequest {
+    let mut settings = RawSettings::new(["/d"], NodeId::new(1).unwrap());
+    settings.kafka_version = Some("4.3.1".parse().unwrap());
     settings.check().unwrap().with_seed(seed).unwrap()
 }
 

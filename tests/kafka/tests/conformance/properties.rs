@@ -6,10 +6,11 @@ use std::collections::BTreeMap;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use krabka_format_formatter::ids::ClusterId;
-use krabka_format_formatter::java::properties::{LAST_SECOND, java_date, load, store};
-use krabka_format_formatter::meta_properties::{
-    KafkaMetaProperties, MetaProperties, MetaPropertiesError,
+use krabka_format_formatter::internal::java::properties::{LAST_SECOND, java_date, load, store};
+use krabka_format_formatter::internal::meta_properties::{
+    KafkaMetaProperties, MetaPropertiesError,
 };
+use krabka_format_formatter::meta_properties::MetaProperties;
 use krabka_format_kafka_tests::oracle::ask;
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::random::Random;

@@ -3,8 +3,9 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use krabka_format_formatter::ids::{Entropy, EntropyError};
+use krabka_format_formatter::internal::seed::ScramError;
 use krabka_format_formatter::records::ScramMechanism;
-use krabka_format_formatter::seed::{ScramError, ScramSpecification};
+use krabka_format_formatter::seed::ScramSpecification;
 use krabka_format_kafka_tests::oracle::ask;
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::random::Random;

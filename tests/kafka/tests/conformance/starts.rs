@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use krabka_format_formatter::meta_properties::KafkaMetaProperties;
+use krabka_format_formatter::internal::meta_properties::KafkaMetaProperties;
 use krabka_format_kafka_tests::node::Node;
 use krabka_format_kafka_tests::release::Release;
 

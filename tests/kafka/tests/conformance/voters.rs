@@ -1,9 +1,10 @@
 //! Compares `--initial-controllers` with Kafka's: the grammar, the messages and the voters record.
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::voters::{
-    ListenerName, VoterError, VoterSetError, parse_initial_controllers,
+use krabka_format_formatter::internal::voters::{
+    VoterError, VoterSetError, parse_initial_controllers,
 };
+use krabka_format_formatter::voters::ListenerName;
 use krabka_format_kafka_tests::oracle::ask;
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::random::Random;

@@ -10,9 +10,10 @@ use std::os::unix::fs::PermissionsExt as _;
 use krabka_format::memory::{MemoryFilesystem, MemoryPlatform};
 use krabka_format::records::{AclOperation, ResourceType, ScramMechanism};
 use krabka_format::{
-    AclSpecification, Entropy as _, Error, NodeId, QuorumSettings, RunOptions, ScramSpecification,
-    Seed, SystemEntropy,
+    AclSpecification, Error, NodeId, QuorumSettings, RunOptions, ScramSpecification, Seed,
+    SystemEntropy,
 };
+use krabka_format_formatter::ids::Entropy as _;
 use krabka_format_kafka_tests::cluster::{Client, Host, Phase, Settings, until};
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::forms::Form;

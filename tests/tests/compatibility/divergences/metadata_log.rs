@@ -2,8 +2,8 @@
 //! metadata log. The cases check the files of each quorum mode, and compare the zero checkpoint
 //! with that of Kafka 4.4.
 
-use krabka_format_formatter::records::ControlRecord;
-use krabka_format_formatter::records::kafka::snapshot::{Snapshot, SnapshotRecords};
+use krabka_format_formatter::internal::records::ControlRecord;
+use krabka_format_formatter::internal::records::kafka::snapshot::{Snapshot, SnapshotRecords};
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 

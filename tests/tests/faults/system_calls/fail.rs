@@ -3,7 +3,7 @@
 use std::fs;
 use std::os::unix::fs::symlink;
 
-use krabka_format_formatter::layout::TRIAL_FILE;
+use krabka_format_formatter::internal::layout::TRIAL_FILE;
 use krabka_format_tests::cases_requiring;
 use krabka_format_tests::forms::{Form, Run, Unavailable};
 use krabka_format_tests::suite::{Context, Suite};

@@ -3,7 +3,7 @@
 
 use std::process::Command;
 
-use krabka_format_formatter::layout::TRIAL_FILE;
+use krabka_format_formatter::internal::layout::TRIAL_FILE;
 use krabka_format_tests::command_line::{CLUSTER, invocation};
 use krabka_format_tests::forms::{Form, Invocation, Unavailable, require_root};
 use krabka_format_tests::golden::shell;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use krabka_format_formatter::internal::records::krabka::read_records_file;
 use krabka_format_formatter::records::MetadataRecord;
-use krabka_format_formatter::records::krabka::read_records_file;
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::suite::{Context, Suite};
 

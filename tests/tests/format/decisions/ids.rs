@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_formatter::format::plan;
 use krabka_format_formatter::ids::{Entropy, EntropyError, Uuid};
-use krabka_format_formatter::log_directories::observe;
+use krabka_format_formatter::internal::format::plan;
+use krabka_format_formatter::internal::log_directories::observe;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::invocation;

@@ -5,10 +5,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use krabka_format_formatter::filesystem::{ErrorKind, Filesystem as _, Operation, join};
+use krabka_format_formatter::filesystem::{ErrorKind, Filesystem as _, Operation};
 use krabka_format_formatter::ids::ClusterId;
-use krabka_format_formatter::layout::Layout;
-use krabka_format_formatter::log_directories::{Nesting, State, observe_unmarked};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::Layout;
+use krabka_format_formatter::internal::log_directories::{Nesting, State, observe_unmarked};
 use krabka_format_formatter::meta_properties::MetaProperties;
 use krabka_format_tests::formatter::{PlanCell, SteppedFormat, hash};
 use krabka_format_tests::memory::{Content, Contents, SimulatedFilesystem};

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use krabka_format_formatter::ExitCode;
-use krabka_format_formatter::format::{self, Plan};
-use krabka_format_formatter::log_directories::{Progress, Step, apply, confirm, observe};
+use krabka_format_formatter::internal::format::{Plan, plan};
+use krabka_format_formatter::internal::log_directories::{Progress, Step, apply, confirm, observe};
 use krabka_format_tests::interruptions::Baseline;
 use krabka_format_tests::memory::{Contents, CrashState, SimulatedFilesystem};
 use krabka_format_tests::platform::{CountingEntropy, FIXED_MS};
@@ -79,7 +79,7 @@ fn run_swapped(
     let mut survey = observe(disk, request.log_directories(), request.layout()).unwrap();
     survey.claim().unwrap();
     // Each run draws the same ids.
-    let mut plan = format::plan(&request, &survey, &mut CountingEntropy(0), FIXED_MS).unwrap();
+    let mut plan = plan(&request, &survey, &mut CountingEntropy(0), FIXED_MS).unwrap();
     if let Some((one, other)) = swapped {
         plan.steps.swap(one, other);
     }

@@ -1,6 +1,6 @@
 //! Tests the bytes of the bootstrap records, in the encodings of krabka and of Kafka.
 
-use krabka_format_formatter::records::krabka::record;
+use krabka_format_formatter::internal::records::krabka::record;
 use krabka_format_formatter::records::{MetadataRecord, Topic};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::{Context, Suite};

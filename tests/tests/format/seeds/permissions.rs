@@ -3,7 +3,7 @@
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
 
-use krabka_format_formatter::records::krabka::record;
+use krabka_format_formatter::internal::records::krabka::record;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::{cases, golden};

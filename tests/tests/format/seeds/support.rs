@@ -1,7 +1,7 @@
 //! Command lines, credentials as text, and the records that a run wrote.
 
-use krabka_format_formatter::records::kafka::Snapshot;
-use krabka_format_formatter::records::krabka::read_records_file;
+use krabka_format_formatter::internal::records::kafka::Snapshot;
+use krabka_format_formatter::internal::records::krabka::read_records_file;
 use krabka_format_formatter::records::{MetadataRecord, ScramCredential};
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::suite::Context;

@@ -6,10 +6,9 @@ use clap::builder::TypedValueParser;
 use clap::error::{ContextKind, ContextValue};
 use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Command, CommandFactory as _, Parser};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::features::{
-    InvalidKafkaVersion, KrabkaRelease, TargetKafka, parse_feature_argument,
-};
+use krabka_format_formatter::features::{KrabkaRelease, TargetKafka};
 use krabka_format_formatter::ids::{DirectoryId, GivenClusterId, NodeId};
+use krabka_format_formatter::internal::features::{InvalidKafkaVersion, parse_feature_argument};
 use krabka_format_formatter::voters::{ControllerListener, ListenerName};
 
 use super::secret::SecretText;

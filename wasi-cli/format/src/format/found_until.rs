@@ -1,9 +1,10 @@
 //! Parses `--found-until`, the deadline for bootstrapping a cluster, and `--replaced-nodes`, for
 //! both `krabka-format` and `kafka-storage`.
 
-use krabka_format_formatter::date_time::parse_zoned_time;
-use krabka_format_formatter::format::{ConfiguredRole, QuorumSettings, Settings};
+use krabka_format_formatter::format::QuorumSettings;
 use krabka_format_formatter::ids::NodeId;
+use krabka_format_formatter::internal::date_time::parse_zoned_time;
+use krabka_format_formatter::internal::format::{ConfiguredRole, RawSettings};
 
 /// Parses the deadline. It needs a time zone, because a wrong guess would shift it by more than a
 /// first start takes.
@@ -22,7 +23,7 @@ pub fn parse(text: &str) -> Result<i64, &'static str> {
 ///
 /// # Errors
 /// The message for the user.
-pub fn check(settings: &Settings) -> Result<(), &'static str> {
+pub fn check(settings: &RawSettings) -> Result<(), &'static str> {
     let is_broker = settings.role == ConfiguredRole::Broker;
     match settings.quorum {
         QuorumSettings::Static if !is_broker => Err(

@@ -1,7 +1,7 @@
 //! Words the errors of `--kafka-version` for the command line.
 
-use krabka_format_formatter::features::KafkaVersionError;
-use krabka_format_formatter::shown::Refused;
+use krabka_format_formatter::internal::features::KafkaVersionError;
+use krabka_format_formatter::internal::shown::Refused;
 
 /// Returns Kafka's own message if Kafka has one, and otherwise a message that names the flags.
 pub(super) fn message(error: &KafkaVersionError) -> String {

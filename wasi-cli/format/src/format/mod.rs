@@ -10,9 +10,11 @@ mod prepare;
 mod rerun;
 mod secret;
 
-use krabka_format_formatter::features::FeatureError;
-use krabka_format_formatter::format::{
-    self, Event, FailedRun, FormatError, QuorumSettings, Report, note_on_refusal,
+use krabka_format_formatter::format::{Event, FailedRun, QuorumSettings, Report};
+use krabka_format_formatter::internal::features::FeatureError;
+use krabka_format_formatter::internal::format::{
+    FormatError, note_on_later_krabka, note_on_refusal, note_on_refused_text, note_on_syntax,
+    run_checked,
 };
 use krabka_format_formatter::records::MetadataRecord;
 use krabka_format_formatter::{ExitCode, Note};
@@ -74,7 +76,7 @@ pub fn run(
     let is_json = parsed.json;
     let console = &mut Styled::quiet(console, parsed.is_quiet());
     let mut shows_progress = false;
-    let run = format::run(&request, &options, form, &mut |event| {
+    let run = run_checked(&request, &options, form, &mut |event| {
         let progress = render::progress(&event);
         if shows_progress || !progress.is_empty() {
             shows_progress = console.show_progress(&progress) && !progress.is_empty();
@@ -168,7 +170,7 @@ pub fn report_invalid_arguments(
         console.print(&render::note(&note));
     }
     let exit_code = finish_with_format_error(error, console);
-    if let Some(note) = format::note_on_later_krabka(&parsed.settings, error) {
+    if let Some(note) = note_on_later_krabka(&parsed.settings, error) {
         console.print(&render::note(&note));
     }
     exit_code
@@ -190,6 +192,6 @@ pub fn hint(parsed: &ParsedFormat, error: &FormatError) -> Option<Note> {
         }
         _ => None,
     };
-    let text_note = refused_text.and_then(format::note_on_refused_text);
-    text_note.or_else(|| format::note_on_syntax(error, MAX_INPUT_BYTES))
+    let text_note = refused_text.and_then(note_on_refused_text);
+    text_note.or_else(|| note_on_syntax(error, MAX_INPUT_BYTES))
 }

@@ -8,15 +8,15 @@ use std::mem;
 
 use clap::{ArgMatches, Command, FromArgMatches as _};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::features::KafkaRelease;
-use krabka_format_formatter::format::{
-    FormatError, NeededFor, QuorumSettings, RunOptions, Settings, note_on_product,
-    parse_ignore_variable,
-};
+use krabka_format_formatter::format::{QuorumSettings, RunOptions};
 use krabka_format_formatter::ids::NegativeNodeId;
-use krabka_format_formatter::java::properties::LAST_SECOND;
-use krabka_format_formatter::layout::Layout;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::features::KafkaRelease;
+use krabka_format_formatter::internal::format::{
+    FormatError, NeededFor, RawSettings, note_on_product, parse_ignore_variable,
+};
+use krabka_format_formatter::internal::java::properties::LAST_SECOND;
+use krabka_format_formatter::internal::layout::Layout;
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::arguments::{Arguments, GlobalFlags, NegativeNumber, parse_warning};
 use super::directories::{log_directories, metadata_log_directory};
@@ -31,7 +31,7 @@ use crate::usage::Usage;
 #[derive(Debug, Clone)]
 pub struct ParsedFormat {
     /// The settings of the run. Each value is parsed, but not yet checked against the others.
-    pub settings: Settings,
+    pub settings: RawSettings,
     /// The options of the run.
     pub options: RunOptions,
     /// True if the report is printed as JSON.
@@ -68,7 +68,7 @@ impl ParsedFormat {
     ///
     /// # Errors
     /// A variable is invalid.
-    pub fn from_settings(settings: Settings, inputs: &Inputs) -> Result<Self, Usage> {
+    pub fn from_settings(settings: RawSettings, inputs: &Inputs) -> Result<Self, Usage> {
         let mut parsed = Self {
             settings,
             options: RunOptions::default(),
@@ -238,7 +238,7 @@ fn raw_values<'a>(matches: &'a ArgMatches, id: &str) -> impl Iterator<Item = &'a
     values.into_iter().flatten().filter_map(OsStr::to_str)
 }
 
-fn settings(arguments: &Arguments, inputs: &Inputs) -> Result<Settings, Usage> {
+fn settings(arguments: &Arguments, inputs: &Inputs) -> Result<RawSettings, Usage> {
     // The node id is checked before the other arguments.
     let node_id = match &arguments.node_id {
         Ok(node_id) => *node_id,
@@ -250,7 +250,7 @@ fn settings(arguments: &Arguments, inputs: &Inputs) -> Result<Settings, Usage> {
             ));
         }
     };
-    let mut settings = Settings::new(log_directories(&arguments.log_dir)?, node_id);
+    let mut settings = RawSettings::new(log_directories(&arguments.log_dir)?, node_id);
     settings.quorum = quorum(arguments);
     if !arguments.standalone {
         settings

@@ -4,14 +4,17 @@
 //! A *rerun* is a run with `--ignore-formatted` whose metadata log directory is already formatted.
 //! Any other run is a *first format*.
 
-use krabka_format_formatter::filesystem::{Fault, join};
-use krabka_format_formatter::format::{
-    FormatError, Request, RunOptions, Seed, Settings, scram_file_exposed,
+use krabka_format_formatter::filesystem::Fault;
+use krabka_format_formatter::format::{RunOptions, Seed};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::format::{
+    CheckedRequest, FormatError, RawSettings, scram_file_exposed,
 };
+use krabka_format_formatter::internal::seed::parse_scram_file;
+use krabka_format_formatter::internal::shown::NOT_SHOWN;
 use krabka_format_formatter::meta_properties::FILE_NAME;
 use krabka_format_formatter::records::MetadataRecord;
-use krabka_format_formatter::seed::{AclSpecification, ScramSpecification, parse_scram_file};
-use krabka_format_formatter::shown::NOT_SHOWN;
+use krabka_format_formatter::seed::{AclSpecification, ScramSpecification};
 use krabka_format_os::InputFiles;
 use zeroize::Zeroizing;
 
@@ -22,7 +25,7 @@ use crate::form::{Form, MAX_INPUT_BYTES};
 #[derive(Debug)]
 pub struct Prepared {
     /// The request.
-    pub request: Request,
+    pub request: CheckedRequest,
     /// The options of the run.
     pub options: RunOptions,
     /// The content of the file of SCRAM credentials. The sandbox passes it to its guest,
@@ -43,7 +46,7 @@ enum RunKind {
 
 /// A request, and the valid credentials and ACLs that are still to be added to it.
 struct Validated {
-    request: Request,
+    request: CheckedRequest,
     seed: Seed,
 }
 
@@ -98,7 +101,7 @@ pub fn prepare(
 ///
 /// # Errors
 /// The first invalid value.
-pub fn check_first_format(parsed: &ParsedFormat) -> Result<Request, FormatError> {
+pub fn check_first_format(parsed: &ParsedFormat) -> Result<CheckedRequest, FormatError> {
     let Validated { request, seed } = validate(parsed, RunKind::FirstFormat, None)?;
     request.with_seed(seed)
 }
@@ -153,7 +156,7 @@ fn validate(
 ///
 /// A first format cannot wait for the survey: it has to fail before it blocks on standard input,
 /// and before the sandbox's host grants any directory.
-fn may_be_rerun(settings: &Settings, files: &dyn InputFiles) -> bool {
+fn may_be_rerun(settings: &RawSettings, files: &dyn InputFiles) -> bool {
     let mut paths = settings
         .metadata_log_directory
         .iter()

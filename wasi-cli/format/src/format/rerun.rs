@@ -5,7 +5,7 @@
 
 use clap::error::ContextKind;
 use clap::value_parser;
-use krabka_format_formatter::format::NeededFor;
+use krabka_format_formatter::internal::format::NeededFor;
 
 use super::arguments::{self, FLAG_ID, for_target};
 use super::parsed::{InvalidArgument, ParsedFormat};

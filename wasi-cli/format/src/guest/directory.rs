@@ -10,8 +10,9 @@ use std::os::fd::{BorrowedFd, OwnedFd};
 
 use krabka_format_formatter::filesystem::{
     Access, Directory, Durability, Entry, EntryKind, EntryPermissions, ErrorKind, Fault, Holder,
-    Identity, Lock, Operation, Owner, ReadFile, Readers, Room, TrialFile, in_blocks, join,
+    Identity, Lock, Operation, Owner, ReadFile, Readers, Room, TrialFile,
 };
+use krabka_format_formatter::internal::filesystem::{in_blocks, join};
 use krabka_format_os::{OpenFile, fault, read_bounded};
 use rustix::fs::{
     AtFlags, Dir, DirEntry, FileType, Mode, OFlags, Stat, fcntl_setfl, fstat, fsync, mkdirat,

@@ -4,9 +4,9 @@ use std::fs::File;
 use std::os::fd::OwnedFd;
 
 use krabka_format_formatter::filesystem::{
-    ErrorKind, Fault, Filesystem, Identity, Opened, Operation, Owner, ReadFile, Volume, clean,
-    join_all, nearest,
+    ErrorKind, Fault, Filesystem, Identity, Opened, Operation, Owner, ReadFile, Volume, nearest,
 };
+use krabka_format_formatter::internal::filesystem::{clean, join_all};
 use krabka_format_os::{HOST_WINDOWS_PATHS, InputFiles, OpenFile, fault, read_bounded};
 use rustix::fs::{AtFlags, FileType, Mode, OFlags, fstat, openat, statat};
 use rustix::io::Errno;

@@ -12,7 +12,7 @@
 
 use std::collections::BTreeMap;
 
-use krabka_format_formatter::filesystem::components;
+use krabka_format_formatter::internal::filesystem::components;
 
 /// A path below a preopened directory.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,7 +2,8 @@
 //!
 //! A path never resolves to another place than on Windows: an unsupported form is refused.
 
-use krabka_format_formatter::filesystem::{ErrorKind, split_drive};
+use krabka_format_formatter::filesystem::ErrorKind;
+use krabka_format_formatter::internal::filesystem::split_drive;
 
 /// Returns the path with forward slashes. `is_preopened` receives a drive such as `C:`.
 pub(crate) fn translate(

@@ -3,12 +3,11 @@
 use std::fmt::Display;
 
 use krabka_format_formatter::features::Feature;
-use krabka_format_formatter::format::{
-    DirectoryReport, DirectoryState, IdSource, QuorumMode, Report,
-};
-use krabka_format_formatter::layout::Layout;
-use krabka_format_formatter::log_directories::Foresight;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::format::{DirectoryReport, DirectoryState, Report};
+use krabka_format_formatter::internal::format::{IdSource, QuorumMode};
+use krabka_format_formatter::internal::layout::Layout;
+use krabka_format_formatter::internal::log_directories::Foresight;
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::{Line, format};
 

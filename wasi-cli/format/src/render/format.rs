@@ -1,10 +1,9 @@
 //! Renders the progress and the result of a format.
 
-use krabka_format_formatter::format::{
-    DirectoryState, Report, RunResult, Seeded, SeededCredential,
-};
-use krabka_format_formatter::log_directories::Progress;
-use krabka_format_formatter::shown::{Shown, counted};
+use krabka_format_formatter::format::{DirectoryState, Report, RunResult};
+use krabka_format_formatter::internal::format::{Seeded, SeededCredential};
+use krabka_format_formatter::internal::log_directories::Progress;
+use krabka_format_formatter::internal::shown::{Shown, counted};
 
 use super::Line;
 

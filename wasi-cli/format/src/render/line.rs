@@ -16,16 +16,12 @@ pub struct Line {
     /// copy.
     pub(super) has_newline: bool,
     /// The code of the cause, for a note or an error.
-    #[doc(hidden)]
     pub code: Option<Code>,
     /// The label with which the text begins.
-    #[doc(hidden)]
     pub label: Option<Label>,
     /// True if the line is an error.
-    #[doc(hidden)]
     pub is_error: bool,
     /// True for data and for commands to paste, which are never wrapped.
-    #[doc(hidden)]
     pub is_verbatim: bool,
 }
 
@@ -95,7 +91,6 @@ impl Line {
     }
 
     /// Creates a note or an error, depending on the code.
-    #[doc(hidden)]
     pub fn note_or_error(code: Code, text: impl Display) -> Self {
         if code.is_note() {
             Self::labelled(Label::Note, code, text)
@@ -105,7 +100,6 @@ impl Line {
     }
 
     /// Creates a note that is part of a command's result.
-    #[doc(hidden)]
     pub fn stdout_note(code: Code, text: &str) -> Self {
         Self {
             code: Some(code),
@@ -116,7 +110,6 @@ impl Line {
 
     /// Adds the code at the end of the first line.
     #[must_use]
-    #[doc(hidden)]
     pub fn with_code_shown(mut self) -> Self {
         if let Some(code) = self.code.take() {
             let end = self.text.find('\n').unwrap_or(self.text.len());
@@ -126,13 +119,11 @@ impl Line {
     }
 
     /// Creates a line for standard output.
-    #[doc(hidden)]
     pub fn stdout(text: impl Into<String>) -> Self {
         Self::on_stream(Stream::Stdout, text)
     }
 
     /// Creates a line for standard output that is never wrapped.
-    #[doc(hidden)]
     pub fn verbatim(text: impl Into<String>) -> Self {
         let mut line = Self::stdout(text);
         line.is_verbatim = true;
@@ -140,13 +131,11 @@ impl Line {
     }
 
     /// Creates an indented command, which stays on one line so that it can be pasted.
-    #[doc(hidden)]
     pub fn command(command: &str) -> Self {
         Self::verbatim(format!("    {command}"))
     }
 
     /// Creates a line for standard error.
-    #[doc(hidden)]
     pub fn stderr(text: impl Display) -> Self {
         Self::on_stream(Stream::Stderr, text.to_string())
     }
@@ -164,7 +153,6 @@ impl Line {
     }
 
     /// Returns the text with the newline at its end.
-    #[doc(hidden)]
     pub fn with_newline(&self) -> Cow<'_, str> {
         if self.has_newline {
             Cow::Borrowed(&self.text)
@@ -184,7 +172,6 @@ impl Line {
     }
 
     /// Returns the emptied text buffer for reuse.
-    #[doc(hidden)]
     pub fn into_buffer(self) -> String {
         let mut text = self.text;
         text.clear();

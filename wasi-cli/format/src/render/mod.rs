@@ -14,8 +14,9 @@ pub use screen::Screen;
 use std::fmt::Display;
 
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
-use krabka_format_formatter::format::{Event, Failure, Refusal, Report};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::format::{Event, Failure, Report};
+use krabka_format_formatter::internal::format::RefusedRun;
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode, Note};
 
 use crate::usage::Usage;
@@ -120,7 +121,7 @@ pub fn json(report: &Report) -> Line {
 /// Returns a refusal as JSON.
 pub fn refused_json(code: Code, message: String) -> Line {
     let failure = Failure::new(code, message, None);
-    Line::verbatim(Refusal::new(failure).to_json())
+    Line::verbatim(RefusedRun::new(failure).to_json())
 }
 
 /// Returns the line that says why lines of standard output could not be printed.

@@ -9,13 +9,11 @@ pub struct Screen {
     /// True if the text may have colours.
     pub has_colours: bool,
     /// The full width of the terminal, which a table may fill.
-    #[doc(hidden)]
     pub columns: usize,
 }
 
 impl Screen {
     /// Creates a terminal without colours.
-    #[doc(hidden)]
     pub const fn plain(width: usize) -> Self {
         let has_colours = false;
         Self {

@@ -11,9 +11,9 @@ use std::fmt::Display;
 use clap::Command;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use krabka_format_formatter::ExitCode;
-use krabka_format_formatter::mask::HIDDEN;
-use krabka_format_formatter::pasted::{self, Artifact, NamedCharacter};
-use krabka_format_formatter::shown::{NOT_SHOWN, Refused, Shown};
+use krabka_format_formatter::internal::mask::HIDDEN;
+use krabka_format_formatter::internal::pasted::{self, Artifact, NamedCharacter};
+use krabka_format_formatter::internal::shown::{NOT_SHOWN, Refused, Shown};
 
 use crate::form::Inputs;
 use crate::names;
@@ -99,7 +99,6 @@ impl Inputs {
 impl Usage {
     /// Applies `--json` and `--codes`, which take effect even if the command line does not parse.
     #[must_use]
-    #[doc(hidden)]
     pub fn with_output_flags(self, inputs: &Inputs) -> Self {
         Self {
             json: inputs.has_switch("--json") && !inputs.is_command(names::DUMP),
@@ -109,7 +108,6 @@ impl Usage {
     }
 
     /// Converts clap's error: redacts possible secrets, escapes user input, and adds a tip.
-    #[doc(hidden)]
     pub fn from_clap(error: clap::Error, inputs: &Inputs) -> Self {
         let advice = tips::for_error(&error, inputs, Program::Full);
         Self::with_advice(error, advice, inputs)
@@ -160,7 +158,6 @@ impl Usage {
 
     /// Creates the usage error for a value that clap accepted, but a later check refuses. The
     /// message has the words of clap's own error for an invalid value.
-    #[doc(hidden)]
     pub fn invalid_value(value: &str, flag: &str, cause: impl Display) -> Self {
         Self::new(format!(
             "invalid value '{}' for '{flag}': {cause}",
@@ -169,7 +166,6 @@ impl Usage {
     }
 
     /// Returns the first paragraph, on one line. The other paragraphs may list flags.
-    #[doc(hidden)]
     pub fn summary(&self) -> String {
         let lines = self.text.lines().map(str::trim);
         let first_paragraph: Vec<&str> = lines.take_while(|line| !line.is_empty()).collect();
@@ -185,7 +181,6 @@ impl Usage {
     }
 
     /// Creates a usage error that does not point to the help.
-    #[doc(hidden)]
     pub fn bare(text: impl Into<String>) -> Self {
         Self {
             text: text.into(),

@@ -2,10 +2,11 @@
 
 use std::error::Error;
 
-use krabka_format_formatter::features::FeatureArgumentError;
-use krabka_format_formatter::ids::{InvalidClusterId, InvalidDirectoryId};
-use krabka_format_formatter::mask::HIDDEN;
-use krabka_format_formatter::voters::{ControllerListenerError, ListenerNameError};
+use krabka_format_formatter::ids::InvalidClusterId;
+use krabka_format_formatter::internal::features::FeatureArgumentError;
+use krabka_format_formatter::internal::ids::InvalidDirectoryId;
+use krabka_format_formatter::internal::mask::HIDDEN;
+use krabka_format_formatter::internal::voters::{ControllerListenerError, ListenerNameError};
 
 const ID_SYNTAX: &str = "it must be a 22-character base64url id, or a hyphenated UUID";
 

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::shown::Shown;
 
 use crate::form::Inputs;
 use crate::names;

@@ -14,9 +14,9 @@ use krabka_format_command::names;
 use krabka_format_config::finding::{Place, PlannedBootstrap};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault};
-use krabka_format_formatter::format::FormatError;
-use krabka_format_formatter::pasted::invisible_character;
-use krabka_format_formatter::shown::Refused;
+use krabka_format_formatter::internal::format::FormatError;
+use krabka_format_formatter::internal::pasted::invisible_character;
+use krabka_format_formatter::internal::shown::Refused;
 
 use crate::InputFiles;
 use crate::commands::configuration::kafka_version;

@@ -5,8 +5,8 @@
 use krabka_format_check::report::{Checked, Finding};
 use krabka_format_check::source_mask::HiddenWords;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::filesystem::is_absolute;
-use krabka_format_formatter::text_file::{EncodingFault, TextFile};
+use krabka_format_formatter::internal::filesystem::is_absolute;
+use krabka_format_formatter::internal::text_file::{EncodingFault, TextFile};
 
 use super::drop_in_command::{LineContext, check_line, config_path, drop_in_arguments};
 use super::format_command;

@@ -15,7 +15,7 @@ use krabka_format_command::slips::KnownFlags;
 use krabka_format_command::usage::Usage;
 use krabka_format_command::usage::tips::Program;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::pasted::{Artifact, invisible_character, stray_character};
+use krabka_format_formatter::internal::pasted::{Artifact, invisible_character, stray_character};
 use zeroize::Zeroizing;
 
 use crate::commands::format::check_first_format;

@@ -21,8 +21,9 @@ use krabka_format_command::names;
 use krabka_format_command::usage::Usage;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, FsError};
-use krabka_format_formatter::format::{self, Failure};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::format::Failure;
+use krabka_format_formatter::internal::format::RefusedRun;
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::config_files::{CONFIG_FILES, ConfigFiles};
 use super::configuration::{CommandContext, NodeOptions, Syntax, kafka_version, variable};
@@ -172,7 +173,6 @@ impl CheckInvocation {
     ///
     /// # Errors
     /// The exit code of the run.
-    #[doc(hidden)]
     pub fn sandbox_inputs(
         &self,
         form: &dyn Form,
@@ -358,7 +358,7 @@ fn report_unreadable(file: &str, fault: Fault, json: bool, console: &mut dyn Con
     if json {
         let path = (file != "-").then_some(file);
         let failure = Failure::new(error.fault.code(), error.to_string(), path);
-        console.print(&render::data(format::Refusal::new(failure).to_json()));
+        console.print(&render::data(RefusedRun::new(failure).to_json()));
     }
     finish_with_error(error.fault.code(), &error, console)
 }

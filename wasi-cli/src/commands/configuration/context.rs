@@ -6,8 +6,9 @@ use krabka_format_check::properties::{Refusal, Sources};
 use krabka_format_command::console::Console;
 use krabka_format_command::form::{Form, Inputs, MAX_INPUT_BYTES};
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
-use krabka_format_formatter::format::{self, Failure};
-use krabka_format_formatter::json::{encoded, with_exit_code};
+use krabka_format_formatter::format::Failure;
+use krabka_format_formatter::internal::format::RefusedRun;
+use krabka_format_formatter::internal::json::{encoded, with_exit_code};
 use krabka_format_formatter::{Code, ExitCode};
 
 use super::arguments::NodeOptions;
@@ -42,7 +43,7 @@ impl Syntax {
 
     /// Encodes a refusal as JSON, with the exit code of the process.
     pub(crate) fn refusal_json(self, code: Code, message: &str) -> String {
-        let refusal = format::Refusal::new(Failure::new(code, message.to_owned(), None));
+        let refusal = RefusedRun::new(Failure::new(code, message.to_owned(), None));
         with_exit_code(encoded(&refusal), self.exit_code(code.exit_code()))
     }
 }

@@ -10,7 +10,7 @@ use krabka_format_check::images::{Container, Translation, Variable, run_script};
 use krabka_format_check::properties::{Dialect, Refusal};
 use krabka_format_config::finding::Place;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::shown::Refused;
+use krabka_format_formatter::internal::shown::Refused;
 use zeroize::Zeroizing;
 
 use super::context::CommandContext;

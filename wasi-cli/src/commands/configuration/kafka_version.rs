@@ -8,9 +8,10 @@ use std::collections::BTreeSet;
 use krabka_format_check::properties::{Dialect, Kafka, Refusal, parse_version};
 use krabka_format_command::form::{Form, Inputs};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::features::{InvalidKafkaVersion, TargetKafka};
-use krabka_format_formatter::filesystem::join;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::features::TargetKafka;
+use krabka_format_formatter::internal::features::InvalidKafkaVersion;
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::context::{CommandContext, HOST_KAFKA_VERSION, Variables};
 

@@ -9,7 +9,7 @@ use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::mask::Masked;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::shown::Shown;
 use zeroize::Zeroizing;
 
 use super::context::{CommandContext, Syntax};

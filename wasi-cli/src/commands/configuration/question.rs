@@ -3,7 +3,7 @@
 use krabka_format_check::properties::{Kafka, NodeConfig, Review};
 use krabka_format_disks::doctor::Question;
 use krabka_format_disks::startup::release::not_known;
-use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::internal::layout::Layout;
 
 /// Returns the question about a configured node, with the findings that `check` would report.
 pub(crate) fn for_node(config: &NodeConfig, review: Review, kafka: &Kafka) -> Question {

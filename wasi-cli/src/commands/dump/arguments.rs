@@ -5,7 +5,7 @@ use clap::{ArgAction, CommandFactory as _, Parser};
 use krabka_format_command::names;
 use krabka_format_disks::dump::{CONTROL_TYPES, GivenTime};
 use krabka_format_formatter::Note;
-use krabka_format_formatter::records::kafka::schema::METADATA_TYPE_NAMES;
+use krabka_format_formatter::internal::records::kafka::schema::METADATA_TYPE_NAMES;
 
 use super::help;
 use crate::commands::config_files::{CONFIG_FILES, ConfigFiles};

@@ -5,7 +5,7 @@ use std::mem;
 use krabka_format_command::console::Console;
 use krabka_format_command::form;
 use krabka_format_disks::dump::{Filter, Form, GivenTime, Options, sort_paths};
-use krabka_format_formatter::records::kafka::log::Log;
+use krabka_format_formatter::internal::records::kafka::log::Log;
 use krabka_format_formatter::{ExitCode, Note};
 
 use super::arguments::DumpArguments;
@@ -83,7 +83,6 @@ impl DumpInvocation {
     ///
     /// # Errors
     /// The exit code, if a configuration names no log directories. The reason was printed.
-    #[doc(hidden)]
     pub fn with_directories(
         &self,
         form: &mut dyn form::Form,

@@ -5,7 +5,7 @@ use std::mem;
 use krabka_format_command::console::{Console, Stdout};
 use krabka_format_disks::dump::{Output, Verdict, Verified};
 use krabka_format_formatter::format::Platform;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, Note};
 
 use crate::render;

@@ -7,8 +7,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::project::{CheckedProject, Checker, add_finding};
 use crate::compose::{Layer, Selection};

@@ -7,7 +7,8 @@ use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
 use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_formatter::filesystem::{Fault, clean};
+use krabka_format_formatter::filesystem::Fault;
+use krabka_format_formatter::internal::filesystem::clean;
 
 use crate::compose::{ComposeOptions, Layer, Outline, Selection, check_compose, is_default_name};
 use crate::container::files::split_path;

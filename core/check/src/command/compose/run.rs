@@ -5,7 +5,8 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
-use krabka_format_formatter::filesystem::{Fault, clean};
+use krabka_format_formatter::filesystem::Fault;
+use krabka_format_formatter::internal::filesystem::clean;
 use zeroize::Zeroizing;
 
 use super::project::{CheckedProject, Checker};

@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::iter::successors;
 
-use krabka_format_formatter::filesystem::clean;
+use krabka_format_formatter::internal::filesystem::clean;
 
 use super::project::{CheckedProject, Checker};
 use crate::compose::{Layer, Selection, is_default_name, listed_files};

@@ -8,7 +8,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::filesystem::clean;
+use krabka_format_formatter::internal::filesystem::clean;
 
 use super::catalog::{Catalog, Workload};
 use super::file::{ManifestFile, Relevance};

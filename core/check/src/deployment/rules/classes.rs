@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
-use krabka_format_formatter::filesystem::components;
+use krabka_format_formatter::internal::filesystem::components;
 
 use super::java_option::may_add_classes;
 use super::node_container::NodeContainer;

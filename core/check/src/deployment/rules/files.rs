@@ -5,7 +5,8 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
-use krabka_format_formatter::filesystem::{ErrorKind, components};
+use krabka_format_formatter::filesystem::ErrorKind;
+use krabka_format_formatter::internal::filesystem::components;
 use zeroize::Zeroizing;
 
 use super::jaas_sections::has_server_section;

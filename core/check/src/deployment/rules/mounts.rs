@@ -5,7 +5,7 @@
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
-use krabka_format_formatter::filesystem::components;
+use krabka_format_formatter::internal::filesystem::components;
 
 use super::node_container::{ConfigSource, NodeContainer};
 use crate::container::mounts::{Mount, VolumeKind};

@@ -11,7 +11,7 @@ use core::cell::LazyCell;
 use krabka_format_config::definitions::{Definitions, Key, Scope};
 use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::mask::HIDDEN;
+use krabka_format_formatter::internal::mask::HIDDEN;
 
 use super::node_container::{ConfigSource, NodeContainer};
 use crate::image_table::image::Image;

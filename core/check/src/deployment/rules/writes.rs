@@ -4,8 +4,9 @@
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
-use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::filesystem::{ErrorKind, components, is_below, join};
+use krabka_format_formatter::filesystem::ErrorKind;
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::filesystem::{components, is_below, join};
 
 use super::node_container::{ConfigSource, NodeContainer};
 use crate::container::files::resolve;

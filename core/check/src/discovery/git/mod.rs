@@ -9,9 +9,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::OnceCell;
 
-use krabka_format_formatter::filesystem::{
-    Directory, EntryKind, ErrorKind, Fault, Operation, clean, is_absolute, join,
-};
+use krabka_format_formatter::filesystem::{Directory, EntryKind, ErrorKind, Fault, Operation};
+use krabka_format_formatter::internal::filesystem::{clean, is_absolute, join};
 use zeroize::Zeroizing;
 
 use super::request::Inputs;

@@ -5,7 +5,8 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::filesystem::{Fault, Filesystem, clean};
+use krabka_format_formatter::filesystem::{Fault, Filesystem};
+use krabka_format_formatter::internal::filesystem::clean;
 use zeroize::Zeroize as _;
 
 use super::{WorkTree, not_found};

@@ -3,7 +3,8 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::features::{KafkaRelease, MetadataVersion};
+use krabka_format_formatter::features::MetadataVersion;
+use krabka_format_formatter::internal::features::KafkaRelease;
 
 use crate::properties::release::Kafka;
 

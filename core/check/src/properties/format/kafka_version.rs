@@ -1,8 +1,8 @@
 //! The errors and warnings of `--kafka-version`.
 
-use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::features::{FinalizedFeatures, KafkaVersionError};
-use krabka_format_formatter::shown::Refused;
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::features::{FinalizedFeatures, KafkaVersionError};
+use krabka_format_formatter::internal::shown::Refused;
 use krabka_format_formatter::{Code, Note};
 
 use super::levels::several_directories;

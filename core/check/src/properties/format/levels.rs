@@ -5,10 +5,11 @@ use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigProblem;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::features::{Feature, FeatureError, FinalizedFeatures};
-use krabka_format_formatter::format::FormatError;
-use krabka_format_formatter::shown::Refused;
+use krabka_format_formatter::features::Feature;
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::features::{FeatureError, FinalizedFeatures};
+use krabka_format_formatter::internal::format::FormatError;
+use krabka_format_formatter::internal::shown::Refused;
 
 use super::command::FormatCommand;
 use crate::properties::dialect::Dialect;

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_formatter::format::{IdSource, Plan, Request};
+use krabka_format_formatter::internal::format::{CheckedRequest, IdSource, Plan};
 use krabka_format_formatter::{Code, Note};
 
 use crate::properties::NodeConfig;
@@ -10,7 +10,7 @@ use crate::properties::listeners::Protocol;
 
 impl NodeConfig {
     /// Returns the notes on a plan that formats the metadata log directory.
-    pub fn notes_on_first_format(&self, request: &Request, plan: &Plan) -> Vec<Note> {
+    pub fn notes_on_first_format(&self, request: &CheckedRequest, plan: &Plan) -> Vec<Note> {
         let mut notes = Vec::new();
         if plan.cluster_id_source == IdSource::Generated && self.quorum.lists_several_controllers()
         {

@@ -3,8 +3,8 @@
 //! Start scripts run this command at every start, so a wrong refusal would stop a working node. A
 //! rerun can therefore fall back to checking only the directories and their ids.
 
-use krabka_format_formatter::format::Settings;
 use krabka_format_formatter::ids::{GivenClusterId, NodeId};
+use krabka_format_formatter::internal::format::RawSettings;
 
 use super::command::{FormatCommand, StoredIds};
 use crate::properties::refusal::Refusal;
@@ -25,7 +25,7 @@ declare_rules! {
 impl FormatCommand<'_> {
     /// Returns the settings with which a rerun continues despite `refusal`. Returns `None` if this
     /// Kafka version is known to refuse too, because the node then cannot start anyway.
-    pub fn despite(&self, refusal: &Refusal, storage: &Storage) -> Option<Settings> {
+    pub fn despite(&self, refusal: &Refusal, storage: &Storage) -> Option<RawSettings> {
         if refusal.is_confirmed_for(self.kafka.dialect) {
             return None;
         }
@@ -34,7 +34,7 @@ impl FormatCommand<'_> {
 
     /// Returns settings that only verify the directories and their ids, and write no metadata.
     /// Returns `None` unless this is a rerun with `--ignore-formatted`.
-    pub fn identity_settings(&self, storage: &Storage) -> Option<Settings> {
+    pub fn identity_settings(&self, storage: &Storage) -> Option<RawSettings> {
         if storage.is_legacy || !self.flags.ignore_formatted {
             return None;
         }
@@ -79,7 +79,7 @@ impl FormatCommand<'_> {
     pub(super) fn check_ids_ignored_by_kafka(
         &self,
         storage: &Storage,
-        given: &Settings,
+        given: &RawSettings,
     ) -> Result<(), Refusal> {
         let Some(StoredIds {
             cluster_id,

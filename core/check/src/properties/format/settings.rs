@@ -7,15 +7,16 @@ use alloc::string::String;
 use core::fmt::Display;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::features::{
-    Feature, FeatureFlag, KafkaRelease, MetadataVersion, parse_feature_argument,
-};
-use krabka_format_formatter::format::{KafkaSupport, QuorumSettings, Settings};
+use krabka_format_formatter::features::{Feature, MetadataVersion};
+use krabka_format_formatter::format::QuorumSettings;
 use krabka_format_formatter::ids::GivenClusterId;
-use krabka_format_formatter::voters::{
-    ControllerListener, ListenerName, parse_initial_controllers,
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::features::{
+    FeatureFlag, KafkaRelease, parse_feature_argument,
 };
+use krabka_format_formatter::internal::format::{KafkaSupport, RawSettings};
+use krabka_format_formatter::internal::voters::parse_initial_controllers;
+use krabka_format_formatter::voters::{ControllerListener, ListenerName};
 
 use super::command::{FormatCommand, QuorumFlag};
 use crate::properties::dialect::Dialect;
@@ -114,7 +115,7 @@ declare_rules! {
 #[non_exhaustive]
 pub struct Chosen {
     /// The settings.
-    pub settings: Settings,
+    pub settings: RawSettings,
     /// True if the user gave a release or a feature level.
     pub has_levels: bool,
 }
@@ -193,7 +194,6 @@ impl FormatCommand<'_> {
 
     /// Returns whether a controller gets no voters from a flag or the file, and so would never be
     /// elected. Without a configuration, any node may be such a controller.
-    #[doc(hidden)]
     pub fn lacks_quorum_flag(&self, config: Option<&NodeConfig>) -> bool {
         self.flags.quorum == QuorumFlag::Absent
             && config.map_or(self.kafka.dialect.release.has_dynamic_quorum(), |config| {
@@ -203,7 +203,6 @@ impl FormatCommand<'_> {
 
     /// Returns whether `metadata.version` has no source: neither a known Kafka version, a flag, a
     /// configuration key nor a formatted directory.
-    #[doc(hidden)]
     pub fn lacks_release(&self, config: Option<&NodeConfig>) -> bool {
         let name = Feature::MetadataVersion.name();
         let has_level = self
@@ -301,7 +300,11 @@ impl FormatCommand<'_> {
         stored.ok_or_else(|| why_not_known.clone())
     }
 
-    fn choose_quorum(&self, config: &NodeConfig, settings: &mut Settings) -> Result<(), Refusal> {
+    fn choose_quorum(
+        &self,
+        config: &NodeConfig,
+        settings: &mut RawSettings,
+    ) -> Result<(), Refusal> {
         let flag_selects_quorum = !self.kafka.dialect.has_quorum_in_config();
         match self.flags.quorum {
             QuorumFlag::Absent if self.lacks_quorum_flag(Some(config)) => {

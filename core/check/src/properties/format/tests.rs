@@ -1,7 +1,8 @@
 //! Tests of deriving format settings, and of reruns on formatted nodes.
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::format::{QuorumSettings, Settings};
+use krabka_format_formatter::format::QuorumSettings;
+use krabka_format_formatter::internal::format::RawSettings;
 
 use super::{Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
 use crate::properties::refusal::Refusal;
@@ -33,7 +34,7 @@ impl Disks for FakeDisks {
     }
 }
 
-fn choose(version: &str, changes: &[&str], quorum: QuorumFlag<'_>) -> Result<Settings, Refusal> {
+fn choose(version: &str, changes: &[&str], quorum: QuorumFlag<'_>) -> Result<RawSettings, Refusal> {
     let flags = FormatFlags {
         cluster_id: CLUSTER_ID,
         quorum,

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use core::net::IpAddr;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
-use krabka_format_formatter::java::text::{is_blank, trim};
+use krabka_format_formatter::internal::java::text::{is_blank, trim};
 
 use crate::properties::address::Address;
 use crate::properties::keys::{CONTROLLER_NAMES, LISTENERS, PROTOCOL_MAP};

@@ -2,7 +2,7 @@
 //! these listeners became possible in 3.9.0 (KIP-853).
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
-use krabka_format_formatter::features::Build;
+use krabka_format_formatter::internal::features::Build;
 
 use super::{Listener, Listeners, WILDCARD_HOST, not_routable};
 use crate::properties::dialect::refused_by_some;

@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::String;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
-use krabka_format_formatter::java::text::trim;
+use krabka_format_formatter::internal::java::text::trim;
 
 use super::java_options::SystemProperty;
 use super::settings::{ListenerSettings, UnknownValue, secret, text};

@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigProblem, Suspicion};
-use krabka_format_formatter::java::text::trim;
+use krabka_format_formatter::internal::java::text::trim;
 use zeroize::Zeroizing;
 
 use super::sasl::outbound_user;

@@ -4,7 +4,7 @@
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{Expectation, Expected, Suspicion};
-use krabka_format_formatter::pasted::reinterpret_as_utf8;
+use krabka_format_formatter::internal::pasted::reinterpret_as_utf8;
 use krabka_format_formatter::records::ScramMechanism;
 
 use super::sasl::{self, ENABLED_MECHANISMS};

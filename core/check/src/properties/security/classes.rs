@@ -4,7 +4,7 @@
 use alloc::format;
 
 use krabka_format_config::finding::ConfigProblem;
-use krabka_format_formatter::java::text::trim;
+use krabka_format_formatter::internal::java::text::trim;
 
 use super::settings::{LISTENER_PREFIX, ListenerSettings, report_if_unknown, text};
 use crate::properties::dialect::refused_by_kafka_4;

@@ -4,7 +4,7 @@
 use alloc::format;
 use alloc::string::String;
 
-use krabka_format_formatter::java::text::trim;
+use krabka_format_formatter::internal::java::text::trim;
 
 use super::settings::{ListenerSettings, UnknownValue};
 use crate::properties::findings::NodeFindings;

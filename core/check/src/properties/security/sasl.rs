@@ -12,8 +12,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, ScramLogin, Suspicion};
-use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::java::text::trim;
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::java::text::trim;
 use krabka_format_formatter::records::ScramMechanism;
 use zeroize::Zeroizing;
 

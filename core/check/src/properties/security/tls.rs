@@ -1,9 +1,9 @@
 //! Checks the key store and trust store settings of a TLS listener (`DefaultSslEngineFactory`).
 
 use krabka_format_config::finding::ConfigFinding;
-use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::filesystem::ErrorKind;
-use krabka_format_formatter::shown::NOT_SHOWN;
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::shown::NOT_SHOWN;
 use zeroize::Zeroizing;
 
 use super::settings::{ListenerSettings, UnknownValue, read};

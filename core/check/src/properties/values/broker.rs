@@ -4,9 +4,9 @@
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigProblem;
-use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::java::number::parse_i32;
-use krabka_format_formatter::java::text::trim;
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::java::number::parse_i32;
+use krabka_format_formatter::internal::java::text::trim;
 
 use super::validator::{Number, Validator};
 use crate::properties::keys::{MIGRATION, PROTOCOL_VERSION, ROLES, ZOOKEEPER};

@@ -11,9 +11,9 @@ use core::fmt;
 
 use krabka_format_config::definitions::{Definitions, InvalidValue, Scope};
 use krabka_format_config::finding::ConfigProblem;
-use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::features::ConfigBehavior;
-use krabka_format_formatter::java::text::trim;
+use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::features::ConfigBehavior;
+use krabka_format_formatter::internal::java::text::trim;
 
 use super::explicit::ExplicitSettings;
 use crate::rule::declare_rules;

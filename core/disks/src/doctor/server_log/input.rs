@@ -4,7 +4,8 @@ use alloc::string::{String, ToString as _};
 use alloc::vec;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation, ReadFile, fill};
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation, ReadFile};
+use krabka_format_formatter::internal::filesystem::fill;
 use zeroize::Zeroizing;
 
 /// The size of a read, and of the prefix that decides whether a file is a log.

@@ -8,8 +8,8 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use krabka_format_formatter::mask::HIDDEN;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::mask::HIDDEN;
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::known_messages::{directory_of_secret, is_variable_name, known_messages};
 use krabka_format_config::mask::known::{is_harmless, is_known, is_setting_name_char};

@@ -34,7 +34,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::{Fault, ReadFile};
-use krabka_format_formatter::records::kafka::compression::GzipFile;
+use krabka_format_formatter::internal::records::kafka::compression::GzipFile;
 use zeroize::Zeroizing;
 
 use super::Examination;

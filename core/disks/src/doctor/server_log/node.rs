@@ -4,7 +4,7 @@
 use alloc::vec::Vec;
 use core::mem;
 
-use krabka_format_formatter::features::{KafkaVersion, ParsedVersion};
+use krabka_format_formatter::internal::features::{KafkaVersion, ParsedVersion};
 use memchr::memmem;
 use smallvec::SmallVec;
 

@@ -5,11 +5,11 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::features::KafkaVersion;
 use krabka_format_formatter::filesystem::Fault;
-use krabka_format_formatter::format::SCHEMA;
-use krabka_format_formatter::mask::HIDDEN;
-use krabka_format_formatter::shown::{Shown, counted, joined};
+use krabka_format_formatter::internal::features::KafkaVersion;
+use krabka_format_formatter::internal::format::SCHEMA;
+use krabka_format_formatter::internal::mask::HIDDEN;
+use krabka_format_formatter::internal::shown::{Shown, counted, joined};
 use krabka_format_formatter::{Code, ExitCode};
 
 use super::entry::{CauseMatch, Quote};

@@ -7,7 +7,7 @@
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::features::KafkaVersion;
+use krabka_format_formatter::internal::features::KafkaVersion;
 
 use super::entry::{CauseMatch, Quote};
 use crate::explain::causes::{CauseKind, Mark, Stage};

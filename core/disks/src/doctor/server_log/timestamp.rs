@@ -1,6 +1,6 @@
 //! The timestamps of Loki's exports: a Unix time, or RFC 3339.
 
-use krabka_format_formatter::date_time::parse_zoned_nanoseconds;
+use krabka_format_formatter::internal::date_time::parse_zoned_nanoseconds;
 use serde::Deserialize;
 use serde_json::Value;
 

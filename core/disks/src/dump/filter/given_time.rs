@@ -3,7 +3,7 @@
 use alloc::format;
 use core::ops::Range;
 
-use krabka_format_formatter::date_time::{IsoTime, Spelling, parse_spelled};
+use krabka_format_formatter::internal::date_time::{IsoTime, Spelling, parse_spelled};
 use krabka_format_formatter::{Code, Note};
 
 /// The time from the beginning of a day to its last millisecond.

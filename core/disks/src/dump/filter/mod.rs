@@ -7,10 +7,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::records::kafka::log::{Batch, Log, Record};
-use krabka_format_formatter::records::kafka::metadata;
-use krabka_format_formatter::seed::is_mistaken_for_comma;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::pasted::is_mistaken_for_comma;
+use krabka_format_formatter::internal::records::kafka::log::{Batch, Log, Record};
+use krabka_format_formatter::internal::records::kafka::metadata;
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, Note};
 
 use crate::metadata_log::BootstrapEntry;

@@ -5,9 +5,9 @@ use alloc::vec::Vec;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use krabka_format_formatter::json::{encoded, object};
+use krabka_format_formatter::internal::json::{encoded, object};
+use krabka_format_formatter::internal::records::kafka::schema::REDACTED;
 use krabka_format_formatter::records::MetadataRecord;
-use krabka_format_formatter::records::kafka::schema::REDACTED;
 
 use crate::metadata_log::BootstrapEntry;
 

@@ -6,11 +6,11 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::fmt::{self, Write as _};
 
-use krabka_format_formatter::append;
-use krabka_format_formatter::java::properties;
-use krabka_format_formatter::json::{encoded, object};
-use krabka_format_formatter::records::kafka::log::{Batch, Record};
-use krabka_format_formatter::records::kafka::metadata;
+use krabka_format_formatter::internal::append;
+use krabka_format_formatter::internal::java::properties;
+use krabka_format_formatter::internal::json::{encoded, object};
+use krabka_format_formatter::internal::records::kafka::log::{Batch, Record};
+use krabka_format_formatter::internal::records::kafka::metadata;
 
 use super::text::size;
 use super::{bootstrap, payload};

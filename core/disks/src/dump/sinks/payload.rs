@@ -2,8 +2,8 @@
 
 use alloc::string::String;
 
-use krabka_format_formatter::append;
-use krabka_format_formatter::records::kafka::log::{Batch, Record};
+use krabka_format_formatter::internal::append;
+use krabka_format_formatter::internal::records::kafka::log::{Batch, Record};
 
 use crate::dump::options::Options;
 use crate::metadata_log::content::{Content, encoded_metadata};

@@ -5,8 +5,8 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::records::kafka::log::{Batch, Log, Record};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::records::kafka::log::{Batch, Log, Record};
+use krabka_format_formatter::internal::shown::Shown;
 
 use crate::dump::filter::{Filter, TopicIds, topic_not_found};
 use crate::dump::options::Options;

@@ -4,8 +4,8 @@ use alloc::format;
 use alloc::string::ToString as _;
 use core::ops::Range;
 
-use krabka_format_formatter::records::kafka::log::{Batch, Log, Record, Unread};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::records::kafka::log::{Batch, Log, Record, Unread};
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, Note};
 
 use super::state_tree::{print, print_topic_names};

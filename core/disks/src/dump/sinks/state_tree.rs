@@ -5,13 +5,13 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use core::mem;
 
-use krabka_format_formatter::json::encoded;
-use krabka_format_formatter::records::kafka::schema::write_string;
-use krabka_format_formatter::records::{
-    AclOperation, AclPermission, PatternType, ResourceType, VoterEndpoint,
-};
-use krabka_format_formatter::shown::Shown;
-use krabka_format_formatter::{ExitCode, append};
+use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::internal::append;
+use krabka_format_formatter::internal::json::encoded;
+use krabka_format_formatter::internal::records::VoterEndpoint;
+use krabka_format_formatter::internal::records::kafka::schema::write_string;
+use krabka_format_formatter::internal::shown::Shown;
+use krabka_format_formatter::records::{AclOperation, AclPermission, PatternType, ResourceType};
 use serde::Serialize;
 use serde_json::{Value as Json, json};
 

@@ -6,12 +6,12 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::json::{encoded, object};
+use krabka_format_formatter::internal::json::{encoded, object};
+use krabka_format_formatter::internal::records::kafka::log::{Batch, Log, Record};
+use krabka_format_formatter::internal::records::kafka::metadata;
+use krabka_format_formatter::internal::records::kafka::schema::ControlType;
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::records::MetadataRecord;
-use krabka_format_formatter::records::kafka::log::{Batch, Log, Record};
-use krabka_format_formatter::records::kafka::metadata;
-use krabka_format_formatter::records::kafka::schema::ControlType;
-use krabka_format_formatter::shown::Shown;
 use serde_json::json;
 
 use crate::metadata_log::content::Content;

@@ -6,14 +6,14 @@ use alloc::format;
 use alloc::string::String;
 use core::fmt::{self, Write as _};
 
-use krabka_format_formatter::append;
-use krabka_format_formatter::date_time::IsoTime;
-use krabka_format_formatter::java::properties;
-use krabka_format_formatter::java::text::decode_utf8;
-use krabka_format_formatter::records::kafka::batch::{BatchHeader, Compression};
-use krabka_format_formatter::records::kafka::log::{Batch, Log, Record};
-use krabka_format_formatter::records::kafka::metadata;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::append;
+use krabka_format_formatter::internal::date_time::IsoTime;
+use krabka_format_formatter::internal::java::properties;
+use krabka_format_formatter::internal::java::text::decode_utf8;
+use krabka_format_formatter::internal::records::kafka::batch::{BatchHeader, Compression};
+use krabka_format_formatter::internal::records::kafka::log::{Batch, Log, Record};
+use krabka_format_formatter::internal::records::kafka::metadata;
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::{bootstrap, payload};
 use crate::dump::options::Options;

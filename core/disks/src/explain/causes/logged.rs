@@ -1,7 +1,7 @@
 //! Gathers the log lines that disk checks declare for their problems ("Kafka will log …"), so that
 //! `doctor` also recognises those lines in a server log.
 
-use krabka_format_formatter::diagnostics::Logged;
+use krabka_format_formatter::internal::diagnostics::Logged;
 
 /// The table that `problems!` generates, for each module that uses the macro.
 ///
@@ -9,11 +9,11 @@ use krabka_format_formatter::diagnostics::Logged;
 /// therefore comes before `files` and `segments`.
 const TABLES: &[&[Logged]] = &[
     crate::startup::bootstrap_agreement::LOGGED,
-    krabka_format_formatter::diagnostics::bootstrap::LOGGED,
+    krabka_format_formatter::internal::diagnostics::bootstrap::LOGGED,
     crate::diagnostics::identity::LOGGED,
-    krabka_format_formatter::diagnostics::other_product::LOGGED,
-    krabka_format_formatter::diagnostics::partitions::LOGGED,
-    krabka_format_formatter::diagnostics::placement::LOGGED,
+    krabka_format_formatter::internal::diagnostics::other_product::LOGGED,
+    krabka_format_formatter::internal::diagnostics::partitions::LOGGED,
+    krabka_format_formatter::internal::diagnostics::placement::LOGGED,
     crate::cluster::brokers::LOGGED,
     crate::cluster::logs::LOGGED,
     crate::cluster::nodes::LOGGED,

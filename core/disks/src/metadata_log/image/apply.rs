@@ -8,11 +8,13 @@ use alloc::vec::Vec;
 
 use krabka_format_config::finding::MigrationState;
 use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::internal::records::kafka::FieldError;
+use krabka_format_formatter::internal::records::kafka::control::read_endpoint;
+use krabka_format_formatter::internal::records::kafka::message::Reader;
+use krabka_format_formatter::internal::records::kafka::schema::{
+    Frame, Struct, Value, decode_metadata,
+};
 use krabka_format_formatter::records::ScramMechanism;
-use krabka_format_formatter::records::kafka::FieldError;
-use krabka_format_formatter::records::kafka::control::read_endpoint;
-use krabka_format_formatter::records::kafka::message::Reader;
-use krabka_format_formatter::records::kafka::schema::{Frame, Struct, Value, decode_metadata};
 
 use super::error::Conflict;
 use super::partition::PartitionUpdate;

@@ -3,9 +3,9 @@
 use alloc::string::String;
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::records::kafka::schema::PayloadError;
-use krabka_format_formatter::records::kafka::{ControlError, FieldError};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::records::kafka::schema::PayloadError;
+use krabka_format_formatter::internal::records::kafka::{ControlError, FieldError};
+use krabka_format_formatter::internal::shown::Shown;
 use thiserror::Error;
 
 /// The maximum number of partitions in an image.

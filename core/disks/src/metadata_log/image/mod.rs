@@ -17,7 +17,7 @@ use alloc::vec::Vec;
 
 use krabka_format_config::finding::MigrationState;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::records::{VoterEndpoint, VoterRecord};
+use krabka_format_formatter::internal::records::{VoterEndpoint, VoterRecord};
 use serde::Serialize;
 
 pub(crate) use partition::{Partition, PartitionList, PartitionUpdate, SinceElection};

@@ -3,7 +3,7 @@
 //! A large log has millions of these records, so they are decoded without allocation.
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::records::kafka::message::{FieldError, Reader};
+use krabka_format_formatter::internal::records::kafka::message::{FieldError, Reader};
 use smallvec::SmallVec;
 
 /// Selects one of a partition's lists. The lists are stored in this order, with those that are

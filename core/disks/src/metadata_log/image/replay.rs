@@ -8,11 +8,12 @@ use core::ops::Range;
 use core::{hint, mem};
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::records::kafka::log::{Batch, Record};
-use krabka_format_formatter::records::kafka::message::Reader;
-use krabka_format_formatter::records::kafka::schema::Frame;
-use krabka_format_formatter::records::kafka::{EncodeError, control, metadata};
-use krabka_format_formatter::records::{ControlRecord, MetadataRecord};
+use krabka_format_formatter::internal::records::ControlRecord;
+use krabka_format_formatter::internal::records::kafka::log::{Batch, Record};
+use krabka_format_formatter::internal::records::kafka::message::Reader;
+use krabka_format_formatter::internal::records::kafka::schema::Frame;
+use krabka_format_formatter::internal::records::kafka::{EncodeError, control, metadata};
+use krabka_format_formatter::records::MetadataRecord;
 
 use super::apply::ReplayContext;
 use super::error::{Conflict, MAX_PARTITIONS, MissingOffsets, Rejection, TooLarge};

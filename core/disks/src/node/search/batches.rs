@@ -6,13 +6,14 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::filesystem::{ReadFile, fill};
-use krabka_format_formatter::records::crc32c;
-use krabka_format_formatter::records::kafka::batch::{
+use krabka_format_formatter::filesystem::ReadFile;
+use krabka_format_formatter::internal::filesystem::fill;
+use krabka_format_formatter::internal::records::crc32c;
+use krabka_format_formatter::internal::records::kafka::batch::{
     BatchHeader, HEADER_LENGTH, MAGIC, UNCHECKED_LENGTH,
 };
-use krabka_format_formatter::records::kafka::control;
-use krabka_format_formatter::records::kafka::log::{Records, to_u64};
+use krabka_format_formatter::internal::records::kafka::control;
+use krabka_format_formatter::internal::records::kafka::log::{Records, to_u64};
 
 use super::{Budget, NotRead};
 use crate::node::walk::is_legacy_message;

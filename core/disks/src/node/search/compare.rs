@@ -4,8 +4,8 @@
 use alloc::collections::BTreeMap;
 use core::ops::RangeInclusive;
 
-use krabka_format_formatter::diagnostics::Target;
-use krabka_format_formatter::records::kafka::batch::BatchHeader;
+use krabka_format_formatter::internal::diagnostics::Target;
+use krabka_format_formatter::internal::records::kafka::batch::BatchHeader;
 
 use super::batches::BatchScanner;
 use super::{Fingerprint, NotRead, Search};

@@ -3,10 +3,10 @@
 use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
 
-use krabka_format_formatter::diagnostics::Target;
-use krabka_format_formatter::filesystem::fill;
-use krabka_format_formatter::records::kafka::batch::BatchHeader;
-use krabka_format_formatter::records::kafka::compression::GzipFile;
+use krabka_format_formatter::internal::diagnostics::Target;
+use krabka_format_formatter::internal::filesystem::fill;
+use krabka_format_formatter::internal::records::kafka::batch::BatchHeader;
+use krabka_format_formatter::internal::records::kafka::compression::GzipFile;
 
 use super::batches::BatchScanner;
 use super::{NotRead, Search};

@@ -21,9 +21,9 @@ mod tree;
 use alloc::boxed::Box;
 use core::cell::Cell;
 
-use krabka_format_formatter::diagnostics::Target;
 use krabka_format_formatter::filesystem::{Directory, ErrorKind, Fault, Operation, ReadFile};
-use krabka_format_formatter::records::kafka::log::to_u64;
+use krabka_format_formatter::internal::diagnostics::Target;
+use krabka_format_formatter::internal::records::kafka::log::to_u64;
 
 use super::folder::Folder;
 use super::loaded_log::LoadedLog;

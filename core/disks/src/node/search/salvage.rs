@@ -3,8 +3,8 @@
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use krabka_format_formatter::diagnostics::Target;
-use krabka_format_formatter::records::kafka::log::to_u64;
+use krabka_format_formatter::internal::diagnostics::Target;
+use krabka_format_formatter::internal::records::kafka::log::to_u64;
 
 use super::batches::BatchScanner;
 use super::{NotRead, Search};

@@ -4,10 +4,10 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Target;
 use krabka_format_formatter::filesystem::{Directory, EntryKind, ErrorKind};
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::layout::{BROKER_LOCK, LEADER_EPOCHS, PARTITION_METADATA};
+use krabka_format_formatter::internal::diagnostics::Target;
+use krabka_format_formatter::internal::layout::{BROKER_LOCK, LEADER_EPOCHS, PARTITION_METADATA};
 use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties};
 
 use super::{MAX_LEVELS, NotRead, Search, Segments};

@@ -2,7 +2,8 @@
 
 use alloc::string::String;
 
-use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, FsError, Room, join};
+use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, FsError, Room};
+use krabka_format_formatter::internal::filesystem::join;
 
 use crate::repair::blocker::Blocker;
 use crate::repair::create::{MAX_DEPTH, too_large};

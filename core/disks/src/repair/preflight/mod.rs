@@ -9,10 +9,11 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Transfer;
-use krabka_format_formatter::filesystem::{EntryKind, Room, join, join_all};
-use krabka_format_formatter::json::encoded;
-use krabka_format_formatter::layout::BROKER_LOCK;
+use krabka_format_formatter::filesystem::{EntryKind, Room};
+use krabka_format_formatter::internal::diagnostics::Transfer;
+use krabka_format_formatter::internal::filesystem::{join, join_all};
+use krabka_format_formatter::internal::json::encoded;
+use krabka_format_formatter::internal::layout::BROKER_LOCK;
 use krabka_format_formatter::meta_properties::FILE_NAME;
 
 use super::blocker::Blocker;

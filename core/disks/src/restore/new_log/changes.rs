@@ -4,13 +4,13 @@
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::records::kafka::EncodeError;
-use krabka_format_formatter::records::kafka::batch::{int, write_unsigned};
-use krabka_format_formatter::records::kafka::metadata::partition_version;
-use krabka_format_formatter::records::kafka::schema::metadata_records::{
+use krabka_format_formatter::internal::records::kafka::EncodeError;
+use krabka_format_formatter::internal::records::kafka::batch::{int, write_unsigned};
+use krabka_format_formatter::internal::records::kafka::metadata::partition_version;
+use krabka_format_formatter::internal::records::kafka::schema::metadata_records::{
     BROKER_REGISTRATION_CHANGE, CONFIG, PARTITION, PRODUCER_IDS, REMOVE_TOPIC, TOPIC,
 };
-use krabka_format_formatter::records::kafka::schema::{Frame, Message, Value};
+use krabka_format_formatter::internal::records::kafka::schema::{Frame, Message, Value};
 
 /// The tags of `PartitionRecord`.
 const ELIGIBLE_TAG: u8 = 1;
@@ -179,7 +179,7 @@ fn write_list(out: &mut Vec<u8>, ids: &[i32]) -> Result<(), EncodeError> {
 
 #[cfg(test)]
 mod tests {
-    use krabka_format_formatter::records::kafka::metadata::encode;
+    use krabka_format_formatter::internal::records::kafka::metadata::encode;
     use krabka_format_formatter::records::{LeaderRecoveryState, MetadataRecord, Partition};
 
     use super::*;

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use krabka_format_formatter::features::{Feature, MetadataVersion};
-use krabka_format_formatter::log_directories::restoring::MAX_FILES;
+use krabka_format_formatter::internal::log_directories::restoring::MAX_FILES;
 
 use super::error::RestoreRefusal;
 use crate::metadata_log::image::ClusterImage;

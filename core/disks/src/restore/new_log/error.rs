@@ -1,8 +1,8 @@
 //! The reasons why no restored log can be written.
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::log_directories::restoring::MAX_FILES;
-use krabka_format_formatter::records::kafka::EncodeError;
+use krabka_format_formatter::internal::log_directories::restoring::MAX_FILES;
+use krabka_format_formatter::internal::records::kafka::EncodeError;
 
 #[derive(Debug, Clone, thiserror::Error)]
 pub(crate) enum RestoreRefusal {

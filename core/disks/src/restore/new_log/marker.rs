@@ -6,7 +6,7 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_formatter::records::kafka::{EncodeError, metadata};
+use krabka_format_formatter::internal::records::kafka::{EncodeError, metadata};
 use krabka_format_formatter::records::{ClientQuota, MetadataRecord, QuotaEntity};
 
 /// `Identity.java` has the same two names.

@@ -79,7 +79,7 @@ impl ReadFile for Unpacker {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use krabka_format_formatter::filesystem::fill;
+    use krabka_format_formatter::internal::filesystem::fill;
 
     #[test]
     fn gives_back_its_parts_in_reads_of_any_size() {

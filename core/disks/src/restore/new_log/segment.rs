@@ -8,10 +8,10 @@ use core::slice;
 
 use krabka_format_formatter::features::MetadataVersion;
 use krabka_format_formatter::filesystem::ReadFile;
-use krabka_format_formatter::format::voter_record;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::records::ControlRecord;
-use krabka_format_formatter::records::kafka::EncodeError;
+use krabka_format_formatter::internal::format::voter_record;
+use krabka_format_formatter::internal::records::ControlRecord;
+use krabka_format_formatter::internal::records::kafka::EncodeError;
 
 use super::changes;
 use super::changes::PartitionState;

@@ -6,7 +6,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::records::kafka::EncodeError;
+use krabka_format_formatter::internal::records::kafka::EncodeError;
 
 use super::changes;
 use super::changes::Resource;

@@ -3,10 +3,10 @@
 use alloc::vec::Vec;
 use core::mem;
 
-use krabka_format_formatter::records::ControlRecord;
-use krabka_format_formatter::records::kafka::EncodeError;
-use krabka_format_formatter::records::kafka::batch::{Attributes, Record};
-use krabka_format_formatter::records::kafka::snapshot::{FileWriter, control_record};
+use krabka_format_formatter::internal::records::ControlRecord;
+use krabka_format_formatter::internal::records::kafka::EncodeError;
+use krabka_format_formatter::internal::records::kafka::batch::{Attributes, Record};
+use krabka_format_formatter::internal::records::kafka::snapshot::{FileWriter, control_record};
 
 use super::packed::{Packed, Packer};
 

@@ -7,11 +7,13 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Consequence::{Fails, Note, Unknown};
-use krabka_format_formatter::diagnostics::{Action, Finding, Target};
 use krabka_format_formatter::filesystem::EntryKind;
-use krabka_format_formatter::layout::{OLD_ASIDE, REPAIR_BEGUN, extra_aside_names, is_aside};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::diagnostics::Consequence::{Fails, Note, Unknown};
+use krabka_format_formatter::internal::diagnostics::{Action, Finding, Target};
+use krabka_format_formatter::internal::layout::{
+    OLD_ASIDE, REPAIR_BEGUN, extra_aside_names, is_aside,
+};
+use krabka_format_formatter::internal::shown::Shown;
 
 use super::logs::LiveLogs;
 use super::losses::Simulation;

@@ -8,9 +8,9 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
-use krabka_format_formatter::diagnostics::Target;
-use krabka_format_formatter::layout::QUORUM_STATE;
-use krabka_format_formatter::partition_name::PartitionName;
+use krabka_format_formatter::internal::diagnostics::Target;
+use krabka_format_formatter::internal::layout::QUORUM_STATE;
+use krabka_format_formatter::internal::partition_name::PartitionName;
 
 use super::evidence::Evidence;
 use super::found_files::FoundFile;

@@ -6,9 +6,9 @@
 
 use alloc::collections::BTreeSet;
 
-use krabka_format_formatter::diagnostics::Target;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
+use krabka_format_formatter::internal::diagnostics::Target;
+use krabka_format_formatter::internal::partition_name::{PartitionName, PartitionState};
 
 use super::logs::{LiveLogs, LogName, METADATA};
 use super::remedies::Doubt;

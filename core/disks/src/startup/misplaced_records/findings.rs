@@ -15,9 +15,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Consequence::{self, Degraded, Note, Unknown};
-use krabka_format_formatter::diagnostics::{Finding, Remedy, Target};
-use krabka_format_formatter::layout::{METADATA_PARTITION, is_aside};
+use krabka_format_formatter::internal::diagnostics::Consequence::{self, Degraded, Note, Unknown};
+use krabka_format_formatter::internal::diagnostics::{Finding, Remedy, Target};
+use krabka_format_formatter::internal::layout::{METADATA_PARTITION, is_aside};
 
 use super::comparison::ComparisonResult;
 use super::log_start::{self, MissingStart, MissingStarts};

@@ -6,8 +6,8 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Target;
-use krabka_format_formatter::layout::{ASIDE, is_aside};
+use krabka_format_formatter::internal::diagnostics::Target;
+use krabka_format_formatter::internal::layout::{ASIDE, is_aside};
 
 use super::logs::{LiveLogs, LogName, METADATA};
 use super::owner::Owner;

@@ -11,9 +11,11 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Consequence::{Note, Unknown};
-use krabka_format_formatter::diagnostics::{Action, Condition, Finding, Remedy, Target, Transfer};
-use krabka_format_formatter::layout::LOST_AND_FOUND;
+use krabka_format_formatter::internal::diagnostics::Consequence::{Note, Unknown};
+use krabka_format_formatter::internal::diagnostics::{
+    Action, Condition, Finding, Remedy, Target, Transfer,
+};
+use krabka_format_formatter::internal::layout::LOST_AND_FOUND;
 
 use super::logs::LiveLogs;
 use super::losses::{Impact, Simulation, Step};

@@ -8,7 +8,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Action, Remedy, ReturnedRecords, Target};
+use krabka_format_formatter::internal::diagnostics::{Action, Remedy, ReturnedRecords, Target};
 
 use super::logs::{LiveLogs, LogName, METADATA};
 use super::recovery::PlanError;

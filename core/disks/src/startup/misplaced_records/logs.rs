@@ -11,12 +11,12 @@ use alloc::vec::Vec;
 use core::cell::{OnceCell, RefCell};
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Consequence::Note;
-use krabka_format_formatter::diagnostics::{Finding, Target};
 use krabka_format_formatter::filesystem::EntryKind;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::layout::{METADATA_PARTITION, METADATA_TOPIC};
-use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
+use krabka_format_formatter::internal::diagnostics::Consequence::Note;
+use krabka_format_formatter::internal::diagnostics::{Finding, Target};
+use krabka_format_formatter::internal::layout::{METADATA_PARTITION, METADATA_TOPIC};
+use krabka_format_formatter::internal::partition_name::{PartitionName, PartitionState};
 
 use crate::metadata_log::image::Topics;
 use crate::node::search::{
@@ -49,7 +49,10 @@ const LOSS_CODES: [Code; 15] = [
 
 /// A partition, or the metadata log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
-#[display("{}-{partition}", krabka_format_formatter::shown::Shown(topic))]
+#[display(
+    "{}-{partition}",
+    krabka_format_formatter::internal::shown::Shown(topic)
+)]
 pub(super) struct LogName<'a> {
     pub(super) topic: &'a str,
     pub(super) partition: i32,

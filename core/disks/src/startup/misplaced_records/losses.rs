@@ -8,8 +8,8 @@ use alloc::rc::Rc;
 use alloc::vec::Vec;
 use core::iter;
 
-use krabka_format_formatter::diagnostics::{Action, Target};
-use krabka_format_formatter::layout::BOOTSTRAP_CHECKPOINT;
+use krabka_format_formatter::internal::diagnostics::{Action, Target};
+use krabka_format_formatter::internal::layout::BOOTSTRAP_CHECKPOINT;
 
 use super::logs::{LiveLogs, LogName};
 use super::owner::Owner;

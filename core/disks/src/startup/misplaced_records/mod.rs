@@ -57,10 +57,12 @@ mod whole_directory;
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Finding, Target, placement};
 use krabka_format_formatter::filesystem::EntryKind;
-use krabka_format_formatter::layout::{METADATA_PARTITION, METADATA_TOPIC, REMOTE_INDEX_CACHE};
-use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
+use krabka_format_formatter::internal::diagnostics::{Finding, Target, placement};
+use krabka_format_formatter::internal::layout::{
+    METADATA_PARTITION, METADATA_TOPIC, REMOTE_INDEX_CACHE,
+};
+use krabka_format_formatter::internal::partition_name::{PartitionName, PartitionState};
 
 use super::files::METADATA_TOPIC_ID;
 use super::{PartitionDirectory, Startup};

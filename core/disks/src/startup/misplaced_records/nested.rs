@@ -4,11 +4,11 @@
 
 use alloc::string::String;
 
-use krabka_format_formatter::diagnostics::Target;
-use krabka_format_formatter::layout::{METADATA_PARTITION, is_aside};
+use krabka_format_formatter::internal::diagnostics::Target;
+use krabka_format_formatter::internal::layout::{METADATA_PARTITION, is_aside};
+use krabka_format_formatter::internal::partition_name::PartitionName;
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::meta_properties::FILE_NAME;
-use krabka_format_formatter::partition_name::PartitionName;
-use krabka_format_formatter::shown::Shown;
 
 use super::logs::LiveLogs;
 use crate::node::LoadedLog;

@@ -5,9 +5,11 @@
 //! returned, when their directory gets a topic id, when a rival copy is removed, and when the log
 //! start offsets are removed.
 
-use krabka_format_formatter::diagnostics::{Action, ReturnedRecords, Target};
-use krabka_format_formatter::layout::{LOG_START_OFFSETS, METADATA_PARTITION, PARTITION_METADATA};
-use krabka_format_formatter::partition_name::PartitionName;
+use krabka_format_formatter::internal::diagnostics::{Action, ReturnedRecords, Target};
+use krabka_format_formatter::internal::layout::{
+    LOG_START_OFFSETS, METADATA_PARTITION, PARTITION_METADATA,
+};
+use krabka_format_formatter::internal::partition_name::PartitionName;
 
 use super::evidence::{Evidence, Proof, require};
 use super::logs::{LiveLogs, LogName, METADATA};

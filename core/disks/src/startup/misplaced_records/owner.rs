@@ -7,8 +7,8 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Target;
-use krabka_format_formatter::layout::METADATA_PARTITION;
+use krabka_format_formatter::internal::diagnostics::Target;
+use krabka_format_formatter::internal::layout::METADATA_PARTITION;
 
 use super::logs::{LiveLogs, LogName, LostSegment, METADATA};
 use crate::metadata_log::image::Topic;
@@ -67,7 +67,7 @@ impl<'a> LiveLogs<'a> {
     pub(super) fn owner_by_name(&self, entry: &Target) -> Owner<'a> {
         for name in entry.entry.rsplit('/') {
             if name.starts_with(METADATA_PARTITION)
-                && !krabka_format_formatter::layout::is_aside(name)
+                && !krabka_format_formatter::internal::layout::is_aside(name)
             {
                 return Owner::Log(METADATA);
             }

@@ -6,7 +6,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Action, Remedy, Target};
+use krabka_format_formatter::internal::diagnostics::{Action, Remedy, Target};
 
 use super::logs::LogName;
 

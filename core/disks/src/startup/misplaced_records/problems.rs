@@ -1,7 +1,7 @@
 //! Messages about misplaced records, and about the folders into which repairs move entries.
 
-use krabka_format_formatter::diagnostics::{Detail, problems};
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::internal::diagnostics::{Detail, problems};
+use krabka_format_formatter::internal::shown::Shown;
 
 problems! {
     misplaced_files(log: Detail<'_>) => RecordsElsewhere,

@@ -5,7 +5,7 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Action, Target};
+use krabka_format_formatter::internal::diagnostics::{Action, Target};
 
 use crate::node::search::NotRead;
 use crate::startup::misplaced_records::remedies::{Doubt, Obstacle};

@@ -7,9 +7,9 @@ use alloc::vec::Vec;
 use core::fmt::Display;
 use core::ops::RangeInclusive;
 
-use krabka_format_formatter::diagnostics::{Action, Condition, Remedy, Target};
-use krabka_format_formatter::layout::is_aside;
-use krabka_format_formatter::shown::{Shown, counted};
+use krabka_format_formatter::internal::diagnostics::{Action, Condition, Remedy, Target};
+use krabka_format_formatter::internal::layout::is_aside;
+use krabka_format_formatter::internal::shown::{Shown, counted};
 
 use crate::node::search::NotRead;
 use crate::remedy::PATH;

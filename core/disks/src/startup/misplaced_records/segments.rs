@@ -8,8 +8,8 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use krabka_format_formatter::diagnostics::{Action, Target, Transfer};
-use krabka_format_formatter::layout::{LEADER_EPOCHS, PARTITION_METADATA};
+use krabka_format_formatter::internal::diagnostics::{Action, Target, Transfer};
+use krabka_format_formatter::internal::layout::{LEADER_EPOCHS, PARTITION_METADATA};
 
 use super::found_files::FoundFile;
 use super::logs::{LiveLogs, LogName, METADATA};

@@ -5,10 +5,10 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Consequence::{self, Note};
-use krabka_format_formatter::diagnostics::{Finding, Target};
-use krabka_format_formatter::layout::{ASIDE, is_aside};
-use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
+use krabka_format_formatter::internal::diagnostics::Consequence::{self, Note};
+use krabka_format_formatter::internal::diagnostics::{Finding, Target};
+use krabka_format_formatter::internal::layout::{ASIDE, is_aside};
+use krabka_format_formatter::internal::partition_name::{PartitionName, PartitionState};
 
 use super::found_files::FoundFile;
 use super::logs::LiveLogs;

@@ -7,8 +7,8 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{Action, Target, Transfer};
-use krabka_format_formatter::layout::{
+use krabka_format_formatter::internal::diagnostics::{Action, Target, Transfer};
+use krabka_format_formatter::internal::layout::{
     CLEANER_OFFSETS, PARTITION_METADATA, ZERO_CHECKPOINT, is_aside,
 };
 

@@ -7,8 +7,8 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use krabka_format_formatter::features::{Feature, MetadataVersion};
+use krabka_format_formatter::internal::shown::{Shown, counted, noun};
 use krabka_format_formatter::records::{AccessControlEntry, FeatureLevel, MetadataRecord};
-use krabka_format_formatter::shown::{Shown, counted, noun};
 
 use crate::metadata_log::image::{AccessControl, Metadata};
 

@@ -11,15 +11,16 @@ mod lost;
 
 use alloc::string::String;
 
-use krabka_format_formatter::diagnostics::Consequence::{Degraded, Unknown};
-use krabka_format_formatter::diagnostics::{
+use krabka_format_formatter::features::{Feature, MetadataVersion};
+use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Unknown};
+use krabka_format_formatter::internal::diagnostics::{
     Detail, DirectoryFacts, Finding, UnreadReason, problems,
 };
-use krabka_format_formatter::features::{
-    Feature, KafkaRelease, KafkaVersion, MetadataVersion, ZeroCheckpointRecords,
+use krabka_format_formatter::internal::features::{
+    KafkaRelease, KafkaVersion, ZeroCheckpointRecords,
 };
-use krabka_format_formatter::filesystem::join;
-use krabka_format_formatter::layout::{BOOTSTRAP_RECORDS, Layout, ZERO_CHECKPOINT};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::{BOOTSTRAP_RECORDS, Layout, ZERO_CHECKPOINT};
 use krabka_format_formatter::records::{FeatureLevel, MetadataRecord};
 
 use super::Startup;

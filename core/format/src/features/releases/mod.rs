@@ -12,9 +12,8 @@ mod table;
 use core::cmp::Ordering;
 use core::fmt;
 
-pub use behavior::{
-    ConfigBehavior, FeatureFlag, NodeBehavior, Patches, ToolBehavior, ZeroCheckpointRecords,
-};
+pub(crate) use behavior::NodeBehavior;
+pub use behavior::{ConfigBehavior, FeatureFlag, Patches, ToolBehavior, ZeroCheckpointRecords};
 use levels::FeatureLevels;
 use table::{RELEASES, Row};
 

@@ -29,14 +29,12 @@ pub struct FeatureSettings {
     /// True if versions that are not stable yet may be used.
     pub unstable: bool,
     /// The Kafka release whose levels apply in Kafka's layout. Defaults to the newest known one.
-    #[doc(hidden)]
     pub kafka: Option<KafkaRelease>,
     /// The oldest krabka version that any node runs, for krabka's layout. Since 1.1.6,
     /// metadata.version 4.4 is stable and the default.
     pub krabka: Option<KrabkaRelease>,
     /// The default metadata.version for `--kafka-version`. Unlike `release`, it is not compared
     /// with formatted directories, because it changes with each upgrade.
-    #[doc(hidden)]
     pub default_version: Option<MetadataVersion>,
 }
 
@@ -47,7 +45,6 @@ impl FeatureSettings {
 
     /// Lists the features whose level was requested, by name or by release. The
     /// others get their default levels, except kraft.version, which follows the quorum mode.
-    #[doc(hidden)]
     pub fn asked(&self) -> BTreeSet<Feature> {
         let named = self.features.iter();
         let by_release = self.release.iter().map(|_| Feature::MetadataVersion);

@@ -11,7 +11,7 @@ use super::{Note, logins, seed};
 use crate::Severity;
 use crate::features::check_suffix;
 use crate::format::options::RunOptions;
-use crate::format::request::{Quorum, Request};
+use crate::format::request::{CheckedRequest, Quorum};
 use crate::ids::{DirectoryId, Uuid, id_in_pasted_text};
 use crate::layout::Layout;
 use crate::pasted::{self, Artifact, Field};
@@ -96,7 +96,7 @@ pub fn note_on_product(version: &str) -> Option<Note> {
 ///
 /// Only a sole voter is refused for it: any other node may have to match a running cluster. An id in
 /// quotes works if every node has the same text, so it is never refused.
-pub(super) fn check_cluster_id(request: &Request) -> Option<Note> {
+pub(super) fn check_cluster_id(request: &CheckedRequest) -> Option<Note> {
     let text = &request.cluster_id()?.text;
     // The characters of a generated id are random, and may look like a placeholder.
     if Uuid::parse(text).is_ok() {
@@ -129,7 +129,7 @@ pub(super) fn check_path(path: &str) -> Option<Note> {
 
 /// Checks the values that only a new metadata log directory stores.
 pub(super) fn check_bootstrap_values(
-    request: &Request,
+    request: &CheckedRequest,
     options: &RunOptions,
     has_scram_file: bool,
 ) -> Vec<Note> {
@@ -154,7 +154,7 @@ pub(super) fn check_bootstrap_values(
 
 /// Checks `--replaced-nodes` in a run that formats the metadata log directory.
 pub(super) fn check_replaced_nodes(
-    request: &Request,
+    request: &CheckedRequest,
     options: &RunOptions,
     has_formatted_directory: bool,
 ) -> Option<Note> {
@@ -172,20 +172,20 @@ pub(super) fn check_replaced_nodes(
 }
 
 /// Checks `--replaced-nodes` in a run that has nothing to format.
-pub(super) fn check_still_replaced(request: &Request, options: &RunOptions) -> Option<Note> {
+pub(super) fn check_still_replaced(request: &CheckedRequest, options: &RunOptions) -> Option<Note> {
     let is_listed = options.is_replaced(request.node_id);
     is_listed.then(|| still_replaced(request.node_id.get()))
 }
 
 /// Checks the voters' listener name. Their hosts are covered by `voter-without-host`.
-fn check_listener_name(request: &Request) -> Option<Note> {
+fn check_listener_name(request: &CheckedRequest) -> Option<Note> {
     let voters = request.voters(DirectoryId(Uuid::ZERO))?;
     // All voters have the same listener name.
     let voter = voters.iter().next()?;
     check_name("the listener name", &voter.endpoint.listener)
 }
 
-fn check_credentials(request: &Request) -> Vec<Note> {
+fn check_credentials(request: &CheckedRequest) -> Vec<Note> {
     let mut warnings = Vec::new();
     for credential in &request.seed.credentials {
         let (user, _) = credential.whose();
@@ -200,7 +200,7 @@ fn check_credentials(request: &Request) -> Vec<Note> {
     warnings
 }
 
-fn check_acls(request: &Request) -> Vec<Note> {
+fn check_acls(request: &CheckedRequest) -> Vec<Note> {
     let mut warnings = Vec::new();
     for specification in &request.seed.acls {
         let entry = specification.with_id(Uuid::ZERO);

@@ -7,7 +7,7 @@ use super::Note;
 use super::declare::declare_notes;
 use crate::Code;
 use crate::format::plan::{IdSource, Plan};
-use crate::format::request::{Quorum, Request};
+use crate::format::request::{CheckedRequest, Quorum};
 use crate::ids::{ClusterId, GivenClusterId, NotAnId};
 use crate::layout::Layout;
 use crate::log_directories::Survey;
@@ -81,7 +81,7 @@ fn generated_id_advice(id: Option<ClusterId>) -> String {
 }
 
 /// Returns a note if the id is stored in another spelling than the given one.
-pub(super) fn check_respelling(request: &Request) -> Option<Note> {
+pub(super) fn check_respelling(request: &CheckedRequest) -> Option<Note> {
     let given = request.cluster_id()?;
     let is_kept = request.layout() == Layout::Kafka && given.kafka_text() == given.text;
     if given.is_canonical() || is_kept || request.like_kafka_storage {
@@ -94,7 +94,7 @@ pub(super) fn check_respelling(request: &Request) -> Option<Note> {
 }
 
 /// Returns a note if the requested id is not a UUID, which may be a typing error.
-pub(super) fn check_is_uuid(request: &Request) -> Option<Note> {
+pub(super) fn check_is_uuid(request: &CheckedRequest) -> Option<Note> {
     let cause = request
         .cluster_id()
         .filter(|_| !request.like_kafka_storage)?
@@ -114,7 +114,7 @@ pub(super) fn check_stored_spelling(survey: &Survey, plan: &Plan) -> Option<Note
 
 /// Returns a note if the id is generated and other nodes need it. A kept id needs no note: the run
 /// that generated the id printed the note.
-pub(super) fn check_generated(request: &Request, plan: &Plan) -> Option<Note> {
+pub(super) fn check_generated(request: &CheckedRequest, plan: &Plan) -> Option<Note> {
     let is_generated = plan.cluster_id_source == IdSource::Generated;
     (is_generated && has_other_nodes(request)).then(|| generated(Some(plan.cluster_id)))
 }
@@ -134,7 +134,7 @@ pub(crate) fn without_generated_id(note: Note) -> Note {
 }
 
 /// Returns whether the request shows that the quorum has other nodes.
-pub(crate) fn has_other_nodes(request: &Request) -> bool {
+pub(crate) fn has_other_nodes(request: &CheckedRequest) -> bool {
     match request.quorum() {
         Quorum::Static | Quorum::Standalone(_) => false,
         Quorum::NoInitialControllers => true,
@@ -146,8 +146,7 @@ pub(crate) fn has_other_nodes(request: &Request) -> bool {
 
 /// Returns a note if the requested id is a sample. Does not check whether the cluster is new. An
 /// existing cluster keeps its id, and needs no note.
-#[doc(hidden)]
-pub fn note_on_sample_id(request: &Request) -> Option<Note> {
+pub fn note_on_sample_id(request: &CheckedRequest) -> Option<Note> {
     let given = request.cluster_id()?;
     let id = given.id;
     if !SAMPLES.contains(&id.to_string().as_str()) {

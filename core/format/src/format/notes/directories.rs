@@ -9,7 +9,7 @@ use super::declare::declare_notes;
 use crate::diagnostics::{MetadataLogState, NodeFacts};
 use crate::filesystem::{Directory, join};
 use crate::format::options::RunOptions;
-use crate::format::request::Request;
+use crate::format::request::CheckedRequest;
 use crate::ids::NodeId;
 use crate::layout::{Layout, REMOTE_INDEX_CACHE};
 use crate::log_directories::{AllowedParents, KeptContent, State, Survey, SurveyedDirectory};
@@ -53,7 +53,7 @@ declare_notes! {
 
 /// Checks the directories of a run that formats at least one of them.
 pub(super) fn check(
-    request: &Request,
+    request: &CheckedRequest,
     options: &RunOptions,
     survey: &Survey,
     node: &NodeFacts,
@@ -85,7 +85,7 @@ pub(super) fn check(
 /// Warns about each new directory of a node that has already run, as file names show. The mount
 /// point of an unmounted disk looks like a new disk, so only the operator can tell them apart.
 fn check_new_disks_of_used_node(
-    request: &Request,
+    request: &CheckedRequest,
     options: &RunOptions,
     survey: &Survey,
     node: &NodeFacts,
@@ -122,12 +122,12 @@ pub(super) fn used_directory(node: &NodeFacts) -> Option<&str> {
     Some(&used.path)
 }
 
-fn is_of_this_node(request: &Request, directory: &dyn Directory) -> bool {
+fn is_of_this_node(request: &CheckedRequest, directory: &dyn Directory) -> bool {
     MetaProperties::read_for(Layout::Kafka, directory)
         .is_ok_and(|stored| request.has_ids(stored.node_id(), stored.cluster_id_text()))
 }
 
-fn check_data_below(request: &Request, directory: &SurveyedDirectory) -> Option<Note> {
+fn check_data_below(request: &CheckedRequest, directory: &SurveyedDirectory) -> Option<Note> {
     let subdirectories = &directory.subdirectories;
     let first = subdirectories.log_directory.as_ref()?;
     let is_own = |name: &&String| {
@@ -140,7 +140,7 @@ fn check_data_below(request: &Request, directory: &SurveyedDirectory) -> Option<
 }
 
 /// Returns whether a broker loads partitions from the log directory with this index.
-const fn holds_partitions(request: &Request, index: usize) -> bool {
+const fn holds_partitions(request: &CheckedRequest, index: usize) -> bool {
     match request.nesting.outer {
         AllowedParents::None => true,
         AllowedParents::Metadata => index > 0,

@@ -6,8 +6,8 @@ use alloc::vec::Vec;
 use super::Note;
 use super::declare::declare_notes;
 use crate::filesystem::split_drive;
-use crate::format::request::Request;
-use crate::seed::is_mistaken_for_comma;
+use crate::format::request::CheckedRequest;
+use crate::pasted::is_mistaken_for_comma;
 use crate::shown::{Refused, Shown};
 
 declare_notes! {
@@ -43,7 +43,7 @@ pub(super) fn check_path(path: &str) -> Option<Note> {
 }
 
 /// Checks the credentials and ACLs of a request. The notes are in print order.
-pub(super) fn check_users(request: &Request) -> Vec<Note> {
+pub(super) fn check_users(request: &CheckedRequest) -> Vec<Note> {
     let mut notes = Vec::new();
     for credential in &request.seed().credentials {
         if let Some(key) = credential.repeated_key() {

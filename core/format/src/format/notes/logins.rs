@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use super::Note;
 use super::declare::declare_notes;
-use crate::format::request::Request;
+use crate::format::request::CheckedRequest;
 use crate::ids::Uuid;
 use crate::layout::Layout;
 use crate::pasted::{self, Field};
@@ -50,7 +50,7 @@ declare_notes! {
 }
 
 /// Warns about each credential with which no client can log in.
-pub(super) fn check_credentials(request: &Request) -> Vec<Note> {
+pub(super) fn check_credentials(request: &CheckedRequest) -> Vec<Note> {
     let mut warnings = Vec::new();
     for credential in &request.seed.credentials {
         let (user, mechanism) = credential.whose();
@@ -78,7 +78,7 @@ pub(super) fn check_credentials(request: &Request) -> Vec<Note> {
 }
 
 /// Notes each principal that looks like the subject of a certificate, but not as Kafka spells it.
-pub(super) fn check_principals(request: &Request) -> Vec<Note> {
+pub(super) fn check_principals(request: &CheckedRequest) -> Vec<Note> {
     let mut notes = Vec::new();
     for (number, specification) in (1..).zip(&request.seed.acls) {
         let principal = specification.with_id(Uuid::ZERO).principal;

@@ -38,7 +38,6 @@ pub use arguments::{joined_argument, note_on_product};
 pub use catalog::declared_warnings;
 pub use cluster_id::note_on_sample_id;
 pub use declare::Declaration;
-pub use on_plan::notes_on_plan;
 pub(super) use on_plan::{directories_not_synced, review_plan};
 pub use on_refusal::note_on_refusal;
 pub use on_refusal::{note_on_later_krabka, note_on_refused_text, note_on_syntax};

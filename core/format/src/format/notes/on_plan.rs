@@ -18,7 +18,7 @@ use crate::format::deferred::NeededFor;
 use crate::format::error::FormatError;
 use crate::format::options::RunOptions;
 use crate::format::plan::Plan;
-use crate::format::request::{Quorum, Request};
+use crate::format::request::{CheckedRequest, Quorum};
 use crate::layout::Layout;
 use crate::log_directories::{EnclosingLogDirectory, KeptContent, MisplacedLog, Survey};
 use crate::seed::ScramFileError;
@@ -121,16 +121,9 @@ declare_notes! {
          its cluster.";
 }
 
-/// Returns the notes on a plan for these directories, in the order in which they are
-/// printed. Reads files of a formatted metadata log directory.
-pub fn notes_on_plan(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Note> {
-    let node = NodeFacts::observe(survey, Depth::Seed);
-    check_resulting_node(request, survey, plan, &node, Passwords::Compare)
-}
-
 /// Returns all notes of a run on its plan, in the order in which they are printed.
 pub(crate) fn review_plan(
-    request: &Request,
+    request: &CheckedRequest,
     options: &RunOptions,
     survey: &Survey,
     plan: &Plan,
@@ -159,7 +152,7 @@ pub(crate) fn review_plan(
 
 /// Checks only what the plan writes, so a restart costs nothing.
 fn check_writes(
-    request: &Request,
+    request: &CheckedRequest,
     options: &RunOptions,
     survey: &Survey,
     plan: &Plan,
@@ -193,7 +186,7 @@ fn check_writes(
 
 /// Checks the node as the run leaves it.
 fn check_resulting_node(
-    request: &Request,
+    request: &CheckedRequest,
     survey: &Survey,
     plan: &Plan,
     node: &NodeFacts,
@@ -215,7 +208,7 @@ fn check_resulting_node(
 
 /// Checks a voter that gets a new metadata log directory, although it has already run.
 fn check_lost_log(
-    request: &Request,
+    request: &CheckedRequest,
     options: &RunOptions,
     survey: &Survey,
     node: &NodeFacts,
@@ -244,7 +237,7 @@ fn check_lost_log(
 
 /// Refuses a format after which a new cluster would drop the partitions. Any other node may get its
 /// metadata from the quorum.
-fn note_on_orphans(request: &Request, plan: &Plan, finding: Finding) -> Note {
+fn note_on_orphans(request: &CheckedRequest, plan: &Plan, finding: Finding) -> Note {
     if !plan.formats_metadata() {
         Note::from(finding)
     } else if finding.code() == Code::NewClusterBesidePartitions {
@@ -256,7 +249,7 @@ fn note_on_orphans(request: &Request, plan: &Plan, finding: Finding) -> Note {
     }
 }
 
-fn check_values(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Note> {
+fn check_values(request: &CheckedRequest, survey: &Survey, plan: &Plan) -> Vec<Note> {
     let mut notes = Vec::new();
     for value in &request.deferred.values {
         let error = error_text(&value.error);
@@ -303,7 +296,7 @@ fn error_text(error: &FormatError) -> String {
 }
 
 fn check_directories(
-    request: &Request,
+    request: &CheckedRequest,
     survey: &Survey,
     plan: &Plan,
     node: &NodeFacts,
@@ -349,7 +342,7 @@ fn check_file_modes(plan: &Plan, filesystem: &dyn Filesystem) -> Option<Note> {
 
 /// Returns where the new metadata log gets its topics, if the plan formats the metadata log
 /// directory.
-fn planned_log(request: &Request, survey: &Survey, plan: &Plan) -> Option<TopicSource> {
+fn planned_log(request: &CheckedRequest, survey: &Survey, plan: &Plan) -> Option<TopicSource> {
     let mut directories = survey.directories.iter();
     let keeps_log = directories.any(|directory| directory.kept == Some(KeptContent::MetadataLog));
     let log = match request.quorum() {
@@ -365,7 +358,7 @@ fn planned_log(request: &Request, survey: &Survey, plan: &Plan) -> Option<TopicS
 }
 
 /// Returns a note for each log directory that contains a directory that the run formats.
-fn check_enclosing_directories(request: &Request, survey: &Survey) -> Vec<Note> {
+fn check_enclosing_directories(request: &CheckedRequest, survey: &Survey) -> Vec<Note> {
     let note = |outer: EnclosingLogDirectory| {
         let ids = outer.node_id.zip(outer.cluster_id.as_deref());
         let is_own = ids.is_some_and(|(node_id, cluster_id)| request.has_ids(node_id, cluster_id));

@@ -9,7 +9,7 @@ use super::declare::declare_notes;
 use crate::features::{self, Feature, FeatureError, KafkaRelease, KrabkaRelease, MetadataVersion};
 use crate::filesystem::ErrorKind;
 use crate::format::error::FormatError;
-use crate::format::request::{QuorumSettings, Settings};
+use crate::format::request::{QuorumSettings, RawSettings};
 use crate::layout::Layout;
 use crate::pasted::{self, NamedCharacter};
 use crate::seed::{AclError, ScramError, ScramFileError, ScramFileFault};
@@ -75,14 +75,13 @@ declare_notes! {
 
 /// Returns a note if the text of a refused value has a character that the user cannot see. The text
 /// may be a secret.
-#[doc(hidden)]
 pub fn note_on_refused_text(text: &str) -> Option<Note> {
     pasted::invisible_character(text).map(invisible)
 }
 
 /// Returns the note on refused settings, or on refused credentials and access control
 /// entries. Returns `None` for other errors: most of their texts name the flag.
-pub fn note_on_refusal(settings: &Settings, error: &FormatError) -> Option<Note> {
+pub fn note_on_refusal(settings: &RawSettings, error: &FormatError) -> Option<Note> {
     match error {
         FormatError::Feature(error) => refused_feature(settings, error),
         FormatError::Voters(_) => refused_initial_controllers(settings),
@@ -95,7 +94,6 @@ pub fn note_on_refusal(settings: &Settings, error: &FormatError) -> Option<Note>
 
 /// Returns the correct syntax, if Kafka's message only names a missing colon or equals sign, or the
 /// limit that a credentials file exceeds.
-#[doc(hidden)]
 pub fn note_on_syntax(error: &FormatError, max_file_bytes: usize) -> Option<Note> {
     match error {
         FormatError::Voters(VoterError::NoColonAfterPort) => Some(voter_without_directory_id()),
@@ -136,8 +134,7 @@ fn scram_example(error: &FormatError) -> Option<&'static str> {
 }
 
 /// Returns the note on refused features that a later krabka would accept.
-#[doc(hidden)]
-pub fn note_on_later_krabka(settings: &Settings, error: &FormatError) -> Option<Note> {
+pub fn note_on_later_krabka(settings: &RawSettings, error: &FormatError) -> Option<Note> {
     if settings.layout != Layout::Krabka || !matches!(error, FormatError::Feature(_)) {
         return None;
     }
@@ -156,7 +153,7 @@ struct RefusedArgument {
 }
 
 /// Describes the argument behind a feature error, and what would make it acceptable.
-fn refused_feature(settings: &Settings, error: &FeatureError) -> Option<Note> {
+fn refused_feature(settings: &RawSettings, error: &FeatureError) -> Option<Note> {
     let RefusedArgument {
         flag,
         value,
@@ -226,7 +223,7 @@ fn find_refused_argument(
 
 /// Returns the Kafka of `--kafka-version` if it causes the refusal: with unstable versions enabled,
 /// the features resolve without that flag, but not with it.
-fn refusing_kafka(settings: &Settings) -> Option<KafkaRelease> {
+fn refusing_kafka(settings: &RawSettings) -> Option<KafkaRelease> {
     let mut relaxed = settings.features.clone();
     relaxed.unstable = true;
     features::resolve_for_kafka(&relaxed, settings.quorum.kind()).err()?;
@@ -237,7 +234,7 @@ fn refusing_kafka(settings: &Settings) -> Option<KafkaRelease> {
 
 /// Returns the voter that cannot be parsed, or the whole list if each voter can be parsed. A list
 /// that looks like a credential is not split, since credentials have commas too.
-fn refused_initial_controllers(settings: &Settings) -> Option<Note> {
+fn refused_initial_controllers(settings: &RawSettings) -> Option<Note> {
     let QuorumSettings::InitialControllers(list) = &settings.quorum else {
         return None;
     };

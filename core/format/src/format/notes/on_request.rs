@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use super::declare::declare_notes;
 use super::{Note, arguments, cluster_id, lists, logins, seed, voters};
 use crate::format::options::RunOptions;
-use crate::format::request::Request;
+use crate::format::request::CheckedRequest;
 use crate::log_directories::SurveyedDirectory;
 use crate::shown::Shown;
 use crate::voters::{Endpoint, ListenerName};
@@ -32,14 +32,14 @@ declare_notes! {
 }
 
 /// Returns the notes on a valid request for new directories, in the order in which they are printed.
-pub fn notes_on_request(request: &Request) -> Vec<Note> {
+pub fn notes_on_request(request: &CheckedRequest) -> Vec<Note> {
     collect(request, &|_| true)
 }
 
 /// Returns the same notes, but a refusal is only a warning if the run does not store its value. So an
 /// old mistake in a start script keeps no node from getting a disk.
 pub(crate) fn notes_on_stored_values(
-    request: &Request,
+    request: &CheckedRequest,
     directories: &[SurveyedDirectory],
 ) -> Vec<Note> {
     collect(request, &|path| {
@@ -48,7 +48,7 @@ pub(crate) fn notes_on_stored_values(
     })
 }
 
-fn collect(request: &Request, is_new: &dyn Fn(&str) -> bool) -> Vec<Note> {
+fn collect(request: &CheckedRequest, is_new: &dyn Fn(&str) -> bool) -> Vec<Note> {
     let paths = request.log_directories();
     // Only the metadata log directory stores voters, credentials and ACLs.
     let stores_values = paths.first().is_some_and(|path| is_new(path));
@@ -70,9 +70,8 @@ fn collect(request: &Request, is_new: &dyn Fn(&str) -> bool) -> Vec<Note> {
 
 /// Returns the further notes that a first format gets from its arguments alone. `has_scram_file` is
 /// true if the arguments name a credentials file that was not read.
-#[doc(hidden)]
 pub fn notes_on_first_format(
-    request: &Request,
+    request: &CheckedRequest,
     options: &RunOptions,
     has_scram_file: bool,
 ) -> Vec<Note> {
@@ -97,7 +96,7 @@ pub fn notes_on_first_format(
 
 /// Returns a note if the given address or name of the controller listener has no effect. An
 /// address that `--initial-controllers` also has for this node needs no note.
-fn check_controller_listener(request: &Request) -> Option<Note> {
+fn check_controller_listener(request: &CheckedRequest) -> Option<Note> {
     let Some(endpoint) = &request.unrecorded_endpoint else {
         let name = request.unrecorded_listener_name.as_ref()?;
         return Some(controller_listener_name_unused(name));

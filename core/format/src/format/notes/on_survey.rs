@@ -6,7 +6,7 @@ use super::Note;
 use super::declare::declare_notes;
 use crate::diagnostics::partitions::warn_against_removal;
 use crate::diagnostics::{Depth, NodeFacts};
-use crate::format::request::Request;
+use crate::format::request::CheckedRequest;
 use crate::log_directories::{EnsembleError, State, Survey, SurveyedDirectory};
 use crate::shown::Shown;
 
@@ -30,7 +30,7 @@ declare_notes! {
 }
 
 /// Returns a note for each directory whose `meta.properties` has a newer version.
-pub(crate) fn notes_on_newer_versions(request: &Request, survey: &Survey) -> Vec<Note> {
+pub(crate) fn notes_on_newer_versions(request: &CheckedRequest, survey: &Survey) -> Vec<Note> {
     let note = |directory: &SurveyedDirectory| {
         let outcome = match directory.state {
             State::Formatted(_) => "Only its ids are checked.",

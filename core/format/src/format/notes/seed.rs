@@ -7,7 +7,7 @@ use core::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use super::Note;
 use super::declare::declare_notes;
 use crate::format::options::RunOptions;
-use crate::format::request::{ConfiguredRole, Quorum, Request};
+use crate::format::request::{CheckedRequest, ConfiguredRole, Quorum};
 use crate::ids::Uuid;
 use crate::pasted::{self, Field};
 use crate::records::{AccessControlEntry, PatternType, ResourceType};
@@ -110,7 +110,7 @@ declare_notes! {
 }
 
 /// Checks each credential and ACL of a request. The notes are in print order.
-pub(super) fn check(request: &Request) -> Vec<Note> {
+pub(super) fn check(request: &CheckedRequest) -> Vec<Note> {
     let mut notes = Vec::new();
     let seed = request.seed();
     if seed
@@ -139,7 +139,7 @@ pub(super) fn check(request: &Request) -> Vec<Note> {
 /// Returns the warnings about credentials and ACLs that never reach the cluster. `has_scram_file`
 /// is true if the arguments name a credentials file that was not read.
 pub(super) fn check_ignored_users(
-    request: &Request,
+    request: &CheckedRequest,
     options: &RunOptions,
     has_scram_file: bool,
 ) -> Vec<Note> {
@@ -159,7 +159,7 @@ pub(super) fn check_ignored_users(
 
 /// Returns whether these arguments may format the cluster's first leader. Only that node copies its
 /// bootstrap records to the metadata log.
-fn may_bootstrap(request: &Request, options: &RunOptions) -> bool {
+fn may_bootstrap(request: &CheckedRequest, options: &RunOptions) -> bool {
     match request.role {
         ConfiguredRole::Broker => return false,
         ConfiguredRole::StaticVoter | ConfiguredRole::SoleStaticVoter => return true,
@@ -188,7 +188,7 @@ fn check_principal(number: usize, principal: &str) -> Option<Note> {
         .then(|| no_principal(Refused(principal), number))
 }
 
-fn check_host(number: usize, host: &str, request: &Request) -> Option<Note> {
+fn check_host(number: usize, host: &str, request: &CheckedRequest) -> Option<Note> {
     if !is_cidr_range(host) {
         return check_client_address(number, host);
     }

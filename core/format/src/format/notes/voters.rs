@@ -10,7 +10,7 @@ use super::Note;
 use super::declare::declare_notes;
 use super::name_list::NameList;
 use crate::Code;
-use crate::format::request::{Quorum, Request};
+use crate::format::request::{CheckedRequest, Quorum};
 use crate::ids::{DirectoryId, NodeId};
 use crate::layout::Layout;
 use crate::log_directories::AllowedParents;
@@ -78,7 +78,7 @@ declare_notes! {
 }
 
 /// Returns the notes about the voters of a request, in the order in which they are printed.
-pub(super) fn check(request: &Request) -> Vec<Note> {
+pub(super) fn check(request: &CheckedRequest) -> Vec<Note> {
     let notes = check_quorum(request).into_iter();
     notes
         .map(|note| {
@@ -89,7 +89,7 @@ pub(super) fn check(request: &Request) -> Vec<Note> {
 }
 
 /// Returns whether a mistake in the voters is certain to need a new format on this node.
-fn is_certain(note: &Note, request: &Request) -> bool {
+fn is_certain(note: &Note, request: &CheckedRequest) -> bool {
     if note.code == Code::VotersSameDirectoryId {
         // A format with flags for Kafka does not know whether the node is a broker.
         return request.like_kafka_storage || request.layout == Layout::Krabka;
@@ -98,7 +98,7 @@ fn is_certain(note: &Note, request: &Request) -> bool {
     !request.is_sole_voter()
 }
 
-fn check_quorum(request: &Request) -> Vec<Note> {
+fn check_quorum(request: &CheckedRequest) -> Vec<Note> {
     match request.quorum() {
         Quorum::Static | Quorum::NoInitialControllers => Vec::new(),
         Quorum::Standalone(endpoint) => {
@@ -114,7 +114,7 @@ fn check_quorum(request: &Request) -> Vec<Note> {
     }
 }
 
-fn check_list(voters: &VoterSet, request: &Request) -> Vec<Note> {
+fn check_list(voters: &VoterSet, request: &CheckedRequest) -> Vec<Note> {
     let mut notes = check_initial_controllers(voters, request);
     notes.extend(check_own_address(voters, request));
     for host in &request.short_hosts {
@@ -131,7 +131,7 @@ fn check_list(voters: &VoterSet, request: &Request) -> Vec<Note> {
 
 /// Finds this node's address under another id. If its own entry has that address too, the two
 /// voters are reported as [`same_address`].
-fn check_own_address(voters: &VoterSet, request: &Request) -> Option<Note> {
+fn check_own_address(voters: &VoterSet, request: &CheckedRequest) -> Option<Note> {
     let own = request.own_address.as_ref()?;
     let has_own_address =
         |voter: &Voter| Destination::new(&voter.endpoint.host, voter.endpoint.port) == *own;
@@ -147,7 +147,7 @@ fn check_own_address(voters: &VoterSet, request: &Request) -> Option<Note> {
     })
 }
 
-fn check_initial_controllers(voters: &VoterSet, request: &Request) -> Vec<Note> {
+fn check_initial_controllers(voters: &VoterSet, request: &CheckedRequest) -> Vec<Note> {
     let node_id = request.node_id();
     let mut notes = Vec::new();
     // Scripts pass one list to all nodes. A node that is known to be a broker does not belong in

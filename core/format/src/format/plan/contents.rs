@@ -17,7 +17,7 @@ use crate::features::Feature;
 use crate::filesystem::Readers;
 use crate::format::error::FormatError;
 use crate::format::planned_file::PlannedFile;
-use crate::format::request::{Quorum, Request};
+use crate::format::request::{CheckedRequest, Quorum};
 use crate::ids::ClusterId;
 use crate::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, DirectoryKind, Layout,
@@ -36,7 +36,7 @@ use crate::voters::{Voter, VoterSet};
 
 /// Creates the plan of a run that has passed all checks.
 pub(super) fn build_plan(
-    request: &Request,
+    request: &CheckedRequest,
     survey: &Survey,
     ids: &Ids,
     seed: Vec<MetadataRecord>,
@@ -103,7 +103,7 @@ pub(super) fn build_plan(
 
 /// Returns the spelling of the cluster id. If no id was requested, the spelling of the formatted
 /// directories is kept in both layouts: nodes of Apache Kafka compare cluster ids as text.
-fn cluster_id_text(id: ClusterId, request: &Request, survey: &Survey) -> String {
+fn cluster_id_text(id: ClusterId, request: &CheckedRequest, survey: &Survey) -> String {
     requested_cluster_id(request, survey).unwrap_or_else(|| {
         let kept = survey.formatted().next();
         kept.map_or(id.to_string(), |(_, first)| first.cluster_id_text().into())
@@ -127,7 +127,12 @@ fn publish(steps: &mut Steps, staged: Vec<(DirectoryKind, Place)>) {
 
 impl Plan {
     /// Begins a plan that has no directories yet.
-    fn new(request: &Request, survey: &Survey, ids: &Ids, seed: Vec<MetadataRecord>) -> Self {
+    fn new(
+        request: &CheckedRequest,
+        survey: &Survey,
+        ids: &Ids,
+        seed: Vec<MetadataRecord>,
+    ) -> Self {
         Self {
             cluster_id: ids.cluster_id,
             cluster_id_text: cluster_id_text(ids.cluster_id, request, survey),
@@ -176,7 +181,7 @@ struct BootstrapFile {
 impl Contents {
     fn new(
         kind: DirectoryKind,
-        request: &Request,
+        request: &CheckedRequest,
         properties: &MetaProperties,
         seed: &[MetadataRecord],
         now_ms: i64,
@@ -209,7 +214,7 @@ impl Contents {
     /// Adds the files of [`Layout::Krabka`].
     fn add_krabka_files(
         &mut self,
-        request: &Request,
+        request: &CheckedRequest,
         properties: &MetaProperties,
         seed: &[MetadataRecord],
         now_ms: i64,
@@ -236,7 +241,7 @@ impl Contents {
     /// before 4.4 would load them only on this node, and the other nodes would never get them.
     fn add_kafka_files(
         &mut self,
-        request: &Request,
+        request: &CheckedRequest,
         seed: &[MetadataRecord],
         now_ms: i64,
     ) -> Result<(), FormatError> {
@@ -251,7 +256,7 @@ impl Contents {
     /// Adds `bootstrap.checkpoint`. It has no voters, since Kafka ignores them there.
     fn add_kafka_checkpoint(
         &mut self,
-        request: &Request,
+        request: &CheckedRequest,
         seed: &[MetadataRecord],
         now_ms: i64,
     ) -> Result<(), FormatError> {
@@ -383,7 +388,7 @@ impl Contents {
 
 /// Returns the control records of a dynamic quorum. Unknown voters get an empty `VotersRecord`,
 /// because a krabka controller does not start from a snapshot without that record.
-fn quorum_records(request: &Request, voters: Option<&VoterSet>) -> [ControlRecord; 2] {
+fn quorum_records(request: &CheckedRequest, voters: Option<&VoterSet>) -> [ControlRecord; 2] {
     let level = request.features.kraft_version();
     let voters = voters.into_iter().flatten().map(voter_record).collect();
     [
@@ -394,7 +399,7 @@ fn quorum_records(request: &Request, voters: Option<&VoterSet>) -> [ControlRecor
 
 /// Encodes a snapshot as Kafka's formatter does for the same features, voters and clock.
 fn encode_snapshot(
-    request: &Request,
+    request: &CheckedRequest,
     timestamps: Timestamps,
     control: &[ControlRecord],
     records: &[MetadataRecord],
@@ -405,7 +410,6 @@ fn encode_snapshot(
 
 /// Returns the record of a voter, with one endpoint, for kraft.version 0 to 1 (Kafka's
 /// `DynamicVoter.toVoterNode`).
-#[doc(hidden)]
 pub fn voter_record(voter: &Voter) -> VoterRecord {
     VoterRecord {
         voter_id: voter.node_id,

@@ -8,7 +8,7 @@ use super::planned::IdSource;
 use crate::btree;
 use crate::filesystem::join;
 use crate::format::error::FormatError;
-use crate::format::request::{Quorum, Request};
+use crate::format::request::{CheckedRequest, Quorum};
 use crate::ids::{ClusterId, DirectoryId, Entropy, Uuid};
 use crate::layout::Layout;
 use crate::log_directories::{State, Survey};
@@ -34,7 +34,7 @@ pub(super) struct AssignedId {
 
 /// Returns the text of the requested cluster id. Kafka compares ids as text, so in its layout a
 /// spelling that is already on disk is never normalised.
-pub(super) fn requested_cluster_id(request: &Request, survey: &Survey) -> Option<String> {
+pub(super) fn requested_cluster_id(request: &CheckedRequest, survey: &Survey) -> Option<String> {
     let given = request.cluster_id.as_ref()?;
     if request.layout == Layout::Kafka && survey.has_cluster_id(&given.text) {
         return Some(given.text.clone());
@@ -45,7 +45,7 @@ pub(super) fn requested_cluster_id(request: &Request, survey: &Survey) -> Option
 /// Checks that a formatted metadata log directory has the id in `--directory-id`, since its id is
 /// never changed.
 pub(super) fn check_metadata_directory_id(
-    request: &Request,
+    request: &CheckedRequest,
     survey: &Survey,
 ) -> Result<(), FormatError> {
     let (Some(expected), Some(metadata)) = (request.directory_id, survey.directories.first())
@@ -68,7 +68,7 @@ pub(super) fn check_metadata_directory_id(
 /// directory id differs from every other directory id that the run knows, including those of the
 /// voters.
 pub(super) fn choose(
-    request: &Request,
+    request: &CheckedRequest,
     survey: &Survey,
     stored_cluster_id: Option<ClusterId>,
     entropy: &mut dyn Entropy,
@@ -112,7 +112,7 @@ pub(super) fn choose(
 /// Returns the requested id of the metadata log directory, if there is one. Refuses this id if
 /// another directory has it.
 fn metadata_directory_id(
-    request: &Request,
+    request: &CheckedRequest,
     survey: &Survey,
 ) -> Result<Option<DirectoryId>, FormatError> {
     let Some(id) = request.requested_directory_id() else {
@@ -130,7 +130,7 @@ fn metadata_directory_id(
 }
 
 /// Returns the directory ids that a generated id must not repeat.
-fn used_directory_ids(request: &Request, survey: &Survey) -> BTreeSet<DirectoryId> {
+fn used_directory_ids(request: &CheckedRequest, survey: &Survey) -> BTreeSet<DirectoryId> {
     let mut used_ids: BTreeSet<_> =
         btree::collect(survey.directory_ids().chain(request.directory_id));
     if let Quorum::InitialControllers(voters) = &request.quorum {

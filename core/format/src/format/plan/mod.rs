@@ -24,7 +24,7 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::error::FormatError;
-use super::request::{Request, Seed};
+use super::request::{CheckedRequest, Seed};
 use crate::diagnostics;
 use crate::ids::{ClusterId, Entropy, EntropyError, Uuid};
 use crate::layout::Layout;
@@ -32,9 +32,9 @@ use crate::log_directories::{State, Survey, SurveyedDirectory};
 use crate::records::{AccessControlEntry, MetadataRecord};
 
 pub use super::planned_file::PlannedFile;
-#[doc(hidden)]
 pub use contents::voter_record;
-pub use planned::{IdSource, Plan, PlannedDirectory};
+pub(crate) use planned::PlannedDirectory;
+pub use planned::{IdSource, Plan};
 
 /// Creates the plan of a run.
 ///
@@ -49,7 +49,7 @@ pub use planned::{IdSource, Plan, PlannedDirectory};
 /// generated, [`FormatError::Entropy`]. If a record cannot be encoded:
 /// [`FormatError::ZeroCheckpoint`] or [`FormatError::BootstrapRecords`].
 pub fn plan(
-    request: &Request,
+    request: &CheckedRequest,
     survey: &Survey,
     entropy: &mut dyn Entropy,
     now_ms: i64,
@@ -65,7 +65,10 @@ pub fn plan(
 }
 
 /// Refuses directories that the run must not format. Returns the cluster id of the formatted ones.
-fn check_directories(request: &Request, survey: &Survey) -> Result<Option<ClusterId>, FormatError> {
+fn check_directories(
+    request: &CheckedRequest,
+    survey: &Survey,
+) -> Result<Option<ClusterId>, FormatError> {
     refuse_foreign(request, survey)?;
     if let Some((path, _)) = survey.unreadable_metadata() {
         return Err(FormatError::MetadataLogDirectory { path });
@@ -124,7 +127,7 @@ fn deduplicate_acls(records: &mut Vec<MetadataRecord>) {
 }
 
 /// Raises the errors of invalid values that a rerun may ignore, if this run needs those values.
-fn refuse_deferred_errors(request: &Request, survey: &Survey) -> Result<(), FormatError> {
+fn refuse_deferred_errors(request: &CheckedRequest, survey: &Survey) -> Result<(), FormatError> {
     let directories = &survey.directories;
     let formats_metadata = directories.first().is_some_and(SurveyedDirectory::is_new);
     let formats_any = directories.iter().any(SurveyedDirectory::is_new);
@@ -141,7 +144,7 @@ fn refuse_deferred_errors(request: &Request, survey: &Survey) -> Result<(), Form
 ///
 /// Kafka follows such a link, so the node may be in service. A restart that has nothing to format
 /// therefore accepts it.
-fn refuse_foreign(request: &Request, survey: &Survey) -> Result<(), FormatError> {
+fn refuse_foreign(request: &CheckedRequest, survey: &Survey) -> Result<(), FormatError> {
     let knows_cluster = request.cluster_id.is_some() || survey.formatted().next().is_some();
     let is_restart = request.layout == Layout::Kafka && request.ignore_formatted && knows_cluster;
     if is_restart && survey.directories.iter().all(SurveyedDirectory::is_marked) {
@@ -154,7 +157,7 @@ fn refuse_foreign(request: &Request, survey: &Survey) -> Result<(), FormatError>
 
 /// Refuses a formatted directory, unless the user gave `--ignore-formatted`, or an interrupted run
 /// may have published the directory.
-fn refuse_formatted(request: &Request, survey: &Survey) -> Result<(), FormatError> {
+fn refuse_formatted(request: &CheckedRequest, survey: &Survey) -> Result<(), FormatError> {
     if request.ignore_formatted || survey.unfinished_publication().is_some() {
         return Ok(());
     }

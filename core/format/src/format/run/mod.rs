@@ -18,7 +18,7 @@ use super::options::RunOptions;
 use super::plan::{Plan, plan};
 use super::platform::{Event, Platform};
 use super::report::{FailedRun, Report, RunResult};
-use super::request::Request;
+use super::request::CheckedRequest;
 use crate::filesystem::Durability;
 use crate::layout::Layout;
 use crate::log_directories::{
@@ -27,16 +27,12 @@ use crate::log_directories::{
 };
 use crate::{Code, Note};
 
-/// Carries out a request.
-///
-/// Every check comes before the first change; `docs/reference/format.md` has the order of the
-/// checks. `emit` is called for each event when it happens. The report has the same information as
-/// the events. The [front page](crate) has an example.
+/// Runs all steps of a format.
 ///
 /// # Errors
 /// [`FailedRun`], with the report up to the failure.
-pub fn run(
-    request: &Request,
+pub fn run_checked(
+    request: &CheckedRequest,
     options: &RunOptions,
     platform: &mut dyn Platform,
     emit: &mut dyn FnMut(Event<'_>),
@@ -55,11 +51,10 @@ fn format(run: &mut Run<'_>, platform: &mut dyn Platform) -> Result<(), FormatEr
 }
 
 /// The steps of a run, and its report so far. A command that adds a step of its own calls them in
-/// the same order as [`run`].
-#[doc(hidden)]
+/// the same order as [`run_checked`].
 #[derive(derive_more::Debug)]
 pub struct Run<'a> {
-    request: Cow<'a, Request>,
+    request: Cow<'a, CheckedRequest>,
     options: &'a RunOptions,
     #[debug(skip)]
     emit: &'a mut dyn FnMut(Event<'_>),
@@ -76,7 +71,7 @@ pub struct Run<'a> {
 impl<'a> Run<'a> {
     /// Starts a run, and emits the notes on its input.
     pub fn start(
-        request: &'a Request,
+        request: &'a CheckedRequest,
         options: &'a RunOptions,
         platform: &dyn Platform,
         emit: &'a mut dyn FnMut(Event<'_>),
@@ -89,7 +84,7 @@ impl<'a> Run<'a> {
 
     /// Starts a run whose caller has already emitted the notes on the input.
     pub(super) fn after_input_notes(
-        request: &'a Request,
+        request: &'a CheckedRequest,
         options: &'a RunOptions,
         platform: &dyn Platform,
         emit: &'a mut dyn FnMut(Event<'_>),
@@ -430,7 +425,7 @@ impl<'a> Run<'a> {
 }
 
 /// Reads the state of the log directories, with the request's policy on foreign entries.
-fn observe(request: &Request, platform: &dyn Platform) -> Result<Survey, SurveyError> {
+fn observe(request: &CheckedRequest, platform: &dyn Platform) -> Result<Survey, SurveyError> {
     let mut survey = observe_nested(
         platform.filesystem(),
         request.log_directories(),

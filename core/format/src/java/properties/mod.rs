@@ -8,5 +8,4 @@ mod writer;
 pub use date::{LAST_SECOND, java_date};
 pub use reader::{PropertiesError, load, load_with_lines};
 pub use writer::store;
-#[doc(hidden)]
 pub use writer::store_ascii;

@@ -42,7 +42,6 @@ type NumberedPair = (usize, String, String);
 /// # Errors
 ///
 /// The line number, and Java's error.
-#[doc(hidden)]
 pub fn load_with_lines(bytes: &[u8]) -> Result<Vec<NumberedPair>, (usize, PropertiesError)> {
     let mut lines = LogicalLines::new(bytes);
     let mut pairs = Vec::new();

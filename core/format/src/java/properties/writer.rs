@@ -27,7 +27,6 @@ pub fn store(pairs: &[(&str, &str)], date: &str) -> String {
 ///
 /// Characters other than printable ASCII are escaped. For readability, `=`, `:`, `#` and `!` are
 /// not escaped in values, where they have no special meaning.
-#[doc(hidden)]
 pub fn store_ascii<'a>(pairs: impl Iterator<Item = (&'a str, &'a str)>) -> String {
     let mut file = String::new();
     for (key, value) in pairs {

@@ -24,7 +24,6 @@ pub enum DirectoryState {
 
 impl DirectoryState {
     /// Drops the details of a state.
-    #[doc(hidden)]
     pub fn of(state: &State) -> Self {
         match state {
             State::Absent => Self::Absent,

@@ -26,7 +26,6 @@ pub struct MisplacedLog {
 /// The input that lists the log directories. Advice names a flag or a configuration key
 /// accordingly.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum PathSource {
     /// The command line.
     #[default]

@@ -94,7 +94,6 @@ pub struct SurveyedDirectory {
     /// True if an interrupted run has left a `__cluster_metadata-0` with the wrong owner or mode.
     pub(crate) has_unusable_leftover_log: bool,
     /// The opened directory, or its nearest existing ancestor. `None` if neither could be opened.
-    #[doc(hidden)]
     pub opened: Option<(Identity, Opened)>,
 }
 
@@ -374,7 +373,6 @@ impl SurveyedDirectory {
     }
 
     /// Returns whether the directory is formatted, or has a link in place of `meta.properties`.
-    #[doc(hidden)]
     pub fn is_marked(&self) -> bool {
         matches!(self.state, State::Formatted(_)) || self.has_symlinked_meta_properties()
     }

@@ -43,7 +43,6 @@ impl AllowedParents {
 
 /// The nested log directories that are accepted. By default, none are.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct Nesting {
     /// The directories that may contain others.
     pub outer: AllowedParents,
@@ -87,7 +86,6 @@ pub(super) fn check(paths: &[OpenedPath], nesting: Nesting) -> Result<(), Survey
 ///
 /// # Errors
 /// The same as [`check`].
-#[doc(hidden)]
 pub fn refuse_nested_paths(paths: &[String], outer: AllowedParents) -> Result<(), SurveyError> {
     let candidates = paths.iter().map(|path| Candidate {
         path,

@@ -5,7 +5,6 @@ use crate::meta_properties::{FILE_NAME, MOST_BYTES, MetaProperties};
 
 impl State {
     /// Returns whether `meta.properties` has a higher version than any known Kafka writes.
-    #[doc(hidden)]
     pub const fn is_newer(&self) -> bool {
         match self {
             Self::Formatted(properties) => properties.is_newer(),
@@ -18,7 +17,6 @@ impl State {
 impl Survey {
     /// Treats directories with a newer `meta.properties` as formatted, if their ids can be read.
     /// Every known Kafka refuses them, so call this only if the node may run a newer version.
-    #[doc(hidden)]
     pub fn accept_newer_versions(&mut self) {
         for directory in &mut self.directories {
             if directory.state.is_newer()

@@ -104,13 +104,10 @@ pub fn decode(key: Option<&[u8]>, value: Option<&[u8]>) -> Result<ControlRecord,
 }
 
 /// The types of the markers at the end of a transaction.
-#[doc(hidden)]
 pub const ABORT: i16 = 0;
-#[doc(hidden)]
 pub const COMMIT: i16 = 1;
 
 /// Returns the code of the type in a key (`ControlRecordType.parseTypeId`).
-#[doc(hidden)]
 pub fn type_code(key: Option<&[u8]>) -> Result<i16, ControlError> {
     let key = key.ok_or(ControlError::NoKey)?;
     if key.len() < KEY_BYTES {
@@ -176,7 +173,6 @@ fn endpoint_value(endpoint: &VoterEndpoint) -> Value {
 }
 
 /// Reads the `name`, `host` and `port` fields of a struct.
-#[doc(hidden)]
 pub fn read_endpoint(mut fields: Struct) -> Result<VoterEndpoint, FieldError> {
     Ok(VoterEndpoint {
         name: fields.take("name")?,

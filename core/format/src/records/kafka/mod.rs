@@ -14,7 +14,6 @@ pub mod compression;
 pub mod control;
 mod error;
 pub mod log;
-#[doc(hidden)]
 pub mod message;
 pub mod metadata;
 pub mod schema;

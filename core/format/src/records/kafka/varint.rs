@@ -14,7 +14,6 @@ pub fn write_unsigned(out: &mut Vec<u8>, value: u32) {
 }
 
 /// Writes a zigzag integer: 1 to 5 bytes for 32 bits, and up to 10 for 64 bits.
-#[doc(hidden)]
 pub(crate) fn write_signed(out: &mut Vec<u8>, value: impl Into<i64>) {
     let value: i64 = value.into();
     write_bits(out, ((value << 1) ^ (value >> 63)).cast_unsigned());

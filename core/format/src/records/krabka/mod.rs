@@ -15,6 +15,5 @@ mod wire;
 
 pub use error::{DecodeError, EncodeError};
 pub use manifest::{ManifestError, ManifestFile, manifest};
-#[doc(hidden)]
 pub use records_file::read_payloads;
 pub use records_file::{FileError, read_records_file, records_file};

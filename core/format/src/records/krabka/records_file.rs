@@ -74,7 +74,6 @@ pub fn read_records_file(bytes: &[u8]) -> Result<Vec<MetadataRecord>, FileError>
 /// # Errors
 ///
 /// See [`FileError`].
-#[doc(hidden)]
 pub fn read_payloads<'a, T>(
     bytes: &'a [u8],
     mut read: impl FnMut(&'a [u8]) -> Result<T, DecodeError>,

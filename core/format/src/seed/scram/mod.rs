@@ -136,7 +136,6 @@ impl ScramSpecification {
     }
 
     /// Returns the user, Kafka's numeric code for the mechanism, and the iteration count.
-    #[doc(hidden)]
     pub fn described(&self) -> (&str, i8, u32) {
         (&self.user, self.mechanism.code(), self.iterations)
     }
@@ -235,7 +234,6 @@ impl FromStr for ScramSpecification {
 
 impl ScramSpecification {
     /// Returns the user and the mechanism. A cluster has one credential for each pair.
-    #[doc(hidden)]
     pub fn whose(&self) -> (&str, ScramMechanism) {
         (&self.user, self.mechanism)
     }
@@ -258,7 +256,6 @@ impl ScramSpecification {
     }
 
     /// Returns whether a client can log in with this password.
-    #[doc(hidden)]
     pub fn accepts_password(&self, password: &str) -> bool {
         match &self.secret {
             Secret::Password(expected, _) => **expected == password,
@@ -304,7 +301,6 @@ impl ScramSpecification {
 impl ScramCredential {
     /// Returns whether a client can log in with this password. Returns `None` if the iteration
     /// count is outside Kafka's range, because hashing with a corrupt count could take hours.
-    #[doc(hidden)]
     pub fn accepts_password(&self, password: &str) -> Option<bool> {
         let is_in_range = (MIN_ITERATIONS..=MAX_ITERATIONS).contains(&self.iterations);
         is_in_range.then(|| {

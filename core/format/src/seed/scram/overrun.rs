@@ -44,6 +44,6 @@ fn is_comment(text: &str) -> bool {
 }
 
 fn ends_with_separate_key(text: &str) -> bool {
-    text.rsplit_once(crate::seed::is_mistaken_for_comma)
+    text.rsplit_once(crate::pasted::is_mistaken_for_comma)
         .is_some_and(|(_, word)| KEYS.contains(&word))
 }

@@ -15,7 +15,9 @@ use krabka_format_cli::OpenFile;
 use krabka_format_formatter::filesystem::{
     ErrorKind, Identity, Operation as FsOperation, Owner, Readers,
 };
-use krabka_format_formatter::log_directories::unfinished::{TELLING_BYTES, reads_as_left};
+use krabka_format_formatter::internal::log_directories::unfinished::{
+    TELLING_BYTES, reads_as_left,
+};
 use wasi_common::dir::{OpenResult, ReaddirCursor, WasiDir};
 use wasi_common::file::{FdFlags, Filestat, OFlags};
 use wasi_common::snapshots::preview_1::types::Errno;
@@ -29,12 +31,12 @@ use crate::files::locks::DirectoryLocks;
 use crate::files::seal::Seal;
 use crate::grant::{Grant, ITSELF, Operation, PARENT};
 use crate::limits::{Allowances, OpenHandle, PATH_LIMIT};
-use krabka_format_native::ambient;
-use krabka_format_native::directory::{
+use krabka_format_native::internal::ambient;
+use krabka_format_native::internal::directory::{
     EntryCreator, open_for_sync, open_regular, rename_exclusively,
 };
-use krabka_format_native::lock::record_lock_holder;
-use krabka_format_native::room::{access_to, room};
+use krabka_format_native::internal::lock::record_lock_holder;
+use krabka_format_native::internal::room::{access_to, room};
 
 /// A directory in which the guest can do only what a grant allows. Whatever the grant says,
 /// no link is created or followed, no existing file is opened for writing, and no time

@@ -4,9 +4,9 @@
 //! is ever read. `wasi-cli/format/src/guest/directory.rs` asks the questions.
 
 use krabka_format_formatter::filesystem::Readers;
-use krabka_format_formatter::layout::METADATA_PARTITION;
-use krabka_format_formatter::meta_properties::TEMPORARY_FILE_NAME;
-use krabka_format_native::directory::{entry_permissions, is_restricted};
+use krabka_format_formatter::internal::layout::METADATA_PARTITION;
+use krabka_format_formatter::internal::meta_properties::TEMPORARY_FILE_NAME;
+use krabka_format_native::internal::directory::{entry_permissions, is_restricted};
 use wasi_common::{Error, ErrorExt};
 
 use super::GuestDirectory;

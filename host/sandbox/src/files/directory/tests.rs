@@ -13,8 +13,8 @@ use std::path::{Path, PathBuf};
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 
-use krabka_format_formatter::layout::{BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS};
-use krabka_format_formatter::meta_properties::TEMPORARY_FILE_NAME;
+use krabka_format_formatter::internal::layout::{BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS};
+use krabka_format_formatter::internal::meta_properties::TEMPORARY_FILE_NAME;
 use rustix::fs::{CWD, Mode, mkfifoat};
 use tempfile::TempDir;
 use wasi_common::WasiFile;
@@ -24,7 +24,7 @@ use wasi_common::snapshots::preview_1::types::Errno;
 use super::*;
 use crate::grant::log_directory;
 use crate::limits::Limit;
-use krabka_format_native::ambient;
+use krabka_format_native::internal::ambient;
 
 const EXCLUSIVE: OFlags = OFlags::CREATE.union(OFlags::EXCLUSIVE);
 

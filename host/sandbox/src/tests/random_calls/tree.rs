@@ -7,7 +7,7 @@ use std::io;
 use std::os::unix::fs::{FileExt as _, FileTypeExt as _, MetadataExt as _, symlink};
 use std::path::{Path, PathBuf};
 
-use krabka_format_formatter::log_directories::unfinished::{TELLING_BYTES, can_be_left};
+use krabka_format_formatter::internal::log_directories::unfinished::{TELLING_BYTES, can_be_left};
 use rustix::fs::{CWD, Mode, mkfifoat};
 use tempfile::TempDir;
 

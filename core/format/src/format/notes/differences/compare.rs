@@ -18,7 +18,7 @@ use crate::diagnostics::{DirectoryFacts, NodeFacts};
 use crate::features::Feature;
 use crate::format::notes::Note;
 use crate::format::notes::declare::declare_notes;
-use crate::format::request::{Quorum, Request, Seed};
+use crate::format::request::{CheckedRequest, Quorum, Seed};
 use crate::ids::DirectoryId;
 use crate::layout::Layout;
 use crate::records::MetadataRecord;
@@ -37,7 +37,7 @@ declare_notes! {
 /// Returns the notes on a metadata log directory that is formatted already, in the order in
 /// which they are printed.
 pub(in crate::format::notes) fn compare_with_disk(
-    request: &Request,
+    request: &CheckedRequest,
     node: &NodeFacts,
     passwords: Passwords,
 ) -> Vec<Note> {
@@ -99,7 +99,7 @@ struct RequestedValues<'a> {
 }
 
 impl<'a> RequestedValues<'a> {
-    fn new(request: &'a Request, directory_id: Option<DirectoryId>) -> Self {
+    fn new(request: &'a CheckedRequest, directory_id: Option<DirectoryId>) -> Self {
         let features = request.requested_features.iter().copied();
         let voters = directory_id.and_then(|id| {
             let with_stored_id = |mut voter: Voter| {
@@ -136,7 +136,7 @@ impl<'a> RequestedValues<'a> {
     }
 }
 
-fn compare_directory_id(request: &Request, found: Option<DirectoryId>) -> Option<Note> {
+fn compare_directory_id(request: &CheckedRequest, found: Option<DirectoryId>) -> Option<Note> {
     let asked = request.listed_directory_id()?;
     (found != Some(asked)).then(|| other_directory_id(request.node_id(), found, asked))
 }
@@ -147,7 +147,7 @@ fn compare_layout(asked: Layout, found: Option<Layout>) -> Option<Note> {
 }
 
 fn compare_bootstrap_files(
-    request: &Request,
+    request: &CheckedRequest,
     requested: &RequestedValues<'_>,
     directory: &DirectoryFacts,
     passwords: Passwords,
@@ -228,7 +228,7 @@ fn compare_voters(asked: Option<&[Voter]>, found: &[Voter]) -> Option<Note> {
 /// Compares the requested feature levels with the recorded ones. A level of 0 has no
 /// record.
 fn compare_feature_levels(
-    request: &Request,
+    request: &CheckedRequest,
     asked: &[Feature],
     records: &[MetadataRecord],
 ) -> Vec<Note> {

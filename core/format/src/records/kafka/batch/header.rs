@@ -12,16 +12,13 @@ pub const HEADER_LENGTH: usize = 61;
 pub(crate) const PREFIX_LENGTH: usize = 12;
 
 /// The number of bytes at the beginning of a batch that the checksum does not cover.
-#[doc(hidden)]
 pub const UNCHECKED_LENGTH: usize = 21;
 
 /// The magic of every batch of a metadata log.
-#[doc(hidden)]
 pub const MAGIC: i8 = 2;
 
 /// The header of a batch.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct BatchHeader {
     pub base_offset: i64,
     pub length: i32,
@@ -38,7 +35,6 @@ pub struct BatchHeader {
     pub count: i32,
 }
 
-#[doc(hidden)]
 impl BatchHeader {
     /// Reads the header at the beginning of `bytes`.
     #[inline]
@@ -72,7 +68,6 @@ impl BatchHeader {
     }
 
     /// Returns the offset of the last record, as Java computes it.
-    #[doc(hidden)]
     pub fn last_offset(&self) -> i64 {
         let delta = i64::from(self.last_offset_delta);
         self.base_offset.wrapping_add(delta)
@@ -80,7 +75,6 @@ impl BatchHeader {
 
     /// Returns the sequence number of the last record, or −1 if the records have no
     /// sequence numbers.
-    #[doc(hidden)]
     pub fn last_sequence(&self) -> i32 {
         match self.base_sequence {
             -1 => -1,

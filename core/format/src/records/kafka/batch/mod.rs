@@ -14,9 +14,7 @@ mod record;
 #[cfg(test)]
 mod tests;
 
-#[doc(hidden)]
 pub use super::varint::write_unsigned;
-#[doc(hidden)]
 pub use header::MAGIC;
 pub(crate) use header::PREFIX_LENGTH;
 pub use header::{BatchHeader, HEADER_LENGTH, UNCHECKED_LENGTH};
@@ -125,7 +123,6 @@ impl Batch {
     }
 
     /// Encodes this batch's header with `records` in place of its own, using `encode` for each.
-    #[doc(hidden)]
     pub fn encode_with<R>(
         &self,
         records: &[R],

@@ -46,7 +46,6 @@ impl Record {
 
 /// Writes a part of a record: its length as a zigzag varint, then its bytes. The length of
 /// `None` is −1.
-#[doc(hidden)]
 pub fn write_part(
     out: &mut Vec<u8>,
     field: &'static str,
@@ -62,7 +61,6 @@ pub fn write_part(
 }
 
 /// Converts a length to Java's `int`.
-#[doc(hidden)]
 pub fn int(field: &'static str, length: usize) -> Result<i32, EncodeError> {
     i32::try_from(length).map_err(|_| EncodeError::FieldTooLong(field))
 }

@@ -16,7 +16,6 @@ const INPUT_BUFFER_BYTES: usize = 256 << 10;
 /// see [`Self::is_truncated`].
 #[derive(derive_more::Debug)]
 #[debug("GzipFile {{ .. }}")]
-#[doc(hidden)]
 pub struct GzipFile<'a> {
     file: Box<dyn ReadFile + 'a>,
     compressed: Vec<u8>,

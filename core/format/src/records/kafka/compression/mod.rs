@@ -20,7 +20,6 @@ mod tests;
 mod zstd;
 
 pub use error::DecompressError;
-#[doc(hidden)]
 pub use gzip_file::GzipFile;
 
 /// The maximum number of bytes that a decompressor holds or yields at once: a

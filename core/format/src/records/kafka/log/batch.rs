@@ -7,7 +7,6 @@ use crate::records::kafka::message::{FieldError, Reader};
 /// The length of a header up to and including its magic
 /// (`Records.HEADER_SIZE_UP_TO_MAGIC`). If at most this many bytes are left, no batch
 /// follows.
-#[doc(hidden)]
 pub const LENGTH_TO_MAGIC: usize = 17;
 
 /// The minimum length of a batch of any magic (`LegacyRecord.RECORD_OVERHEAD_V0`).
@@ -15,7 +14,6 @@ pub(crate) const MIN_LENGTH: i32 = 14;
 
 /// The leading header fields that all magic versions share, which give a batch's size and format.
 #[derive(Debug, Clone, Copy)]
-#[doc(hidden)]
 pub struct BatchPrefix {
     pub base_offset: i64,
     pub length: i32,
@@ -23,7 +21,6 @@ pub struct BatchPrefix {
 }
 
 impl BatchPrefix {
-    #[doc(hidden)]
     #[inline]
     pub fn read(bytes: &[u8]) -> Result<Self, FieldError> {
         let mut reader = Reader::new(bytes);
@@ -47,21 +44,16 @@ impl BatchPrefix {
 
 /// A batch that was found in a file.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct Batch {
     /// The position in the file where the batch begins.
-    #[doc(hidden)]
     pub position: u64,
-    #[doc(hidden)]
     pub header: BatchHeader,
     /// True if the checksum is right.
-    #[doc(hidden)]
     pub is_valid: bool,
 }
 
 impl Batch {
     /// Returns the size of the batch according to its header.
-    #[doc(hidden)]
     pub fn size(&self) -> u64 {
         let length = u64::try_from(self.header.length).unwrap_or(0);
         length.saturating_add(to_u64(PREFIX_LENGTH))

@@ -105,7 +105,6 @@ pub enum LogDamage {
 
 impl LogDamage {
     /// Returns whether the damage may prevent records from being read.
-    #[doc(hidden)]
     pub const fn hides_records(&self) -> bool {
         matches!(
             self,

@@ -20,7 +20,6 @@ const MAX_SNAPSHOT_BATCH_BYTES: usize = 512 << 20;
 
 /// The offset, epoch and size limits that the next batch must satisfy.
 #[derive(Debug, Clone, Copy)]
-#[doc(hidden)]
 pub struct ExpectedBatch {
     pub log: Log,
     /// True if the file is a snapshot of the metadata log, not a segment.

@@ -20,19 +20,12 @@ mod window;
 pub use damage::{LogDamage, Unread};
 pub use record::RecordError;
 
-#[doc(hidden)]
 pub use batch::{Batch, BatchPrefix, LENGTH_TO_MAGIC};
-#[doc(hidden)]
 pub use expected::ExpectedBatch;
-#[doc(hidden)]
 pub use read::{read, read_until};
-#[doc(hidden)]
 pub use record::Record;
-#[doc(hidden)]
 pub use records::Records;
-#[doc(hidden)]
 pub use visitor::Visitor;
-#[doc(hidden)]
 pub use window::{ReadEnd, Window, to_u64};
 
 /// The kind of a log.

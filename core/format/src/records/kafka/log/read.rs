@@ -20,7 +20,6 @@ use crate::records::kafka::batch::{BatchHeader, HEADER_LENGTH, MAGIC, UNCHECKED_
 ///
 /// # Errors
 /// The file system's error.
-#[doc(hidden)]
 pub fn read(
     window: &mut Window<'_>,
     mut expected: ExpectedBatch,
@@ -30,7 +29,6 @@ pub fn read(
 }
 
 /// Reads the batches that begin before the position `limit`. Returns whether there is more to read.
-#[doc(hidden)]
 pub fn read_until(
     window: &mut Window<'_>,
     expected: &mut ExpectedBatch,

@@ -7,17 +7,11 @@ use crate::records::kafka::message::{FieldError, Reader};
 
 /// A record that borrows the bytes of its batch.
 #[derive(Debug, Clone)]
-#[doc(hidden)]
 pub struct Record<'a> {
-    #[doc(hidden)]
     pub offset: i64,
-    #[doc(hidden)]
     pub timestamp_ms: i64,
-    #[doc(hidden)]
     pub sequence: i32,
-    #[doc(hidden)]
     pub key: Option<&'a [u8]>,
-    #[doc(hidden)]
     pub value: Option<&'a [u8]>,
     header_count: i32,
     headers: &'a [u8],
@@ -146,7 +140,6 @@ impl<'a> Record<'a> {
     }
 
     /// Returns the keys of the headers.
-    #[doc(hidden)]
     pub fn header_keys(&self) -> impl Iterator<Item = &'a [u8]> + use<'a> {
         let mut reader = Reader::new(self.headers);
         (0..self.header_count).map_while(move |_| {

@@ -12,7 +12,6 @@ const MAX_LENGTH_BYTES: usize = 5;
 
 /// The records of a batch that are still to be read
 /// (`DefaultRecordBatch.RecordIterator`).
-#[doc(hidden)]
 #[derive(derive_more::Debug)]
 #[debug("Records {{ .. }}")]
 pub struct Records<'a> {
@@ -28,7 +27,6 @@ enum RecordSource<'a> {
 
 impl<'a> Records<'a> {
     /// Creates a reader of the records in `bytes`, which follow the header.
-    #[doc(hidden)]
     #[inline]
     pub fn new(header: &'a BatchHeader, bytes: &'a [u8]) -> Result<Self, RecordError> {
         // An empty batch has nothing to decompress, whatever its codec.
@@ -43,7 +41,6 @@ impl<'a> Records<'a> {
     }
 
     /// Creates a reader of records that are not compressed.
-    #[doc(hidden)]
     #[inline]
     pub fn plain(header: &'a BatchHeader, bytes: &'a [u8]) -> Result<Self, RecordError> {
         Self::from_source(header, RecordSource::Plain(Reader::new(bytes)))
@@ -68,7 +65,6 @@ impl<'a> Records<'a> {
     /// this record.
     #[expect(clippy::inline_always, reason = "a call copies the whole record")]
     #[inline(always)]
-    #[doc(hidden)]
     #[expect(
         clippy::should_implement_trait,
         reason = "each record borrows the reader"

@@ -5,7 +5,6 @@ use super::damage::{LogDamage, Unread};
 use super::record::Record;
 
 /// A receiver of the batches, records and damage in a log, in file order.
-#[doc(hidden)]
 pub trait Visitor {
     /// True if the visitor stops at the first damage or compressed batch. The reader then neither
     /// searches for later batches nor decompresses.

@@ -13,7 +13,6 @@ const SPARE_BYTES: usize = 16 << 20;
 /// A forward-only view of a file. It buffers only the requested bytes and at most one more chunk,
 /// whatever sizes the file has or claims.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct Window<'a> {
     file: &'a mut dyn ReadFile,
     /// Never truncated, so that it need not be zeroed again before each read.
@@ -35,7 +34,6 @@ pub struct Window<'a> {
 
 /// The way in which reading a file ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum ReadEnd {
     /// The file ended at the size that it had when it was opened.
     Whole,
@@ -137,7 +135,6 @@ impl<'a> Window<'a> {
 
     /// Returns the next `length` bytes, or fewer if the file ends before them.
     #[inline]
-    #[doc(hidden)]
     pub fn peek(&mut self, length: usize) -> Result<&[u8], Fault> {
         if self.buffered().len() < length {
             self.fill(length)?;
@@ -164,7 +161,6 @@ impl<'a> Window<'a> {
     }
 
     /// Steps over `length` bytes.
-    #[doc(hidden)]
     #[inline]
     pub fn skip(&mut self, length: u64) -> Result<(), Fault> {
         let mut left = length.min(self.left());
@@ -209,7 +205,6 @@ impl<'a> Window<'a> {
 }
 
 /// Converts a length to a position in a file.
-#[doc(hidden)]
 pub fn to_u64(length: usize) -> u64 {
     u64::try_from(length).unwrap_or(u64::MAX)
 }

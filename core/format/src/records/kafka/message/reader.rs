@@ -6,13 +6,11 @@ use crate::records::kafka::varint;
 
 /// A reader of numbers, ids and bytes. It checks every length against the
 /// remaining bytes before it uses the length.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct Reader<'a> {
     rest: &'a [u8],
 }
 
-#[doc(hidden)]
 impl<'a> Reader<'a> {
     /// Creates a reader at the beginning of `bytes`.
     pub const fn new(bytes: &'a [u8]) -> Self {
@@ -58,7 +56,6 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads a 16-bit integer.
-    #[doc(hidden)]
     pub fn i16(&mut self) -> Result<i16, FieldError> {
         self.chunk().map(i16::from_be_bytes)
     }
@@ -70,13 +67,11 @@ impl<'a> Reader<'a> {
 
     /// Reads a 32-bit integer.
     #[inline]
-    #[doc(hidden)]
     pub fn i32(&mut self) -> Result<i32, FieldError> {
         self.chunk().map(i32::from_be_bytes)
     }
 
     /// Reads a 64-bit integer.
-    #[doc(hidden)]
     pub fn i64(&mut self) -> Result<i64, FieldError> {
         self.chunk().map(i64::from_be_bytes)
     }
@@ -88,14 +83,12 @@ impl<'a> Reader<'a> {
 
     /// Reads the 16 bytes of an id.
     #[inline]
-    #[doc(hidden)]
     pub fn uuid(&mut self) -> Result<Uuid, FieldError> {
         self.chunk().map(Uuid::from_bytes)
     }
 
     /// Reads an unsigned varint.
     #[inline]
-    #[doc(hidden)]
     pub fn unsigned_varint(&mut self) -> Result<u32, FieldError> {
         varint::read_unsigned(&mut self.rest)
     }

@@ -17,7 +17,6 @@ const MAX_TOPIC_NAME: usize = 249;
 
 /// Splits a topic configuration into one record per setting, as Kafka stores it. Yields any other
 /// record unchanged.
-#[doc(hidden)]
 pub fn split_for_kafka(record: &MetadataRecord) -> impl Iterator<Item = Cow<'_, MetadataRecord>> {
     let (whole, config) = match record {
         MetadataRecord::TopicConfig(config) => (None, Some(config)),

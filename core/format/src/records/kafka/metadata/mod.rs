@@ -27,7 +27,6 @@ pub(super) mod epoch;
 #[cfg(test)]
 mod tests;
 
-#[doc(hidden)]
 pub use config::split_for_kafka;
 
 /// The `metadata.version` from which a partition has directories, 3.7-IV2.
@@ -46,7 +45,6 @@ pub const fn version_for(record: &MetadataRecord, metadata_version: i16) -> i16 
 }
 
 /// Returns the version of `PartitionRecord` and `PartitionChangeRecord`.
-#[doc(hidden)]
 pub const fn partition_version(metadata_version: i16) -> i16 {
     match metadata_version {
         ELR_SINCE.. => 2,
@@ -70,7 +68,6 @@ pub fn encode(record: &MetadataRecord, version: i16) -> Result<Vec<u8>, EncodeEr
 }
 
 /// Returns the schema that Kafka has for a record.
-#[doc(hidden)]
 pub const fn schema(record: &MetadataRecord) -> &'static Schema {
     match record {
         MetadataRecord::Topic(_) => &TOPIC,
@@ -89,7 +86,6 @@ pub const fn schema(record: &MetadataRecord) -> &'static Schema {
 /// # Errors
 ///
 /// See [`encode`].
-#[doc(hidden)]
 pub fn to_message(record: &MetadataRecord, version: i16) -> Result<Message, EncodeError> {
     let mut message = Message::new(schema(record), version)?;
     let fields = message.body_mut();

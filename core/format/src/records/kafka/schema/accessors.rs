@@ -13,7 +13,6 @@ use crate::records::kafka::message::FieldError;
 
 impl Struct {
     /// Sets the value of a field.
-    #[doc(hidden)]
     pub fn set(&mut self, name: &str, value: impl Into<Value>) {
         self.replace(name, value.into());
     }
@@ -24,13 +23,11 @@ impl Struct {
     }
 
     /// Removes and returns a value. Null is an error.
-    #[doc(hidden)]
     pub fn take<T: TryFrom<Value>>(&mut self, field: &'static str) -> Result<T, FieldError> {
         convert(field, self.replace(field, Value::Null))
     }
 
     /// Removes and returns an integer, which must fit `T`.
-    #[doc(hidden)]
     pub fn int<T: TryFrom<i64>>(&mut self, field: &'static str) -> Result<T, FieldError> {
         convert(field, self.take::<i64>(field)?)
     }
@@ -42,7 +39,6 @@ impl Struct {
     }
 
     /// Removes an 8-bit code, and converts it with `from_code`.
-    #[doc(hidden)]
     pub fn code<T>(
         &mut self,
         field: &'static str,
@@ -66,7 +62,6 @@ impl Struct {
     }
 
     /// Removes an array, and returns the result of `read` for each element.
-    #[doc(hidden)]
     pub fn each<E: TryFrom<Value>, T>(
         &mut self,
         field: &'static str,

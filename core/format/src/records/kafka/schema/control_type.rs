@@ -24,7 +24,6 @@ pub enum ControlType {
 
 impl ControlType {
     /// Returns the text that Kafka's tool prints before a control record of `KRaft`.
-    #[doc(hidden)]
     pub const fn dump_label(self) -> &'static str {
         match self {
             Self::LeaderChange => "LeaderChange:",
@@ -36,7 +35,6 @@ impl ControlType {
     }
 
     /// Returns the schema of the record's value.
-    #[doc(hidden)]
     pub const fn schema(self) -> &'static Schema {
         match self {
             Self::LeaderChange => &LEADER_CHANGE,

@@ -14,7 +14,6 @@ use crate::records::kafka::message::Reader;
 
 /// A metadata record of a known type and version, whose fields are still encoded.
 #[derive(Debug, Clone, Copy)]
-#[doc(hidden)]
 pub struct EncodedMessage<'a> {
     schema: &'static Schema,
     version: i16,

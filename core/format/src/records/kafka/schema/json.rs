@@ -83,7 +83,6 @@ pub(super) fn write_bytes(out: &mut String, value: &[u8]) {
 /// Appends a string, and escapes `"`, `\` and the characters that can do harm on a terminal.
 /// Jackson escapes only the control characters below U+0020. A JSON parser returns the same string
 /// in both cases.
-#[doc(hidden)]
 pub fn write_string(out: &mut String, text: &str) {
     out.push('"');
     let mut rest = text;

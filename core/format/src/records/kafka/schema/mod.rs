@@ -15,7 +15,6 @@ mod control_type;
 mod encoded;
 mod json;
 #[rustfmt::skip]
-#[doc(hidden)]
 pub mod metadata_records;
 mod accessors;
 mod payload;
@@ -29,11 +28,8 @@ mod write;
 use super::error::EncodeError;
 
 pub(crate) use accessors::{node_id, node_ids};
-#[doc(hidden)]
 pub use encoded::EncodedMessage;
-#[doc(hidden)]
 pub use json::write_string;
-#[doc(hidden)]
 pub use payload::{Frame, later_version};
 pub(crate) use table::Schema;
 
@@ -44,7 +40,6 @@ pub use value::{Struct, Value};
 use crate::mask::is_harmless_key;
 
 /// The text in place of a secret.
-#[doc(hidden)]
 pub const REDACTED: &str = "***";
 
 /// The value of a configuration is a secret if its name contains one of these words.
@@ -74,7 +69,6 @@ impl Message {
     /// # Errors
     ///
     /// [`EncodeError::UnsupportedVersion`].
-    #[doc(hidden)]
     pub fn new(schema: &'static Schema, version: i16) -> Result<Self, EncodeError> {
         if !schema.has_version(version) {
             let api_key = schema.api_key;
@@ -93,13 +87,11 @@ impl Message {
     }
 
     /// Returns the fields.
-    #[doc(hidden)]
     pub fn into_body(self) -> Struct {
         self.body
     }
 
     /// Returns the fields mutably.
-    #[doc(hidden)]
     pub const fn body_mut(&mut self) -> &mut Struct {
         &mut self.body
     }
@@ -161,7 +153,6 @@ impl Message {
     }
 
     /// Returns the value of a field, if it has this type.
-    #[doc(hidden)]
     pub fn get<'a, T>(&'a self, name: &str) -> Option<&'a T>
     where
         &'a T: TryFrom<&'a Value>,

@@ -103,7 +103,6 @@ pub(super) fn schema(api_key: i16) -> Option<&'static Schema> {
 
 /// Returns the schema and version of a metadata record, if the version is newer than all known
 /// ones. Such a record may have unknown fields, so a failure to decode it is not damage.
-#[doc(hidden)]
 pub fn later_version(payload: &[u8]) -> Option<(&'static Schema, i16)> {
     let Frame { api_key, version } = Frame::read(&mut Reader::new(payload)).ok()?;
     let schema = schema(api_key).filter(|schema| version > schema.max_version)?;
@@ -132,7 +131,6 @@ pub fn decode_control(kind: ControlType, value: &[u8]) -> Result<Message, FieldE
 /// The frame in front of a metadata record's message, without the version of the frame
 /// itself.
 #[derive(Debug, Clone, Copy)]
-#[doc(hidden)]
 pub struct Frame {
     /// The type of the record.
     pub api_key: i16,
@@ -150,7 +148,6 @@ impl Frame {
 
     /// Reads the frame.
     #[inline]
-    #[doc(hidden)]
     pub fn read(reader: &mut Reader<'_>) -> Result<Self, PayloadError> {
         // In every frame that Kafka writes, each varint has one byte.
         let [1, api_key @ ..0x80, version @ ..0x80, message @ ..] = reader.rest() else {

@@ -7,7 +7,6 @@
 
 /// The schema of a message. Kafka's generator creates a class from each schema.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct Schema {
     /// Kafka's `apiKey`: the type of a metadata record, or −1 for the value of
     /// a control record.
@@ -20,7 +19,6 @@ pub struct Schema {
 
 impl Schema {
     /// Returns the name of the type.
-    #[doc(hidden)]
     pub const fn type_name(&self) -> &'static str {
         self.body.name
     }

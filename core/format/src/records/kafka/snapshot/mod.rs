@@ -23,7 +23,6 @@ mod write;
 pub use super::batch::MAX_BATCH_BYTES;
 use read::{RecordFilter, read};
 use write::data_record;
-#[doc(hidden)]
 pub use write::{FileWriter, control_record};
 pub use write::{Timestamps, zero_checkpoint};
 
@@ -128,6 +127,14 @@ impl SnapshotError {
             Self::UnusualBatch(_) | Self::OtherRecord(_) | Self::Misplaced(_)
         )
     }
+}
+
+/// Returns the metadata records of a `bootstrap.checkpoint`, or of a snapshot with only such records.
+///
+/// # Errors
+/// The file is damaged, or has a record that a format cannot write.
+pub fn read_checkpoint(bytes: &[u8]) -> Result<Vec<MetadataRecord>, SnapshotError> {
+    Ok(Snapshot::decode(bytes)?.into_metadata_records().collect())
 }
 
 impl Snapshot {

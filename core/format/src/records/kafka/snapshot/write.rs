@@ -110,7 +110,6 @@ fn encoded_length(record: &Record) -> Result<usize, EncodeError> {
 }
 
 /// A writer of consecutive batches into memory, which assigns the offsets of their records.
-#[doc(hidden)]
 #[derive(derive_more::Debug)]
 #[debug("FileWriter {{ .. }}")]
 pub struct FileWriter {
@@ -135,7 +134,6 @@ impl FileWriter {
 
     /// Numbers the records, and writes them as a batch. Writes nothing if there are no
     /// records. Returns the records, so that their memory can be used again.
-    #[doc(hidden)]
     pub fn batch(
         &mut self,
         attributes: Attributes,
@@ -177,7 +175,6 @@ impl FileWriter {
 }
 
 /// Encodes a control record for a batch.
-#[doc(hidden)]
 pub fn control_record(record: &ControlRecord) -> Result<Record, EncodeError> {
     let (key, value) = control::encode(record)?;
     Ok(Record {

@@ -59,7 +59,7 @@ fn a_flipped_bit_is_refused_everywhere() {
 fn fix_checksums(file: &mut [u8]) {
     for range in BATCHES {
         let batch = &mut file[range];
-        let crc = crate::records::crc32c(&batch[21..]);
+        let crc = crate::records::crc::crc32c(&batch[21..]);
         batch[17..21].copy_from_slice(&crc.to_be_bytes());
     }
 }
