@@ -1,11 +1,13 @@
 //! Runs a command line, either natively or in the sandbox.
 
-use krabka_format_cli::{
-    Console, Ended, Form, Inputs, Invocation, Styled, ThisProcess, Typed, Usage, execute,
-    print_usage, resolve_path_arguments,
-};
+use krabka_format_cli::{Invocation, Typed, execute, resolve_path_arguments};
+use krabka_format_command::console::{Console, Styled};
+use krabka_format_command::exit::{Ended, print_usage};
+use krabka_format_command::form::{Form, Inputs};
+use krabka_format_command::usage::Usage;
 use krabka_format_formatter::records::MetadataRecord;
 use krabka_format_native::NativeFilesystem;
+use krabka_format_os::ThisProcess;
 
 use crate::platform::LibraryPlatform;
 pub use crate::sandboxed::Caller;

@@ -64,7 +64,7 @@ mod stored;
 mod version;
 
 pub use diagnostics::{CheckError, CheckOptions, check, doctor};
-pub use krabka_format_cli::{Line, Stream};
+pub use krabka_format_command::render::{Line, Stream};
 pub use krabka_format_formatter::features::{Feature, MetadataVersion, TargetKafka};
 pub use krabka_format_formatter::format::{
     FailedRun, QuorumSettings, Report, Request, RunOptions, RunResult, Seed, Settings,

@@ -2,12 +2,13 @@
 
 use std::ffi::OsString;
 
-use krabka_format_cli::render::{Line, Stream};
-use krabka_format_cli::{Inputs, ThisProcess};
+use krabka_format_command::form::Inputs;
+use krabka_format_command::render::{Line, Stream};
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::format::{self, FailedRun, Report, Request, RunOptions};
 use krabka_format_formatter::records::MetadataRecord;
 use krabka_format_native::NativeFilesystem;
+use krabka_format_os::ThisProcess;
 
 use crate::dispatch::{self, Caller};
 

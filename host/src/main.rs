@@ -1,7 +1,8 @@
 //! `krabka-format`: formats the log directories of a KRaft node.
 
 use krabka_format::internal::{self, Caller};
-use krabka_format_cli::{Inputs, ProcessStreams};
+use krabka_format_cli::ProcessStreams;
+use krabka_format_command::form::Inputs;
 
 fn main() -> std::process::ExitCode {
     let inputs = Inputs::of_this_process().with_krabka_version();

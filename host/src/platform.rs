@@ -2,11 +2,11 @@
 
 use std::ffi::OsString;
 
-use krabka_format_cli::{InputFiles, ThisProcess};
 use krabka_format_formatter::filesystem::{Fault, Filesystem, ReadFile};
 use krabka_format_formatter::format::Platform;
 use krabka_format_formatter::ids::{Entropy, EntropyError};
 use krabka_format_native::NativeFilesystem;
+use krabka_format_os::{InputFiles, ThisProcess};
 
 /// The native platform with an explicit environment. The library must not read the process's
 /// variables, which belong to the calling program.

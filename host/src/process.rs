@@ -4,7 +4,9 @@ use std::panic::{self, AssertUnwindSafe, PanicHookInfo};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use krabka_format_cli::{Console as _, ProcessStreams, render};
+use krabka_format_cli::ProcessStreams;
+use krabka_format_command::console::Console as _;
+use krabka_format_command::render;
 use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
 use rustix::process::{Resource, Rlimit, setrlimit};

@@ -18,11 +18,13 @@ pub enum Caller {
 mod with_guest {
     use std::ffi::OsString;
 
-    use krabka_format_cli::render::{self, Line, Stream};
-    use krabka_format_cli::{
-        Console, Ended, Form, Inputs, Invocation, ParsedFormat, SandboxInputs, Styled, Usage,
-        prepare_for_sandbox, print_usage, succeed,
-    };
+    use krabka_format_cli::{Invocation, SandboxInputs, prepare_for_sandbox};
+    use krabka_format_command::console::{Console, Styled};
+    use krabka_format_command::exit::{Ended, print_usage};
+    use krabka_format_command::form::{Form, Inputs};
+    use krabka_format_command::format::{ParsedFormat, succeed};
+    use krabka_format_command::render::{self, Line, Stream};
+    use krabka_format_command::usage::Usage;
     use krabka_format_formatter::Code;
     use krabka_format_formatter::filesystem::Fault;
     use krabka_format_formatter::format::{Report, RunOptions};
@@ -235,7 +237,11 @@ mod with_guest {
 
 #[cfg(not(feature = "sandbox"))]
 mod without_guest {
-    use krabka_format_cli::{Console, Ended, Form, Inputs, Invocation, render};
+    use krabka_format_cli::Invocation;
+    use krabka_format_command::console::Console;
+    use krabka_format_command::exit::Ended;
+    use krabka_format_command::form::{Form, Inputs};
+    use krabka_format_command::render;
     use krabka_format_formatter::Code;
 
     use super::Caller;

@@ -2,13 +2,13 @@
 
 use std::path::Path;
 
-use krabka_format_cli::ThisProcess;
 use krabka_format_formatter::filesystem::{
     Directory, Durability, ErrorKind, Fault, Filesystem as _, Operation,
 };
 use krabka_format_formatter::format::Platform as _;
 use krabka_format_formatter::meta_properties::{Comparison, MetaProperties, ReadError, StoreError};
 use krabka_format_native::NativeFilesystem;
+use krabka_format_os::ThisProcess;
 
 /// Loads, compares and stores the [`MetaProperties`] of a log directory. The trait is sealed.
 /// [`boot`](crate::boot) does all three for a starting broker.

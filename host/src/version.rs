@@ -1,6 +1,7 @@
 //! The additional lines of `--version --verbose`.
 
-use krabka_format_cli::{Inputs, Usage};
+use krabka_format_command::form::Inputs;
+use krabka_format_command::usage::Usage;
 
 use crate::sandboxed;
 

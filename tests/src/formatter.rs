@@ -7,9 +7,10 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use krabka_format_formatter::filesystem::{Filesystem as _, Identity};
 use krabka_format_formatter::ids::{Entropy, EntropyError};
 use krabka_format_formatter::internal::filesystem::join;
-use krabka_format_formatter::internal::format::CheckedRequest;
-use krabka_format_formatter::internal::format::{FormatError, Plan, plan};
-use krabka_format_formatter::internal::log_directories::{self, Survey, Walk, confirm, observe};
+use krabka_format_formatter::internal::format::{CheckedRequest, FormatError, Plan, plan};
+use krabka_format_formatter::internal::log_directories::{
+    self, Nesting, Survey, Walk, confirm, observe,
+};
 
 use crate::memory::SimulatedFilesystem;
 use crate::platform::FIXED_MS;
@@ -101,6 +102,7 @@ impl<'a> SteppedFormat<'a> {
                 &self.disk,
                 self.request.log_directories(),
                 self.request.layout(),
+                Nesting::default(),
             )?),
             Progress::Surveyed(mut survey) => {
                 survey.claim()?;

@@ -88,7 +88,6 @@ fn format_command() -> Command {
 
 /// One invocation of the program.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub enum Invocation {
     /// Format log directories.
     Format(Box<ParsedFormat>),
@@ -118,7 +117,6 @@ pub enum Invocation {
 
 /// The parsed command line: the command, and whether the sandbox executes it.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Typed {
     /// The command.
     pub invocation: Invocation,

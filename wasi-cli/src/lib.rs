@@ -3,10 +3,11 @@
 //!
 //! A *form* is one way to run the program: as the native binary, as a `.wasm` (the *guest*) in a
 //! WASI runtime, or with `--sandbox`, where the native binary is the guest's *host*. Each form
-//! calls [`execute`] with its own [`Form`]. Before a sandboxed format, the host calls
+//! calls [`execute`] with its own [`Form`](krabka_format_command::form::Form). Before a sandboxed format, the host calls
 //! [`prepare_for_sandbox`].
 //!
-//! The format command and the console are in `krabka-format-command`, and are re-exported here.
+//! The format command and the console are in `krabka-format-command`. This crate is internal:
+//! programs call `krabka_format::run_from_args`.
 
 mod command_line;
 mod commands;
@@ -32,14 +33,6 @@ pub use commands::quorum::QuorumInvocation;
 pub use commands::repair::RepairInvocation;
 pub use commands::sandbox_inputs::SandboxInputs;
 pub use invocation::{Invocation, Typed, command};
-pub use krabka_format_command::console::{Console, Stdout, Styled};
-pub use krabka_format_command::exit::{Ended, print_usage};
-pub use krabka_format_command::form::{Form, Inputs};
-pub use krabka_format_command::format::{ParsedFormat, Prepared, succeed};
-pub use krabka_format_command::init::run_init;
-pub use krabka_format_command::usage::Usage;
-pub use krabka_format_os::{InputFiles, OpenFile, SystemEntropy, ThisProcess, fault, read_bounded};
-pub use render::{Line, Screen, Stream};
 pub use run::{execute, run};
 pub use terminal::ProcessStreams;
 pub use terminal::{HOST_COLUMNS, terminal_columns};

@@ -206,7 +206,6 @@ pub fn code_named(name: &str) -> Result<Code, Option<&'static str>> {
 
 /// The answer of `explain` for one rule.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct RuleExplanation {
     /// The name, the code and the severity.
     pub rule: Rule,

@@ -173,7 +173,7 @@ pub enum Layout {
 
 impl Layout {
     /// Returns the files of an unfinished run that a run in this layout removes.
-    pub const fn unfinished_files(self) -> &'static [&'static str] {
+    pub(crate) const fn unfinished_files(self) -> &'static [&'static str] {
         match self {
             Self::Krabka => &KRABKA_UNFINISHED_FILES,
             Self::Kafka => &ALL_UNFINISHED_FILES,

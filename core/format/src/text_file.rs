@@ -26,7 +26,6 @@ pub struct TextFile(Zeroizing<Vec<u8>>);
 /// A decoding error and its line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("line {line}: {fault}")]
-#[non_exhaustive]
 pub struct EncodingError {
     /// The number of the line, from 1.
     pub line: usize,
@@ -36,7 +35,6 @@ pub struct EncodingError {
 
 /// A fault in the encoding of a text file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum EncodingFault {
     /// The file is UTF-32.
     #[error("the file is UTF-32. Save it as UTF-8.")]

@@ -27,13 +27,14 @@ use std::io::{self, Cursor};
 use std::panic::{self, AssertUnwindSafe};
 use std::sync::Arc;
 
-use krabka_format_cli::{
-    ConfiguredDirectories, DumpInvocation, Inputs, Prepared, SandboxInputs, ThisProcess,
-};
+use krabka_format_cli::{ConfiguredDirectories, DumpInvocation, SandboxInputs};
+use krabka_format_command::form::Inputs;
+use krabka_format_command::format::Prepared;
 use krabka_format_formatter::internal::format::IGNORE_VARIABLE;
 use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
 use krabka_format_native::NativeFilesystem;
+use krabka_format_os::ThisProcess;
 use rustix::io::Errno;
 use wasi_common::pipe::{ReadPipe, WritePipe};
 use wasi_common::sync::clocks::clocks_ctx;
@@ -54,7 +55,6 @@ pub use crate::runtime::guest::guest_sha256;
 
 /// The reason why the guest did not run to its end.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum SandboxError {
     /// There is no guest in this build.
     #[error(

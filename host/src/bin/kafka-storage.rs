@@ -1,9 +1,11 @@
 //! `kafka-storage`: Apache Kafka's tool of this name, without a JVM.
 
 use krabka_format::internal;
-use krabka_format_cli::{Inputs, ProcessStreams, ThisProcess, kafka_storage};
+use krabka_format_cli::{ProcessStreams, kafka_storage};
+use krabka_format_command::form::Inputs;
 use krabka_format_formatter::ExitCode;
 use krabka_format_native::NativeFilesystem;
+use krabka_format_os::ThisProcess;
 
 fn main() -> std::process::ExitCode {
     let inputs = Inputs::of_this_process();

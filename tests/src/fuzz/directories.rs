@@ -3,7 +3,7 @@
 
 use std::sync::LazyLock;
 
-use krabka_format_cli::ParsedFormat;
+use krabka_format_command::format::ParsedFormat;
 use krabka_format_disks::dump::{Form, Options};
 use krabka_format_disks::info::Info;
 use krabka_format_formatter::filesystem::Filesystem as _;

@@ -1,6 +1,6 @@
 //! Fuzzes the parser of the JSON report that the sandboxed guest returns to the host.
 
-use krabka_format_cli::render;
+use krabka_format_command::render;
 use krabka_format_formatter::format::Report;
 
 use super::assert_printable;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_cli::ParsedFormat;
+use krabka_format_command::format::ParsedFormat;
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::meta_properties::MetaProperties;
 

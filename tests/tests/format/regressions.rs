@@ -4,7 +4,7 @@ use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt as _;
 
 use krabka_format_formatter::internal::format::plan;
-use krabka_format_formatter::internal::log_directories::{Progress, apply, observe};
+use krabka_format_formatter::internal::log_directories::{Nesting, Progress, apply, observe};
 use krabka_format_tests::cases;
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::{CountingEntropy, invocation};
@@ -31,7 +31,13 @@ fn syncs_a_parent_of_several_log_directories_once() {
     let line = "--log-dir /data/a,/data/b/c,/data/b/d --node-id 1";
     let arguments: Vec<&str> = line.split(' ').collect();
     let request = invocation(&arguments).settings.check().unwrap();
-    let survey = observe(&disk, request.log_directories(), request.layout()).unwrap();
+    let survey = observe(
+        &disk,
+        request.log_directories(),
+        request.layout(),
+        Nesting::default(),
+    )
+    .unwrap();
     let plan = plan(&request, &survey, &mut CountingEntropy(0), 0).unwrap();
     apply(&plan.steps, &plan.places, &survey, &mut |_: &Progress| {}).unwrap();
     let operations = disk.operations();

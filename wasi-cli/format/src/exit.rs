@@ -14,7 +14,6 @@ use crate::usage::Usage;
 
 /// The result of a run.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Ended {
     /// The exit code of the program.
     pub exit_code: ExitCode,

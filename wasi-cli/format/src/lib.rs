@@ -4,7 +4,7 @@
 //! The WASI program for init containers consists of this crate, the formatter and
 //! `krabka-format-os`. `krabka-format-cli` adds the other commands.
 //!
-//! This crate is internal. Use the re-exports of `krabka-format-cli`, which are stable.
+//! This crate is internal.
 //!
 //! A *form* is one way to run the program: as the native binary, as a `.wasm` (the *guest*) in a
 //! WASI runtime, or with `--sandbox`, where the native binary is the guest's *host*.

@@ -2,7 +2,7 @@
 //! entropy. They work natively and under WASI, and open no path.
 //!
 //! The command line and the native file system both depend on this crate, so that neither depends
-//! on the other. Programs use the re-exports of those two crates.
+//! on the other. It is internal.
 
 mod errno;
 mod input_files;

@@ -110,7 +110,6 @@ Exit codes:
 
 /// One invocation of `doctor`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct DoctorInvocation {
     /// The node to diagnose.
     pub question: Question,

@@ -75,14 +75,12 @@ pub(crate) struct FeatureDependenciesArguments {
 
 /// One invocation of `version-mapping` or `feature-dependencies`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum FeatureQuestion {
     /// The levels of this release, or of the latest stable release.
     Levels(Option<String>),
     /// The dependencies of these levels.
     Dependencies(Vec<String>),
     /// The levels of a release in one version of Apache Kafka.
-    #[non_exhaustive]
     KafkaLevels {
         /// The version of Kafka.
         kafka: KafkaRelease,
@@ -90,7 +88,6 @@ pub enum FeatureQuestion {
         release: Option<String>,
     },
     /// The dependencies of levels in one version of Apache Kafka.
-    #[non_exhaustive]
     KafkaDependencies {
         /// The version of Kafka.
         kafka: KafkaRelease,

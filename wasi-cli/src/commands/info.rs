@@ -68,7 +68,6 @@ Exit codes:
 
 /// One invocation of `info`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct InfoInvocation {
     /// The paths, with the metadata log directory first.
     pub paths: Vec<String>,

@@ -5,7 +5,7 @@ use krabka_format_command::form::Form;
 use krabka_format_disks::repair::Machine;
 
 use super::dump::Printer;
-use crate::SystemEntropy;
+use krabka_format_os::SystemEntropy;
 
 /// Calls `work` with the form's file system and clock. Progress goes to the console.
 pub(super) fn with_machine<T>(

@@ -30,7 +30,6 @@ use crate::render;
     disable_version_flag = true,
     mut_arg(CONFIG_FILES, |flag| flag.help("Read the log directories of this server.properties")),
 )]
-#[non_exhaustive]
 pub struct QuorumInvocation {
     /// A node's log directory or a copy of it, a report (the --json output for one node), or a
     /// directory of reports; at most 100

@@ -129,7 +129,6 @@ const NATIVE_ONLY: &str = "repair works only in the native program, without --sa
 
 /// One invocation of `repair`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RepairInvocation {
     request: Request,
     /// True if the answer is JSON.

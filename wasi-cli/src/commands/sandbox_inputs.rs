@@ -22,7 +22,6 @@ pub(super) const WITHHELD_VARIABLES: &str = "KRABKA_FORMAT_HOST_VARIABLES";
 /// The inputs that the sandbox guest may read.
 #[derive(Clone, Default, derive_more::Debug)]
 #[debug("Shared {{ .. }}")]
-#[non_exhaustive]
 pub struct SandboxInputs {
     /// The content of each named file, or the reason why it cannot be read.
     pub files: BTreeMap<String, Result<Zeroizing<Vec<u8>>, ErrorKind>>,

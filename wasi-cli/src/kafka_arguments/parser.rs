@@ -14,7 +14,7 @@ use krabka_format_formatter::internal::shown::{Shown, needs_terminal_escape};
 use zeroize::Zeroizing;
 
 use super::{Arguments, Command, CommandFlags, Flag, GivenFlag};
-use crate::InputFiles;
+use krabka_format_os::InputFiles;
 
 /// The maximum number of `@FILE` arguments. A file may name itself.
 const MAX_ARGUMENT_FILES: usize = 16;

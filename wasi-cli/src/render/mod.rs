@@ -20,9 +20,8 @@ mod terminal;
 mod tiers;
 mod wrap;
 
-pub use krabka_format_command::render::{
-    Line, Screen, Stream, end, ending, event, findings, json, note, printed, progress,
-    refused_json, usage, whole,
+pub(crate) use krabka_format_command::render::{
+    Line, Screen, Stream, ending, findings, note, refused_json,
 };
 pub(crate) use krabka_format_command::render::{dumped, format_summary};
 

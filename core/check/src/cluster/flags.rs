@@ -25,7 +25,6 @@ use crate::report::result::{Checked, Finding};
 
 /// One node's parsed format command, and its line in the input.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct CheckedNode {
     /// The number of the line, from 1.
     pub line: usize,

@@ -20,7 +20,6 @@ pub struct OutsideNames(Vec<OutsideName>);
 /// The error for a value of `--outside-name` that is neither a host nor a domain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
 #[display("it must be a host name or an address without a port, or *.DOMAIN")]
-#[non_exhaustive]
 pub struct InvalidOutsideName;
 
 impl core::error::Error for InvalidOutsideName {}

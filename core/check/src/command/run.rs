@@ -27,7 +27,6 @@ use crate::report::result::{Checked, Finding};
 
 /// The result of [`run`].
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Answer {
     /// The findings and the verdicts.
     pub checked: Checked,

@@ -33,4 +33,3 @@ pub(crate) use outline::Outline;
 pub use project::implied_files;
 pub(crate) use project::{Layer, Selection, is_default_name, listed_files};
 pub(crate) use run::{ComposeOptions, check_compose};
-pub use run::{check_compose_file, is_compose_file};

@@ -53,39 +53,6 @@ declare_rules! {
     }
 }
 
-/// Returns whether a file is YAML by its name, or has a line that only a compose file has.
-pub fn is_compose_file(path: &str, bytes: &[u8]) -> bool {
-    let extension = path.rsplit_once('.').map_or("", |(_, extension)| extension);
-    let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
-    let mut lines = bytes.split(|byte| *byte == b'\n');
-    matches!(&*extension.to_ascii_lowercase(), "yaml" | "yml")
-        || lines.any(|line| matches!(line.trim_ascii_end(), b"services:" | b"  \"services\": {"))
-}
-
-/// Checks the Kafka services of a compose file. `dialect` applies to images without a version tag.
-pub fn check_compose_file(
-    path: &str,
-    bytes: &[u8],
-    dialect: Dialect,
-    sources: &dyn Sources,
-) -> Checked {
-    let outside = &OutsideNames::default();
-    let options = ComposeOptions {
-        dialect,
-        outside,
-        formatter: None,
-        needs_outline: false,
-        may_be_overlay: false,
-    };
-    check_compose(
-        &[Layer::new(path, bytes)],
-        &Selection::Named,
-        options,
-        sources,
-    )
-    .checked
-}
-
 /// The options for checking a Compose project.
 #[derive(Clone, Copy)]
 pub(crate) struct ComposeOptions<'a> {

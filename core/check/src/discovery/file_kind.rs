@@ -19,7 +19,6 @@ use crate::kubernetes::is_manifest;
 
 /// The kind of an input file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum FileKind {
     /// `krabka-format` arguments, one node per line.
     Flags,

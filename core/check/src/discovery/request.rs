@@ -20,7 +20,6 @@ pub(crate) const MAX_CONFIG_BYTES: usize = 1 << 20;
 
 /// What to check, and what counts as a success.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Request {
     /// The files and directories. `-` is standard input.
     pub paths: Vec<String>,
@@ -44,7 +43,6 @@ pub struct Request {
 
 /// The program that runs the check. Their defaults differ.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Program {
     /// A check without a node fails. A single unrecognised file is read as command lines.
     #[default]

@@ -6,7 +6,6 @@ use krabka_format_formatter::Code;
 
 /// A set of findings to ignore.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Selector {
     /// All findings with this code.
     Code(Code),

@@ -57,7 +57,6 @@ declare_rules! {
 
 /// The reason why a file cannot be evaluated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Unsupported {
     /// A template of Helm, Jinja or the like.
     Template,

@@ -2,7 +2,6 @@
 
 /// A family of images with one start script.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Image {
     /// `apache/kafka` and `apache/kafka-native`.
     Apache,

@@ -10,7 +10,6 @@ use crate::properties::providers::Sources;
 
 /// An environment variable.
 #[derive(derive_more::Debug, Clone)]
-#[non_exhaustive]
 pub struct Variable {
     /// Where the variable was set.
     pub place: Place,
@@ -30,7 +29,6 @@ impl Variable {
 
 /// The container of a node.
 #[derive(derive_more::Debug, Clone, Copy)]
-#[non_exhaustive]
 pub struct Container<'a> {
     /// The place for findings that concern no variable, such as those about an image default.
     pub place: &'a Place,

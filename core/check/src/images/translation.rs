@@ -11,7 +11,6 @@ use crate::properties::entry::Entry;
 
 /// The configuration that an image's start script generates from the environment variables.
 #[derive(derive_more::Debug, Default)]
-#[non_exhaustive]
 pub struct Translation {
     /// The entries of the `server.properties`. The last entry for a key wins.
     pub entries: Vec<Entry>,

@@ -33,7 +33,6 @@ declare_rules! {
 
 /// The Kafka version whose rules apply to a configuration and to `kafka-storage`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Dialect {
     /// The major and minor version.
     pub release: KafkaRelease,

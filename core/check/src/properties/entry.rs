@@ -10,7 +10,6 @@ use super::refusal::Refusal;
 
 /// A key and its value, from a file or from a variable.
 #[derive(derive_more::Debug, Clone)]
-#[non_exhaustive]
 pub struct Entry {
     /// Where the key was set.
     pub place: Place,

@@ -15,7 +15,6 @@ use super::values;
 
 /// The parsed `--config` file.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct ParsedConfig {
     /// The configuration, or the reason why it is refused.
     pub config: Result<NodeConfig, Refusal>,
@@ -28,7 +27,6 @@ pub struct ParsedConfig {
 
 /// The directories for a command that needs no other key.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Directories {
     /// The directories.
     pub storage: Storage,

@@ -11,7 +11,6 @@ use super::dialect::Dialect;
 
 /// An error that stops a `kafka-storage` command.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Refusal {
     /// The code of the cause.
     pub code: Code,

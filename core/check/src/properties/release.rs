@@ -26,7 +26,6 @@ declare_rules! {
 
 /// The Kafka version whose `kafka-storage` this program replaces. It may be unknown.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Kafka {
     /// The rules of that version, or of the latest one if the version is unknown.
     pub dialect: Dialect,

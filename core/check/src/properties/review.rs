@@ -46,7 +46,6 @@ pub(crate) const UNCHECKED_INITIAL_CONTROLLERS: &str =
 
 /// The result of checking one node's configuration.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Review {
     /// The roles, listeners, directories and quorum, if they are known and Kafka accepts them.
     pub config: Option<NodeConfig>,

@@ -311,11 +311,6 @@ impl<'a> ServerProperties<'a> {
         self.values.keys().map(String::as_str)
     }
 
-    /// Returns the notes on the values that have been read so far.
-    pub fn into_findings(self) -> Vec<ConfigFinding> {
-        self.notes.into_inner()
-    }
-
     /// Returns a copy of the notes on the values that have been read so far.
     pub fn findings(&self) -> Vec<ConfigFinding> {
         self.notes.borrow().clone()

@@ -78,7 +78,6 @@ const DEFAULT_LOG_DIR: &str = "/tmp/kafka-logs";
 
 /// The directories of a node. They are known even if other keys of its file are refused.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Storage {
     /// True for a broker that runs with `ZooKeeper`.
     pub is_legacy: bool,

@@ -24,7 +24,6 @@ pub const JAVA_OPTIONS: [&str; 10] = [
 
 /// The runtime environment of a node. A field that is `None` is unknown.
 #[derive(derive_more::Debug, Clone)]
-#[non_exhaustive]
 pub struct Surroundings {
     /// The options of the JVM, such as `KAFKA_OPTS`. They may name a JAAS file.
     #[debug(skip)]

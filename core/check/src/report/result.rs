@@ -119,7 +119,6 @@ pub struct Finding {
 
 /// The second line of a [`Finding`] about two nodes.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct OtherLine {
     /// The file, or `None` if both lines are in the same file of command lines.
     pub file: Option<String>,
@@ -417,7 +416,7 @@ impl Checked {
     }
 
     /// Turns a success into exit code 4, for a check that found no node or fails `--strict`.
-    pub fn refuse_success(&mut self) {
+    pub(crate) fn refuse_success(&mut self) {
         if self.exit_code == ExitCode::Success {
             self.exit_code = ExitCode::Write;
         }

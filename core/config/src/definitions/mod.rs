@@ -16,7 +16,6 @@ use krabka_format_formatter::internal::key_table;
 
 /// The resource type that a key configures.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Scope {
     /// A broker or a controller (`KafkaConfig`).
     Broker,

@@ -10,7 +10,6 @@ use crate::mask::Masked;
 /// The location of a finding about a configuration. Locations sort in the order in which their
 /// settings are applied.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Place {
     /// The environment as a whole: a default of the image, or a key that no variable sets.
     Defaults,

@@ -43,7 +43,6 @@ const MAX_NAMED_PARTITIONS: usize = 10;
 /// The defect of a replica that could become the leader.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum RiskCause {
     /// The replica is damaged or missing, or ends below another replica's high watermark.
     LostRecords,
@@ -59,7 +58,6 @@ pub enum RiskCause {
 /// Partitions of a topic on which one node must not lead.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Risk {
     /// The id of the node.
     pub node_id: i32,

@@ -134,7 +134,6 @@ pub(crate) fn id_conflict_problem(error: &EnsembleError) -> Problem {
         } => other_node(&node_id_mismatch(path, *expected, *stored)),
         EnsembleError::ReservedDirectoryId { .. } => reserved_id(error),
         EnsembleError::DuplicateDirectoryId { .. } => repeated_id(error),
-        _ => Problem::from_error(error.code(), error),
     }
 }
 

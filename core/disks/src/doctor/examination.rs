@@ -172,7 +172,6 @@ pub struct Entry {
 
 /// The parts of a message about a line of the configuration, for a terminal that shows the line.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Source {
     /// The message, without the file name and line number.
     pub text: String,
@@ -186,7 +185,6 @@ pub struct Source {
 
 /// A line of a file.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SourceLine {
     /// The path, as it was given.
     pub path: String,

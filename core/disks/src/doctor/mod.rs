@@ -35,7 +35,7 @@ use krabka_format_formatter::internal::layout::{
     BROKER_FILES, CLEAN_SHUTDOWN, Layout, META_PROPERTIES_TMP, PARTITION_FILES,
 };
 use krabka_format_formatter::internal::log_directories::{
-    AllowedParents, Nesting, PathSource, Survey, SurveyError, observe_nested,
+    AllowedParents, Nesting, PathSource, Survey, SurveyError, observe,
 };
 
 use crate::diagnostics::identity;
@@ -230,7 +230,7 @@ pub(crate) fn examine_for_repair(
 /// Surveys the log directories. Unless a known Kafka version is given, newer file versions are
 /// accepted.
 fn survey(question: &Question, filesystem: &dyn Filesystem) -> Result<Survey, SurveyError> {
-    let mut survey = observe_nested(
+    let mut survey = observe(
         filesystem,
         &question.paths,
         Layout::Kafka,

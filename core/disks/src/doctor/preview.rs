@@ -98,7 +98,7 @@ impl Changes {
                 | Step::SyncParent { .. }
                 | Step::Lock { .. } => {}
                 // Only a broker's boot renames.
-                Step::Rename { .. } | _ => return None,
+                Step::Rename { .. } => return None,
             }
         }
         if has_private_log || !zero_checkpoint.is_empty() {

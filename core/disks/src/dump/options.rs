@@ -8,7 +8,6 @@ use super::filter::Filter;
 
 /// The output format of a dump, and its filters.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "each is a separate flag")]
 pub struct Options {
     /// The form of the output.

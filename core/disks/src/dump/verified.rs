@@ -13,7 +13,6 @@ use crate::metadata_log::verdict::{Contents, State, Verdict};
 /// The verdicts on files and directories.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Verified {
     /// The version of the JSON schema.
     pub schema: u32,
@@ -29,7 +28,6 @@ pub struct Verified {
 /// The result for a file or a directory.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct VerifiedFile {
     /// The path, as it was named or found.
     pub path: String,
@@ -50,7 +48,6 @@ pub struct VerifiedFile {
 /// The kind of result for a file or a directory.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum FileState {
     /// Valid: no error was found.
     Sound,

@@ -54,7 +54,6 @@ pub(super) const SECTIONS: &[Section] = &[
 
 /// The explanation of a code, as in `docs/reference/codes.md`. The texts are Markdown.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Explanation {
     /// The title of its section.
     pub title: &'static str,

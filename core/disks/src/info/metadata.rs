@@ -15,7 +15,6 @@ use serde::{Deserialize, Serialize};
 /// has run since then may have changed the features, voters, users and access control entries.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct MetadataInfo {
     /// The layout of the directory, if the files show it.
     pub layout: Option<Layout>,

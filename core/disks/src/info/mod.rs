@@ -17,7 +17,7 @@ use krabka_format_formatter::internal::format::SCHEMA;
 use krabka_format_formatter::internal::json::encoded;
 use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::internal::log_directories::{
-    AllowedParents, DirectoryState, Nesting, SurveyError, observe, observe_nested,
+    AllowedParents, DirectoryState, Nesting, SurveyError, observe,
 };
 use krabka_format_formatter::meta_properties::MetaProperties;
 use krabka_format_formatter::{Code, ExitCode, Note};
@@ -34,7 +34,6 @@ pub use metadata::MetadataInfo;
 /// fields in `camelCase`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Info {
     /// The version of the JSON schema.
     pub schema: u32,
@@ -58,7 +57,6 @@ pub struct Info {
 /// The overall result for a set of log directories, from best to worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum InfoResult {
     /// All log directories are formatted and agree with each other.
     Formatted,
@@ -73,7 +71,6 @@ pub enum InfoResult {
 /// The state of one log directory.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct DirectoryInfo {
     /// The path, in the first spelling that was given.
     pub path: String,
@@ -92,7 +89,6 @@ pub struct DirectoryInfo {
 
 /// A problem with a set of log directories.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Problem {
     /// The code of the cause.
     pub code: Code,
@@ -113,7 +109,7 @@ impl Info {
             notes: Vec::new(),
         };
         // A survey for Kafka's layout recognises the unfinished files of both layouts.
-        match observe(filesystem, paths, Layout::Kafka) {
+        match observe(filesystem, paths, Layout::Kafka, Nesting::default()) {
             Ok(survey) => {
                 let directories = NodeFacts::observe(&survey, Depth::Copies).directories;
                 match identity::unfinished_restore(&survey) {
@@ -127,7 +123,7 @@ impl Info {
             }
             Err(error) => {
                 if matches!(error, SurveyError::Nested { .. })
-                    && let Some(node) = observe_nested_kafka_node(filesystem, paths)
+                    && let Some(node) = observe_kafka_node(filesystem, paths)
                 {
                     info.add_node(&node);
                     info.add_finding(&identity::nested_directory_note(error.path()));
@@ -200,12 +196,12 @@ impl Info {
 
 /// Reads log directories that are nested in each other, if all are formatted and not for krabka.
 /// Whether Kafka starts on them depends on its configuration.
-fn observe_nested_kafka_node(filesystem: &dyn Filesystem, paths: &[String]) -> Option<NodeFacts> {
+fn observe_kafka_node(filesystem: &dyn Filesystem, paths: &[String]) -> Option<NodeFacts> {
     let nesting = Nesting {
         outer: AllowedParents::None,
         keeps_formatted: true,
     };
-    let survey = observe_nested(filesystem, paths, Layout::Kafka, nesting).ok()?;
+    let survey = observe(filesystem, paths, Layout::Kafka, nesting).ok()?;
     let node = NodeFacts::from_directories(NodeFacts::observe(&survey, Depth::Copies).directories);
     let is_formatted = survey.formatted().count() == survey.directories.len();
     let is_krabka = node.directories.first()?.layout == Some(Layout::Krabka);

@@ -15,7 +15,6 @@ use super::left_out::LeftOut;
 /// The result for a file or a directory that the user named, or that the dump found in a directory.
 /// Its text is the line that `--verify` prints.
 #[derive(Debug, Clone, PartialEq, Eq, Display)]
-#[non_exhaustive]
 #[display("{}: {}", Shown(path), self.outcome())]
 pub struct Verdict {
     /// The path, as it was named or found.
@@ -41,7 +40,6 @@ pub enum State {
 
 /// A description of a valid file or directory.
 #[derive(Debug, Clone, PartialEq, Eq, Display)]
-#[non_exhaustive]
 pub enum Contents {
     /// Batches of records.
     #[display(
@@ -131,7 +129,6 @@ pub struct Findings {
 
 /// The reason why a file or a directory was not read, or only in part.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum NotRead {
     /// The file is Kafka's, but holds no records. Examples are an index, a checkpoint of offsets
     /// and `.lock`.
@@ -191,7 +188,6 @@ pub enum NotRead {
     LaterControlType(i16),
     /// A batch with the right checksum has a record whose version is above all known ones.
     #[error("version {version} of {name} is not known: a later Kafka may have written it")]
-    #[non_exhaustive]
     LaterVersion {
         /// The name of the record's type.
         name: &'static str,

@@ -16,7 +16,6 @@ use crate::quorum::report_file::Sealed;
 /// A quorum, as far as the given disks show it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Description {
     /// The version of the JSON schema.
     pub schema: u32,
@@ -58,7 +57,6 @@ pub struct Description {
 /// The replication state of one node, as in `kafka-metadata-quorum describe --replication`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Row {
     /// The node id.
     pub node_id: i32,
@@ -88,7 +86,6 @@ pub struct Row {
 /// The log directories of a broker.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Broker {
     /// The node id.
     pub node_id: i32,
@@ -105,7 +102,6 @@ pub struct Broker {
 /// A voter.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Voter {
     /// The node id.
     pub node_id: i32,
@@ -117,7 +113,6 @@ pub struct Voter {
 
 /// A control record that announces a new leader or a new voter set.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Changed {
     /// The offset of the record.
     pub offset: i64,
@@ -134,7 +129,6 @@ pub struct Changed {
 /// The survivor from which a restore would start.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Recovery {
     /// The source: the given voter or broker with the most up-to-date log.
     pub survivor: i32,

@@ -24,7 +24,6 @@ pub struct FindingId(u32);
 /// The error from parsing a [`FindingId`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("it must be 8 hexadecimal digits. doctor prints the whole command")]
-#[non_exhaustive]
 pub struct InvalidFindingId;
 
 /// The last segment of the metadata log. Every start appends to that log, so this shows whether the

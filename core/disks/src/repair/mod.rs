@@ -73,7 +73,6 @@ pub use report::{Outcome, RepairStep, RepairStepKind, Report};
 
 /// One call of `repair`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent flags")]
 pub struct Request {
     /// The node, as it was described to `doctor`.

@@ -22,7 +22,6 @@ use crate::remedy::{Change, Edit, command_on, move_command};
 /// What a repair has done. As JSON, it is one object with the names of these fields in `camelCase`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Report {
     /// The version of the layout of the JSON.
     pub schema: u32,
@@ -54,7 +53,6 @@ pub struct Report {
 /// How a run has ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Outcome {
     /// All steps are done, and synced.
     Repaired,
@@ -70,7 +68,6 @@ pub enum Outcome {
 
 /// One step of a repair.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct RepairStep {
     /// What happens.
     pub action: RepairStepKind,

@@ -20,7 +20,6 @@ use crate::remedy::command_with;
 /// What a command has found and done.
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Answer {
     schema: u32,
     step: &'static str,
@@ -50,7 +49,6 @@ pub struct Answer {
 
 /// A next step.
 #[derive(Debug, Serialize)]
-#[non_exhaustive]
 pub struct NextStep {
     /// What to do.
     pub text: String,

@@ -265,8 +265,6 @@ impl IdentityChecker<'_> {
                     .offline_finding(disk, marker, marker_damaged(cause)),
             }),
             State::Unreadable(Unreadable::File(error)) => self.unreadable_finding(disk, error),
-            // `Unreadable` is non-exhaustive. A cause without a rule must not pass as healthy.
-            State::Unreadable(cause) => Fails.at(marker, marker_damaged(cause)),
         })
     }
 
@@ -361,7 +359,6 @@ impl IdentityChecker<'_> {
             EnsembleError::ReservedDirectoryId { .. } => {
                 self.id_in_metadata(disk).map(|id| (disk, id))
             }
-            _ => None,
         };
         let remedy = correction.map(|(disk, id)| self.rewrite_remedy(disk, Some(id)));
         let shared_id = startup.given_cluster_id.filter(|_| {

@@ -20,7 +20,6 @@ use crate::meta_properties::{FILE_NAME, MetaProperties, TEMPORARY_FILE_NAME};
 
 /// A node that may start, once [`apply`](super::apply) has written the missing files.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Boot {
     /// The id of the cluster.
     pub cluster_id: ClusterId,
@@ -37,7 +36,6 @@ pub struct Boot {
 
 /// A log directory that the node can use.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct UsableDirectory {
     /// The path, in the first spelling that was given.
     pub path: String,
@@ -52,7 +50,6 @@ pub struct UsableDirectory {
 
 /// The files to write into one log directory.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Change {
     /// The cause.
     pub kind: ChangeKind,
@@ -64,7 +61,6 @@ pub struct Change {
 
 /// The reason for a [`Change`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ChangeKind {
     /// The directory has no `meta.properties`: it was added after the node was formatted.
     WriteMetaProperties,

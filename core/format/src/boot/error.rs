@@ -14,7 +14,6 @@ use crate::shown::Shown;
 /// If Kafka has a text for the cause, that text is used (`MetaPropertiesEnsemble.verify`,
 /// `KafkaRaftServer.initializeLogDirs`).
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum BootError {
     /// No log directory has a readable `meta.properties`: the node is not formatted, or none of its
     /// disks can be read. The [`Findings`](super::Findings) tell which.

@@ -45,7 +45,6 @@ impl BootSettings {
 
 /// The state of a broker's log directories, as [`observe`] found it.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Findings {
     /// The log directories, each once, the metadata log directory first.
     pub survey: Survey,

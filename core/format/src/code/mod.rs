@@ -53,7 +53,6 @@ macro_rules! codes {
         /// the interface.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, derive_more::Display)]
         #[display("{}", self.name())]
-        #[non_exhaustive]
         pub enum Code {
             $(#[doc = concat!("`", $name, "`")] $variant,)+
         }

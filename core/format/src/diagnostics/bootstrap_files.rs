@@ -201,7 +201,7 @@ impl BootstrapFiles {
     }
 
     /// Returns whether `__cluster_metadata-0` is absent or empty.
-    pub fn has_no_log_file(&self) -> bool {
+    pub(crate) fn has_no_log_file(&self) -> bool {
         matches!(
             self.log,
             Err(UnreadReason::Missing) | Ok(MetadataLogState::Empty)

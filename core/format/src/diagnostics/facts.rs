@@ -216,7 +216,7 @@ impl DirectoryFacts {
     }
 
     /// Returns whether a formatted directory has a `__cluster_metadata-0` that is not empty.
-    pub fn has_log_files(&self) -> bool {
+    pub(crate) fn has_log_files(&self) -> bool {
         self.holds_metadata_log() && !self.bootstrap.has_no_log_file()
     }
 

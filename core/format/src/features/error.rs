@@ -11,7 +11,6 @@ use crate::shown::{Refused, joined};
 /// [`Repeated`](Self::Repeated) and the two messages about the quorum, which are krabka's
 /// own.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum FeatureError {
     /// The release does not exist, or is not stable yet.
     #[error(

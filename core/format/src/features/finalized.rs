@@ -59,7 +59,7 @@ impl FinalizedFeatures {
     /// Lists the levels that `bootstrap.records.bin` has: all levels above 0, in krabka's
     /// registry order, which begins with metadata.version. The level of kraft.version is
     /// left out, because it has its own control record.
-    pub fn krabka_order(&self) -> impl Iterator<Item = (Feature, i16)> {
+    pub(crate) fn krabka_order(&self) -> impl Iterator<Item = (Feature, i16)> {
         self.all()
             .filter(|(feature, level)| is_recorded(*feature, *level))
     }

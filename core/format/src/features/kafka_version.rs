@@ -7,7 +7,6 @@ use super::{Feature, KafkaRelease, MetadataVersion};
 
 /// An Apache Kafka release, with the patch number and the setting that affect what it supports.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct KafkaVersion {
     /// The major and minor version.
     pub release: KafkaRelease,

@@ -27,7 +27,7 @@ impl MetadataVersion {
     pub const LATEST_PRODUCTION: Self = Self::at_most(30);
 
     /// The latest version that Kafka 4.3 knows: 4.4-IV0, which is not stable in Kafka 4.3.
-    pub const LATEST_IN_KAFKA_4_3: Self = Self::at_most(31);
+    pub(crate) const LATEST_IN_KAFKA_4_3: Self = Self::at_most(31);
 
     /// The latest version that is stable in krabka 1.1.6: 4.4-IV2.
     pub(super) const STABLE_IN_KRABKA: Self = Self::at_most(33);
@@ -98,7 +98,7 @@ impl MetadataVersion {
     /// [`release`](Self::release) (`4.3`). A release stands for its highest version up to
     /// [`latest`](Self::latest). Only the first two numbers of a release count: `4.3.1`
     /// means `4.3`. Blanks are not trimmed.
-    pub fn from_release(text: &str, unstable: bool) -> Option<Self> {
+    pub(crate) fn from_release(text: &str, unstable: bool) -> Option<Self> {
         Self::latest(unstable).find_release(text)
     }
 

@@ -40,7 +40,6 @@ pub enum ParsedVersion {
 /// The reason why a text is not a [`TargetKafka`](super::TargetKafka).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("invalid Kafka version: {}", self.requirement())]
-#[non_exhaustive]
 pub enum InvalidKafkaVersion {
     /// The version is from before KRaft mode was fit for production.
     TooOld,

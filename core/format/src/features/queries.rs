@@ -18,7 +18,6 @@ pub fn version_mapping(version: MetadataVersion) -> impl Iterator<Item = (Featur
 /// The reason why the dependency of a feature cannot be found. The texts are Kafka's, but control
 /// characters are escaped, and values that look like credentials are hidden.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum DependencyError {
     /// There is no equals sign.
     #[error(

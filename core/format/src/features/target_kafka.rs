@@ -41,14 +41,12 @@ impl FromStr for TargetKafka {
 
 /// A setting that the [`TargetKafka`] does not support.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum KafkaVersionError {
     /// The cluster id is not a UUID, which Kafka before 3.7 requires.
     #[error(
         "Before Kafka 3.7, a cluster id must be a UUID, but {} is not: {cause}",
         Refused(text)
     )]
-    #[non_exhaustive]
     ClusterId {
         /// The cluster id.
         text: String,
@@ -57,7 +55,6 @@ pub enum KafkaVersionError {
     },
     /// The quorum is dynamic, which Kafka before 3.9 does not support.
     #[error("Kafka {release} has no dynamic quorum. Format a static quorum.")]
-    #[non_exhaustive]
     DynamicQuorum {
         /// The release, such as `3.8`.
         release: &'static str,
@@ -70,7 +67,6 @@ pub enum KafkaVersionError {
         "Several log directories need metadata.version {first} or later, but it is {version}. \
          Choose a newer release, or one log directory."
     )]
-    #[non_exhaustive]
     SeveralDirectories {
         /// The requested version.
         version: MetadataVersion,

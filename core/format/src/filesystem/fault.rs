@@ -112,7 +112,7 @@ pub enum ErrorKind {
 impl ErrorKind {
     /// Returns whether a read failed because of the machine or a device, and not because of the
     /// path. Errors that only a write can have, such as [`NoSpace`](Self::NoSpace), do not count.
-    pub const fn is_of_the_machine(&self) -> bool {
+    pub(crate) const fn is_of_the_machine(&self) -> bool {
         matches!(
             self,
             Self::InputOutput

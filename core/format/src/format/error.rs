@@ -23,7 +23,6 @@ use crate::{Code, ExitCode};
 /// If Kafka has a text for the cause, that text is used (`MetaPropertiesEnsemble.verify`,
 /// `Formatter.doFormat`).
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum FormatError {
     /// A release, a feature or the quorum mode is invalid.
     #[error(transparent)]
@@ -215,7 +214,6 @@ pub enum FormatError {
          topic. Put the topic first, or omit its configuration.",
         Shown(topic)
     )]
-    #[non_exhaustive]
     ConfigWithoutTopic {
         /// The name of the topic.
         topic: String,
@@ -228,7 +226,6 @@ pub enum FormatError {
         if *is_staged { "has removed what it had created" } else { "nothing was written" },
         how_to_accept(codes, *node_id)
     )]
-    #[non_exhaustive]
     Warnings {
         /// The codes of the warnings, each once.
         codes: Vec<Code>,
@@ -241,7 +238,6 @@ pub enum FormatError {
     },
     /// The command line has an invalid value that this run needs. A rerun may do without it.
     #[error("{message}")]
-    #[non_exhaustive]
     Argument {
         /// The code of the cause.
         code: Code,

@@ -180,7 +180,6 @@ pub struct Failure {
 /// The refusal of a command line before a run begins. As JSON, it has those fields of a
 /// [`Report`] that are known.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct RefusedRun {
     /// [`SCHEMA`].
     pub schema: u32,

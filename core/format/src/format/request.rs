@@ -28,7 +28,6 @@ use crate::voters::{
 /// The settings of one run. The values are not yet checked against each other. The release, the
 /// feature names and the initial controllers are still text.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "each is a separate setting")]
 pub struct RawSettings {
     /// The log directories, as they were given. Empty paths are ignored. At least one path must not
@@ -81,7 +80,6 @@ pub struct RawSettings {
 
 /// A node's part in bootstrapping the cluster, according to its configuration.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ConfiguredRole {
     /// Only the quorum flags show whether the node is an initial controller.
     Unknown,
@@ -95,7 +93,6 @@ pub enum ConfiguredRole {
 
 /// A node's Kafka version, compared with those that this program knows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum KafkaSupport {
     /// No valid version was given or detected, so it may be a newer one.
     Unknown,
@@ -603,7 +600,7 @@ impl CheckedRequest {
 
     /// Returns whether the metadata log will hold SCRAM keys. Kafka writes its segments and snapshots
     /// for all to read, so only their directory can keep them private.
-    pub fn needs_private_log(&self) -> bool {
+    pub(crate) fn needs_private_log(&self) -> bool {
         self.uses_scram || self.seed.holds_credentials()
     }
 

@@ -23,7 +23,6 @@ pub struct DirectoryId(pub Uuid);
 
 /// A command-line value that is not a valid directory id.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
-#[non_exhaustive]
 pub enum InvalidDirectoryId {
     /// The text has neither Kafka's form nor the hyphenated form.
     #[error("invalid directory id: {0}")]

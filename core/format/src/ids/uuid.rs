@@ -57,7 +57,6 @@ impl<'de> Deserialize<'de> for Uuid {
 
 /// The reason why `Uuid.fromString` refuses a text; the messages are Kafka's and Java's.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
-#[non_exhaustive]
 pub enum UuidError {
     /// The text has more than 24 UTF-16 units.
     #[error(

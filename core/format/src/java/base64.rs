@@ -26,7 +26,6 @@ pub enum Alphabet {
 
 /// The reason why Java's decoder refuses a text; the messages are Java's.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
-#[non_exhaustive]
 pub enum Base64Error {
     /// The text is a single character.
     #[error("Input byte[] should at least have 2 bytes for base64 bytes")]

@@ -10,7 +10,6 @@ use crate::shown::Shown;
 /// The reason why the directories of a set do not belong to one node of one cluster. The
 /// texts are those of `MetaPropertiesEnsemble.verify`.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum EnsembleError {
     /// A directory belongs to another cluster.
     #[error(

@@ -32,7 +32,7 @@ pub(crate) use survey::{
     Adoption, KeptContent, MAX_SURVEYED_ENTRIES, distinct_paths, observe_paths, read_state,
     refuse_unreachable, state_from_entries,
 };
-pub use survey::{AllowedParents, Nesting, observe_nested, observe_unmarked, refuse_nested_paths};
+pub use survey::{AllowedParents, Nesting, observe_unmarked, refuse_nested_paths};
 pub use survey::{
     BrokerData, DirectoryState, EnclosingLogDirectory, ForeignDirectory, Leftovers, LogRemedy,
     MisplacedLog, State, Survey, SurveyError, SurveyedDirectory, Unreadable, observe,

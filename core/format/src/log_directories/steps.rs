@@ -26,7 +26,6 @@ impl Place {
 
 /// The path of a place, and the source of its handle.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct PlaceOrigin {
     /// The path of the directory, as it is shown in messages.
     pub path: String,
@@ -58,7 +57,6 @@ pub(crate) enum HandleSource {
 /// One step of a plan. A crash can happen between any two steps. Each step changes or syncs the
 /// file system, except [`Announce`](Self::Announce) and [`Lock`](Self::Lock).
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Step {
     /// Reports that a change begins.
     Announce(Progress),

@@ -13,7 +13,6 @@ use crate::shown::Shown;
 
 /// The reason why a `meta.properties` is not accepted.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
-#[non_exhaustive]
 pub enum MetaPropertiesError {
     /// Kafka refuses the file too, with this message.
     #[error(transparent)]

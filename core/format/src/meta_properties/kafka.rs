@@ -45,7 +45,6 @@ pub enum KafkaMetaProperties {
 
 /// The reason why Kafka refuses a file; the messages are Kafka's.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
-#[non_exhaustive]
 pub enum KafkaMetaPropertiesError {
     /// The file is not a valid properties file.
     #[error(transparent)]
@@ -112,7 +111,6 @@ impl KafkaMetaProperties {
 
 /// The known part of a file that a newer Kafka has written.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct NewerMetaProperties {
     /// The version of the file.
     pub version: u8,

@@ -11,7 +11,6 @@ use crate::ids::Uuid;
 /// The reason why Kafka would not start with a well-formed file. Each message begins with Kafka's
 /// wording.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
-#[non_exhaustive]
 pub enum StartError {
     /// The node id is negative, which no configuration can have.
     #[error("Stored node id {0} doesn't match any node: ids begin at 0")]

@@ -8,7 +8,6 @@ use crate::ids::Uuid;
 /// A control record of a `KRaft` log or snapshot
 /// (`org.apache.kafka.common.record.internal.ControlRecordType`, version 0 of each schema).
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ControlRecord {
     /// The first record of a snapshot.
     SnapshotHeader {

@@ -21,7 +21,6 @@ const RESOURCE_TYPES: &[ResourceType] = ResourceType::ALL.split_at(4).0;
 /// The reason why an ACL specification is refused. The messages are krabka's, except for
 /// [`SecondEntry`](Self::SecondEntry).
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum AclError {
     /// A comma-separated part has no equals sign.
     #[error("malformed pair: {}", Refused(.0))]

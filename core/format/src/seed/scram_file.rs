@@ -12,7 +12,6 @@ use crate::text_file::{EncodingError, EncodingFault, TextFile};
 /// The reason why a file of SCRAM specifications is refused. The error names the line, but
 /// repeats no text of the file, because any part of the file may be a secret.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum ScramFileError {
     /// There is no specification, so nobody could log in.
     #[error("the file holds no credential. If it is a container secret, check that it is mounted.")]
@@ -29,7 +28,6 @@ pub enum ScramFileError {
 
 /// An error in one line of a file of SCRAM specifications.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum ScramFileFault {
     /// The line is not UTF-8.
     #[error("the text is not valid UTF-8")]
@@ -42,7 +40,6 @@ pub enum ScramFileFault {
     Encoding(EncodingFault),
     /// The specification is refused, and its line has a character that an editor does not show.
     #[error("{cause}. The line includes {}.", NamedCharacter(*character))]
-    #[non_exhaustive]
     InvisibleCharacter {
         /// The reason for the refusal.
         cause: ScramError,

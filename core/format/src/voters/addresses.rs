@@ -16,7 +16,6 @@ pub struct Addresses(#[doc(hidden)] pub BTreeMap<i32, ControllerListener>);
 
 /// An error in the text form of [`Addresses`].
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum AddressesError {
     /// An item does not begin with a node id and `@`.
     #[error("'{}' is not ID@HOST:PORT.", Shown(.0))]

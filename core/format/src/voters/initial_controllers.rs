@@ -51,7 +51,6 @@ impl InitialController {
 /// The reason why a text is not a voter set. The messages are Kafka's, except for
 /// [`VoterSetError::ReservedDirectoryId`].
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum VoterError {
     /// There is no `@` after the node id.
     #[error("No @ found in dynamic voter string.")]

@@ -21,7 +21,6 @@ pub struct ControllerListener {
 
 /// The reason why a text is not `HOST:PORT`.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum ControllerListenerError {
     /// There is no colon before the port.
     #[error("Controller listener '{}' has no port: use HOST:PORT or [IPv6]:PORT.", Shown(.text))]

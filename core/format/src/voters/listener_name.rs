@@ -15,7 +15,6 @@ pub struct ListenerName(String);
 
 /// The reason why a text is not a listener name.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum ListenerNameError {
     /// The text is empty or has only blanks. The message is Kafka's.
     #[error("The provided listener name is null or empty string")]

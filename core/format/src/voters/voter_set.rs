@@ -161,7 +161,6 @@ impl<'a> IntoIterator for &'a VoterSet {
 /// The reason why voters are not a voter set. The first two messages are those of Kafka's
 /// `DynamicVoters`.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum VoterSetError {
     /// There is no voter.
     #[error("No voters given.")]

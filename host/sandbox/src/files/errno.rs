@@ -6,8 +6,8 @@
 
 use std::io;
 
-use krabka_format_cli::fault;
 use krabka_format_formatter::filesystem::{ErrorKind, Operation};
+use krabka_format_os::fault;
 use rustix::io::Errno as HostErrno;
 use wasi_common::Error;
 use wasi_common::snapshots::preview_1::types::Errno;

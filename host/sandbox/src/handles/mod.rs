@@ -10,7 +10,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use cap_std::fs::Dir;
-use krabka_format_cli::fault;
 use krabka_format_disks::doctor::node_user;
 use krabka_format_disks::dump::Form;
 use krabka_format_formatter::filesystem::{
@@ -18,6 +17,7 @@ use krabka_format_formatter::filesystem::{
 };
 use krabka_format_formatter::meta_properties::FILE_NAME;
 use krabka_format_native::internal::directory::NativeDirectory;
+use krabka_format_os::fault;
 use wasi_common::{Error, WasiDir};
 use zeroize::Zeroizing;
 

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use krabka_format_cli::Prepared;
+use krabka_format_command::format::Prepared;
 use krabka_format_formatter::filesystem::{Filesystem as _, Identity, Owner};
 use krabka_format_formatter::meta_properties::FILE_NAME;
 use krabka_format_native::NativeFilesystem;

@@ -6,10 +6,9 @@ use krabka_format::filesystem::Durability;
 use krabka_format::meta_properties::FILE_NAME;
 use krabka_format::records::{BOOTSTRAP_RECORDS, read_records_file};
 use krabka_format::{
-    ClusterId, Code, DirectoryId, ExitCode, MetaProperties, NodeId, StoredFile as _, Uuid,
-    run_from_args,
+    ClusterId, Code, DirectoryId, ExitCode, MetaProperties, MetadataRecord, MetadataVersion,
+    NodeId, StoredFile as _, SystemEntropy, Uuid, java_properties, run_from_args,
 };
-use krabka_format::{MetadataRecord, MetadataVersion, SystemEntropy, java_properties};
 use tempfile::TempDir;
 
 use super::*;

@@ -2,12 +2,12 @@
 //! `KafkaRaftServer.initializeLogDirs`. The cases are sets of log directories in many combinations
 //! of states.
 
-use krabka_format_cli::SystemEntropy;
 use krabka_format_formatter::boot::BootSettings;
 use krabka_format_formatter::ids::NodeId;
 use krabka_format_formatter::internal::boot::{self, ChangeKind};
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_native::NativeFilesystem;
+use krabka_format_os::SystemEntropy;
 
 use crate::both::{Fixture, NOW_S};
 use crate::state::{CLUSTER_ID, DirectorySet, PADDED, STATES, State, name};

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::{Child, Stdio};
 
 use krabka_format::run_from_args;
-use krabka_format_cli::render::Stream;
+use krabka_format_command::render::Stream;
 use krabka_format_formatter::ExitCode;
 use krabka_format_kafka_tests::release::Release;
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use krabka_format_formatter::ids::{Entropy, EntropyError, Uuid};
 use krabka_format_formatter::internal::format::plan;
-use krabka_format_formatter::internal::log_directories::observe;
+use krabka_format_formatter::internal::log_directories::{Nesting, observe};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::invocation;
@@ -280,7 +280,13 @@ fn never_generates_an_id_that_is_in_use() {
         &format!("--initial-controllers=1@h:1:{own},2@h:1:{other}"),
     ]);
     let request = command.settings.check().expect("the settings are valid");
-    let survey = observe(&disk, request.log_directories(), request.layout()).unwrap();
+    let survey = observe(
+        &disk,
+        request.log_directories(),
+        request.layout(),
+        Nesting::default(),
+    )
+    .unwrap();
     let mut draws = vec![1, 2, 3, 0xf8, 4, 4, 5];
     draws.reverse();
     let plan = plan(&request, &survey, &mut ScriptedEntropy(draws), 0).unwrap();

@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::internal::format::{Plan, plan};
-use krabka_format_formatter::internal::log_directories::{Progress, Step, apply, confirm, observe};
+use krabka_format_formatter::internal::log_directories::{
+    Nesting, Progress, Step, apply, confirm, observe,
+};
 use krabka_format_tests::interruptions::Baseline;
 use krabka_format_tests::memory::{Contents, CrashState, SimulatedFilesystem};
 use krabka_format_tests::platform::{CountingEntropy, FIXED_MS};
@@ -76,7 +78,13 @@ fn run_swapped(
     swapped: Option<(usize, usize)>,
 ) -> Result<Plan, ExitCode> {
     let request = expected.invocation.settings.clone().check().unwrap();
-    let mut survey = observe(disk, request.log_directories(), request.layout()).unwrap();
+    let mut survey = observe(
+        disk,
+        request.log_directories(),
+        request.layout(),
+        Nesting::default(),
+    )
+    .unwrap();
     survey.claim().unwrap();
     // Each run draws the same ids.
     let mut plan = plan(&request, &survey, &mut CountingEntropy(0), FIXED_MS).unwrap();

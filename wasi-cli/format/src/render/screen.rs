@@ -2,7 +2,6 @@
 
 /// The width and the colour support of a terminal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Screen {
     /// The number of columns that a line may fill.
     pub width: usize,

@@ -18,12 +18,12 @@ use krabka_format_formatter::internal::format::FormatError;
 use krabka_format_formatter::internal::pasted::invisible_character;
 use krabka_format_formatter::internal::shown::Refused;
 
-use crate::InputFiles;
 use crate::commands::configuration::kafka_version;
 use crate::commands::drop_in_options;
 use crate::commands::format::check_first_format;
 use crate::kafka_arguments::parser::{self, Parsed};
 use crate::kafka_arguments::{Arguments, Command, Flag};
+use krabka_format_os::InputFiles;
 
 pub(super) type ReadConfig<'a> = &'a dyn Fn(&str) -> Result<Vec<u8>, Fault>;
 

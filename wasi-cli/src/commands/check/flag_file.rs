@@ -10,7 +10,7 @@ use krabka_format_formatter::internal::text_file::{EncodingFault, TextFile};
 
 use super::drop_in_command::{LineContext, check_line, config_path, drop_in_arguments};
 use super::format_command;
-use crate::InputFiles;
+use krabka_format_os::InputFiles;
 
 /// Checks each line, and then the nodes as one cluster. Secrets are masked in the findings.
 pub(super) fn check(bytes: &[u8], context: &LineContext<'_>) -> Checked {

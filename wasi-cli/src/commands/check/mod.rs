@@ -34,7 +34,6 @@ use inputs::CheckInputs;
 
 /// The arguments of `check`.
 #[derive(Debug, Clone, PartialEq, Eq, Parser)]
-#[non_exhaustive]
 #[command(
     name = names::CHECK,
     bin_name = "krabka-format check",

@@ -19,7 +19,6 @@ const UNLIMITED_BYTES: u64 = 0x7fff_ffff;
 
 /// One invocation of `dump`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct DumpInvocation {
     /// The files and directories, in the order of reading. A run adds those of `-c`.
     pub paths: Vec<String>,

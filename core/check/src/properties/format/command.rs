@@ -10,7 +10,6 @@ use crate::properties::release::Kafka;
 
 /// The flag that chooses the initial controllers. The three flags are mutually exclusive.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum QuorumFlag<'a> {
     /// None of the flags.
     #[default]
@@ -25,7 +24,6 @@ pub enum QuorumFlag<'a> {
 
 /// The flags that Kafka's own `format` has, as typed.
 #[derive(Debug, Clone, Default)]
-#[non_exhaustive]
 pub struct FormatFlags<'a> {
     /// `--cluster-id`.
     pub cluster_id: &'a str,
@@ -46,7 +44,6 @@ pub struct FormatFlags<'a> {
 
 /// The ids in the `meta.properties` of a formatted directory.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct StoredIds {
     /// `cluster.id`.
     pub cluster_id: Option<String>,

@@ -1,9 +1,9 @@
 //! The errors and warnings of `--kafka-version`.
 
+use krabka_format_formatter::Note;
 use krabka_format_formatter::internal::diagnostics::Detail;
 use krabka_format_formatter::internal::features::{FinalizedFeatures, KafkaVersionError};
 use krabka_format_formatter::internal::shown::Refused;
-use krabka_format_formatter::{Code, Note};
 
 use super::levels::several_directories;
 use super::settings::cluster_id_malformed;
@@ -59,7 +59,6 @@ impl From<KafkaVersionError> for Refusal {
             KafkaVersionError::SeveralDirectories { version, first, .. } => {
                 several_directories(&version, StaticText(first)).into()
             }
-            other => Self::new(Code::Usage, other),
         }
     }
 }

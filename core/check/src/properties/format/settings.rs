@@ -112,7 +112,6 @@ declare_rules! {
 
 /// The result of [`FormatCommand::choose`].
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Chosen {
     /// The settings.
     pub settings: RawSettings,

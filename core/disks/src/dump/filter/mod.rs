@@ -21,7 +21,6 @@ pub(super) use topic::TopicIds;
 
 /// The conditions that a record must meet to be shown. Without any, empty batches are shown too.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Filter {
     /// The types that are shown, by Kafka's names; empty for all.
     pub types: Vec<String>,

@@ -6,7 +6,6 @@
 
 /// The behaviour of `kafka-storage` (`StorageTool`, `Formatter`).
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct ToolBehavior {
     /// The patch versions whose errors the tests compare with those of the drop-in replacement.
     pub compared_patches: &'static [u16],
@@ -33,7 +32,6 @@ pub struct ToolBehavior {
 
 /// The rules of `KafkaConfig` and the security code that the key definitions do not express.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct ConfigBehavior {
     /// A broker can run with `ZooKeeper`, and `inter.broker.protocol.version` has an effect.
     pub has_zookeeper_mode: bool,
@@ -71,7 +69,6 @@ pub struct ConfigBehavior {
 
 /// The behaviour of a node at startup and at run time.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct NodeBehavior {
     /// The metadata versions before 3.3-IV3 are supported.
     pub reads_levels_before_3_3_iv3: bool,

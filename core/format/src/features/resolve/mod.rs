@@ -20,7 +20,6 @@ use crate::btree;
 /// The requested features: the values of `--release-version`, `--feature` and
 /// `--unstable-feature-versions-enable`.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct FeatureSettings {
     /// The release as it was given, such as `4.3.1`.
     pub release: Option<String>,

@@ -15,7 +15,6 @@ use crate::voters::VoterSet;
 
 /// The plan of a run: the directories to format, their ids and files, and the steps.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Plan {
     /// The id of the cluster. If its text is not a UUID, this is a digest of the text.
     pub cluster_id: ClusterId,
@@ -72,7 +71,6 @@ impl Plan {
 
 /// One directory that the run formats.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct PlannedDirectory {
     /// The path, as it was given.
     pub path: String,

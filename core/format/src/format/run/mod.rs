@@ -23,7 +23,7 @@ use crate::filesystem::Durability;
 use crate::layout::Layout;
 use crate::log_directories::{
     Adoption, AllowedParents, Journal, PathSource, Progress, Step, Survey, SurveyError,
-    SurveyedDirectory, Unreadable, Walk, confirm, observe_nested, rehearse,
+    SurveyedDirectory, Unreadable, Walk, confirm, observe, rehearse,
 };
 use crate::{Code, Note};
 
@@ -109,7 +109,7 @@ impl<'a> Run<'a> {
     /// # Errors
     /// A directory cannot be observed or locked.
     pub fn survey(&mut self, platform: &dyn Platform) -> Result<Survey, FormatError> {
-        let observed = observe(&self.request, platform).map(|mut survey| {
+        let observed = survey_directories(&self.request, platform).map(|mut survey| {
             let locked = lock(&mut survey, self.options);
             (survey, locked)
         });
@@ -372,7 +372,7 @@ impl<'a> Run<'a> {
             }
         }
         if result.is_err() {
-            match observe(&self.request, platform) {
+            match survey_directories(&self.request, platform) {
                 Ok(after_failure) => self.report.add_state_after_failure(&after_failure),
                 Err(_) => self.report.add_unknown_state_after_failure(),
             }
@@ -425,8 +425,11 @@ impl<'a> Run<'a> {
 }
 
 /// Reads the state of the log directories, with the request's policy on foreign entries.
-fn observe(request: &CheckedRequest, platform: &dyn Platform) -> Result<Survey, SurveyError> {
-    let mut survey = observe_nested(
+fn survey_directories(
+    request: &CheckedRequest,
+    platform: &dyn Platform,
+) -> Result<Survey, SurveyError> {
+    let mut survey = observe(
         platform.filesystem(),
         request.log_directories(),
         request.layout(),

@@ -11,7 +11,6 @@ use thiserror::Error;
 
 /// The reason why Java refuses to load a file; the message is Java's.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
-#[non_exhaustive]
 pub enum PropertiesError {
     /// A `\u` without four hexadecimal digits after it.
     #[error("Malformed \\uxxxx encoding.")]

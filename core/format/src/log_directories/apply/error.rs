@@ -11,7 +11,6 @@ const ANOTHER_PROCESS: &str = "Another process changed the log directories durin
 
 /// The reason why a step failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum StepError {
     /// An operation on the file system failed.
     #[error(transparent)]

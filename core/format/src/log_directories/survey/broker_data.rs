@@ -23,7 +23,6 @@ const OFFSET_WIDTH: usize = 20;
 
 /// A broker's files in a directory, recognised by their names.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct BrokerData {
     /// The topics that have partitions there, sorted.
     pub topics: Vec<String>,

@@ -12,7 +12,6 @@ use crate::meta_properties::{FILE_NAME, KafkaMetaProperties, MOST_BYTES};
 
 /// A log directory that contains a directory that is to be formatted.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct EnclosingLogDirectory {
     /// The path. If it was reached from an existing directory `/a/b`, this is `/a/b/..`, not
     /// `/a`, since `/a/b` may be a symbolic link.

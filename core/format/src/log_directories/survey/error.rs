@@ -26,7 +26,6 @@ const BROKER_ADVICE: &str = "Check the path. If only meta.properties was lost, r
 
 /// The reason why a set of log directories cannot be surveyed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum SurveyError {
     /// A log directory could not be locked, or it could not be read for a reason outside of it.
     /// Examples: the WASI runtime gave no handle above it, this process has too many open files, or
@@ -78,7 +77,6 @@ impl SurveyError {
 
 /// A directory with entries that the run does not accept.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "each is a separate fact")]
 pub struct ForeignDirectory {
     /// The directory, as it was given.

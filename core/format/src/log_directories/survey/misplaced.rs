@@ -12,7 +12,6 @@ use crate::shown::Shown;
 /// A data directory that holds a metadata log. No node starts with such a directory, in krabka as
 /// in Kafka.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct MisplacedLog {
     /// The data directory, as it was given.
     pub path: String,
@@ -46,7 +45,6 @@ impl PathSource {
 
 /// The change after which only the metadata log directory holds a metadata log.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum LogRemedy {
     /// Only the data directory holds a metadata log, so it must be given as the metadata log
     /// directory.

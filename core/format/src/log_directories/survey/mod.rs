@@ -52,7 +52,6 @@ pub(crate) const MAX_SURVEYED_ENTRIES: usize = 128;
 
 /// The log directories and their states.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Survey {
     /// The log directories, each once, the metadata log directory first.
     pub directories: Vec<SurveyedDirectory>,
@@ -66,7 +65,6 @@ pub struct Survey {
 
 /// A log directory and its state.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct SurveyedDirectory {
     /// The path, in the first spelling that was given.
     pub path: String,
@@ -142,7 +140,6 @@ impl State {
 
 /// The files that an unfinished run left in a directory.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Leftovers {
     /// The names of the files.
     pub files: Vec<String>,
@@ -164,7 +161,6 @@ impl Leftovers {
 
 /// The reason why a directory cannot be read.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum Unreadable {
     /// An operation on the file system failed.
     #[error(transparent)]
@@ -261,7 +257,7 @@ impl Survey {
     ///
     /// # Errors
     /// [`SurveyError::InUse`].
-    pub fn require_unlocked(&mut self) -> Result<(), SurveyError> {
+    pub(crate) fn require_unlocked(&mut self) -> Result<(), SurveyError> {
         self.detect_temporary_files();
         let mut conflicts = self.directories.iter().filter_map(|directory| {
             let holder = directory.lockable_handle()?.directory.locked_by()?;
@@ -461,18 +457,6 @@ pub(crate) fn distinct_paths(
 /// # Errors
 /// [`SurveyError`]. Any other problem becomes the [`State`] of its directory.
 pub fn observe(
-    filesystem: &dyn Filesystem,
-    paths: &[String],
-    layout: Layout,
-) -> Result<Survey, SurveyError> {
-    observe_nested(filesystem, paths, layout, Nesting::default())
-}
-
-/// Surveys log directories as [`observe`] does, but accepts some that are inside others.
-///
-/// # Errors
-/// The same as [`observe`].
-pub fn observe_nested(
     filesystem: &dyn Filesystem,
     paths: &[String],
     layout: Layout,

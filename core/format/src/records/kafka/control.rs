@@ -31,7 +31,6 @@ const fn type_of(record: &ControlRecord) -> ControlType {
 /// The reason why a control record cannot be decoded. If Kafka has a text for the reason,
 /// the error has the same text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum ControlError {
     /// The record has no key.
     #[error("the control record has no key")]

@@ -2,7 +2,6 @@
 
 /// The reason why a value cannot be encoded for Kafka.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum EncodeError {
     /// A string is longer than 32767 bytes, or the length of another field exceeds 2³¹ − 2.
     #[error("'{0}' field is too long to be serialized")]

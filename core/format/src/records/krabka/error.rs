@@ -5,7 +5,6 @@ use core::str::Utf8Error;
 
 /// The reason why records cannot be encoded for krabka.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum EncodeError {
     /// A sequence is longer than krabka allows.
     #[error("a sequence of {0} bytes exceeds the limit of 4194304 bytes")]
@@ -24,7 +23,6 @@ pub enum EncodeError {
 /// The reason why a payload cannot be decoded. If krabka's decoder has a text for the
 /// reason, the error has the same text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum DecodeError {
     /// The bytes end inside a field of this many bytes.
     #[error("Attempting to read {0} bytes")]

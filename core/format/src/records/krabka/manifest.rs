@@ -58,7 +58,6 @@ pub struct ManifestFile {
 
 /// The reason why bytes are not a `bootstrap.json`.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum ManifestError {
     /// The file is not JSON, lacks a field, or has a value of the wrong type.
     #[error("{0}")]

@@ -14,7 +14,6 @@ const VERSION: i16 = 0;
 /// The reason why bytes are not a `bootstrap.records.bin`. The texts are krabka's. The text
 /// of a [`DecodeError`] comes after `decode:`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum FileError {
     /// The file is too short for a version.
     #[error(

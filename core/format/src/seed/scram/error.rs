@@ -10,7 +10,6 @@ use crate::records::ScramMechanism;
 /// [`UnsupportedMechanism`](Self::UnsupportedMechanism) and the messages from
 /// [`EmptyPassword`](Self::EmptyPassword) on are krabka's own.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum ScramError {
     /// There is no equals sign after the mechanism.
     #[error("Failed to find equals sign in SCRAM argument")]

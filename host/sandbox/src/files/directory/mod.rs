@@ -11,13 +11,13 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use async_trait::async_trait;
 use cap_fs_ext::DirExt;
 use cap_std::fs::Dir;
-use krabka_format_cli::OpenFile;
 use krabka_format_formatter::filesystem::{
     ErrorKind, Identity, Operation as FsOperation, Owner, Readers,
 };
 use krabka_format_formatter::internal::log_directories::unfinished::{
     TELLING_BYTES, reads_as_left,
 };
+use krabka_format_os::OpenFile;
 use wasi_common::dir::{OpenResult, ReaddirCursor, WasiDir};
 use wasi_common::file::{FdFlags, Filestat, OFlags};
 use wasi_common::snapshots::preview_1::types::Errno;

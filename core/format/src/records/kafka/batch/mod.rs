@@ -123,7 +123,7 @@ impl Batch {
     }
 
     /// Encodes this batch's header with `records` in place of its own, using `encode` for each.
-    pub fn encode_with<R>(
+    pub(crate) fn encode_with<R>(
         &self,
         records: &[R],
         encode: fn(&R, &mut Vec<u8>) -> Result<(), EncodeError>,

@@ -31,7 +31,7 @@ impl Record {
     /// # Errors
     ///
     /// [`EncodeError::FieldTooLong`] if a length exceeds Java's `int`.
-    pub fn encode_to(&self, out: &mut Vec<u8>) -> Result<(), EncodeError> {
+    pub(crate) fn encode_to(&self, out: &mut Vec<u8>) -> Result<(), EncodeError> {
         let value_bytes = self.value.as_ref().map_or(0, Vec::len);
         let mut body = Vec::with_capacity(value_bytes.saturating_add(USUAL_OVERHEAD_BYTES));
         // The attributes and the timestamp delta are 0.

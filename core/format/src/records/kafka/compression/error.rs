@@ -5,7 +5,6 @@ use super::MAX_HELD_BYTES;
 /// The reason why the records of a batch cannot be decompressed. If Kafka or the codec's
 /// Java library has a text for the reason, the error has the same text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum DecompressError {
     /// Kafka has no codec with this id.
     #[error("Unknown compression type id: {0}")]

@@ -7,7 +7,6 @@ use crate::Code;
 
 /// Damage in a log, without its position. The message is Kafka's, if Kafka has one.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum LogDamage {
     /// The length of a batch is too small.
     #[error("Found record size {0} smaller than minimum record overhead (14)")]
@@ -145,7 +144,6 @@ impl LogDamage {
 
 /// The reason why the records of a batch are not read.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum Unread {
     /// A record, or the memory to decompress it, exceeds the limit. The text says which of
     /// the two is too large.

@@ -20,7 +20,6 @@ pub struct Record<'a> {
 /// The reason why a record cannot be read. The texts are Kafka's, except for `TooLong` and for some
 /// causes in `Decompress`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 #[allow(missing_docs, reason = "the messages describe the variants")]
 pub enum RecordError {
     #[error("Incorrect declared batch size, premature EOF reached")]

@@ -14,7 +14,6 @@ pub(crate) const MAX_STRING_BYTES: usize = 0x7fff;
 /// The reason why a field cannot be decoded. If Kafka's generated readers have a text for
 /// the reason, the error has the same text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum FieldError {
     /// The bytes end inside the field.
     #[error("Error reading byte array of {needed} byte(s): only {left} byte(s) available")]

@@ -101,7 +101,7 @@ impl<'a> Reader<'a> {
 
     /// Reads a zigzag 64-bit varint.
     #[inline]
-    pub fn varlong(&mut self) -> Result<i64, FieldError> {
+    pub(crate) fn varlong(&mut self) -> Result<i64, FieldError> {
         varint::read_signed_long(&mut self.rest)
     }
 }

@@ -8,7 +8,6 @@ use super::table::Schema;
 /// A type of control record in a KRaft log. The types 0 and 1 are left out, because they
 /// mark the end of a transaction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum ControlType {
     /// A new leader. Only logs have this record, not snapshots.
     LeaderChange,

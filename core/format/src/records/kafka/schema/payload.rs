@@ -16,7 +16,6 @@ const FRAME_VERSION: i16 = 1;
 /// The reason why the value of a metadata record cannot be decoded. If Kafka has a text for
 /// the reason (`MetadataParseException`), the error has the same text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum PayloadError {
     /// The frame version, the type or the version is malformed.
     #[error("Error while reading {entity}")]

@@ -12,7 +12,6 @@ use crate::ids::Uuid;
 /// The value of a field. The `Debug` form of bytes shows only their number,
 /// because they may be key material.
 #[derive(Clone, PartialEq, From, TryInto, derive_more::Debug)]
-#[non_exhaustive]
 #[try_into(owned, ref)]
 pub enum Value {
     /// Null. Only some fields may be null.

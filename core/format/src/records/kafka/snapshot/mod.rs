@@ -60,7 +60,6 @@ pub enum SnapshotRecords {
 
 /// The reason why bytes are not a snapshot in Kafka's form.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
-#[non_exhaustive]
 pub enum SnapshotError {
     /// A batch is damaged.
     #[display("the snapshot is unreadable from position {position}: {damage}")]
