@@ -135,21 +135,23 @@ pub fn check<P: Into<String>>(
         name.parse::<OutsideName>()
             .map_err(|_| refused(name, "not a valid host"))
     };
-    let mut request = Request::default();
-    request.paths = paths.into_iter().map(Into::into).collect();
-    request.is_each_alone = options.each;
-    request.is_strict = options.strict;
-    request.excluded.clone_from(&options.exclude);
-    request.ignored = options
-        .ignore
-        .iter()
-        .map(selector)
-        .collect::<Result<_, _>>()?;
-    request.outside = options
-        .outside_names
-        .iter()
-        .map(host)
-        .collect::<Result<_, _>>()?;
+    let request = Request {
+        paths: paths.into_iter().map(Into::into).collect(),
+        is_each_alone: options.each,
+        is_strict: options.strict,
+        excluded: options.exclude.clone(),
+        ignored: options
+            .ignore
+            .iter()
+            .map(selector)
+            .collect::<Result<_, _>>()?,
+        outside: options
+            .outside_names
+            .iter()
+            .map(host)
+            .collect::<Result<_, _>>()?,
+        ..Request::default()
+    };
     let mut form = LibraryPlatform::default();
     let variables = options.variables.iter();
     form.variables = variables

@@ -29,8 +29,10 @@ impl CapturedDump {
 
     /// Dumps a file of this name.
     pub fn from_file(file: &mut dyn ReadFile, name: &str, form: Form) -> Self {
-        let mut options = Options::default();
-        options.form = form;
+        let options = Options {
+            form,
+            ..Options::default()
+        };
         Self::with_options(file, name, &options)
     }
 

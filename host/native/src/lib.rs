@@ -17,6 +17,7 @@
 )]
 
 mod ambient;
+#[expect(clippy::missing_errors_doc, reason = "the module is internal")]
 mod directory;
 mod filesystem;
 mod lock;

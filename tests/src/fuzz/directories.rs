@@ -121,8 +121,10 @@ fn dump(
     form: Form,
     configure: impl FnOnce(&mut Options),
 ) -> CapturedDump {
-    let mut options = Options::default();
-    options.form = form;
+    let mut options = Options {
+        form,
+        ..Options::default()
+    };
     configure(&mut options);
     let opened = disk.open(DIRECTORY).expect("it exists");
     let dumped = CapturedDump::from_directory(opened.directory.as_ref(), DIRECTORY, &options);

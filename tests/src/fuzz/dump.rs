@@ -60,8 +60,10 @@ pub(super) fn check(bytes: &[u8]) {
 
 /// Checks that both forms of the state can be printed, and report the same errors.
 fn check_state(file: &[u8], name: &str, choice: u8) {
-    let mut options = Options::default();
-    options.form = Form::State;
+    let mut options = Options {
+        form: Form::State,
+        ..Options::default()
+    };
     options.filter.to = (choice & 16 != 0).then_some(20);
     options.filter.topic = (choice & 32 != 0).then(|| "orders".to_owned());
     let [text, json] = [false, true].map(|as_json| {
@@ -163,9 +165,11 @@ fn check_filters(
         .and_then(|object| object["offset"].as_i64())
         .unwrap_or_default();
     let kind = middle.and_then(|object| object["type"].as_str());
-    let mut options = Options::default();
-    options.form = Form::Json;
-    options.summary = choice & 64 != 0;
+    let mut options = Options {
+        form: Form::Json,
+        summary: choice & 64 != 0,
+        ..Options::default()
+    };
     options.filter.from = (choice & 8 != 0).then_some(offset);
     options.filter.to = (choice & 16 != 0).then_some(offset);
     if let Some(kind) = kind.filter(|_| choice & 32 != 0) {

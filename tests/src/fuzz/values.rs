@@ -91,8 +91,10 @@ pub(super) fn voters(bytes: &[u8]) {
 pub(super) fn features(bytes: &[u8]) {
     check_version(&String::from_utf8_lossy(bytes));
     let mut input = FuzzInput::new(bytes);
-    let mut settings = FeatureSettings::default();
-    settings.unstable = input.flag();
+    let mut settings = FeatureSettings {
+        unstable: input.flag(),
+        ..FeatureSettings::default()
+    };
     let quorum = *input.choice(&[QuorumKind::Static, QuorumKind::Dynamic]);
     if input.flag() {
         settings.release = Some(input.text());

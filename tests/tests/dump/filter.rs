@@ -348,9 +348,11 @@ fn limits_the_memory_for_long_topic_names() {
         log.extend((u64::from(batch) * 60).to_be_bytes());
         log.extend(&batch_of(&topics)[8..]);
     }
-    let mut options = Options::default();
-    options.form = Form::Json;
-    options.summary = true;
+    let options = Options {
+        form: Form::Json,
+        summary: true,
+        ..Options::default()
+    };
     let mut file = MemoryFile::new(log);
     let output = CapturedDump::with_options(&mut file, SEGMENT, &options);
     assert_eq!((output.code, output.diagnosis), (0, Vec::new()));

@@ -314,9 +314,11 @@ fn accepts_longer_batches_in_a_snapshot() {
 /// Checks a batch whose damaged length covers the next batch. A batch of this length is not kept in
 /// memory, so the next batch is not found.
 fn reports_records_that_a_damaged_length_hides() {
-    let mut options = Options::default();
-    options.log = Log::Partition;
-    options.summary = true;
+    let options = Options {
+        log: Log::Partition,
+        summary: true,
+        ..Options::default()
+    };
     let mut bytes = batch_of(&[vec![1]]);
     bytes.extend(batch_of(&[vec![0; 32 << 20]]));
     let length = u32::try_from(bytes.len() - 12).expect("it fits");

@@ -34,9 +34,10 @@ pub(crate) const RELEASES: [&str; 8] = [
 ];
 
 pub(crate) fn options_for(form: Form) -> Options {
-    let mut options = Options::default();
-    options.form = form;
-    options
+    Options {
+        form,
+        ..Options::default()
+    }
 }
 
 /// Returns the byte range of each batch. A batch begins with its offset (8 bytes), and the length

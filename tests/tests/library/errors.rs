@@ -99,8 +99,7 @@ fn a_snapshot_error_keeps_the_source_of_its_cause() {
 #[test]
 fn a_refused_boot_has_a_code_and_ends_with_its_cause() {
     let settings = BootSettings::new("/d/metadata", ["/data"], NodeId::new(1).unwrap());
-    let boot =
-        |disk| Error::from(boot::run(&settings, &mut platform(&disk), &mut |_| {}).unwrap_err());
+    let boot = |disk| boot::run(&settings, &mut platform(&disk), &mut |_| {}).unwrap_err();
     assert_eq!(
         boot(MemoryFilesystem::new()).code(),
         Some(Code::NotFormatted)

@@ -12,20 +12,20 @@ use crate::kafka_arguments::{Arguments, Flag};
 
 /// Returns the flags that Kafka's own tool has.
 pub(crate) fn flags<'a>(arguments: &'a Arguments, cluster_id: Option<&'a str>) -> FormatFlags<'a> {
-    let mut flags = FormatFlags::default();
-    flags.cluster_id = cluster_id.unwrap_or_default();
-    flags.omits_cluster_id = cluster_id.is_none();
-    flags.release = arguments.get(Flag::Release);
-    flags.features = arguments.all(Flag::Feature).collect();
-    flags.ignore_formatted = arguments.has(Flag::IgnoreFormatted);
-    flags.adds_scram = arguments.has(Flag::AddScram);
-    flags.quorum = match arguments.get(Flag::InitialControllers) {
-        Some(voters) => QuorumFlag::InitialControllers(voters),
-        None if arguments.has(Flag::Standalone) => QuorumFlag::Standalone,
-        None if arguments.has(Flag::NoInitialControllers) => QuorumFlag::NoInitialControllers,
-        None => QuorumFlag::Absent,
-    };
-    flags
+    FormatFlags {
+        cluster_id: cluster_id.unwrap_or_default(),
+        omits_cluster_id: cluster_id.is_none(),
+        release: arguments.get(Flag::Release),
+        features: arguments.all(Flag::Feature).collect(),
+        ignore_formatted: arguments.has(Flag::IgnoreFormatted),
+        adds_scram: arguments.has(Flag::AddScram),
+        quorum: match arguments.get(Flag::InitialControllers) {
+            Some(voters) => QuorumFlag::InitialControllers(voters),
+            None if arguments.has(Flag::Standalone) => QuorumFlag::Standalone,
+            None if arguments.has(Flag::NoInitialControllers) => QuorumFlag::NoInitialControllers,
+            None => QuorumFlag::Absent,
+        },
+    }
 }
 
 /// Returns the invocation with these settings, and with the credentials and options of the

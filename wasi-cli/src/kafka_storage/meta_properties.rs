@@ -56,9 +56,10 @@ fn set_formatted(info: &mut Info, properties: &KafkaMetaProperties, version: u8)
 impl Disks for CommandContext<'_> {
     fn ids(&self, path: &str) -> Option<StoredIds> {
         let directory = inspect(self, path).directories.pop()?;
-        let mut ids = StoredIds::default();
-        ids.cluster_id = directory.cluster_id;
-        ids.node_id = directory.node_id;
+        let ids = StoredIds {
+            cluster_id: directory.cluster_id,
+            node_id: directory.node_id,
+        };
         (directory.state == DirectoryState::Formatted).then_some(ids)
     }
 

@@ -106,7 +106,7 @@ fn new_report(directories: &LogDirectories<'_>, node: &Node) -> Result<NodeRepor
     };
     let node_id = node.id.unwrap_or(meta_properties.node_id());
     directories.require_node(node_id)?;
-    let note = |path| {
+    let lost_disk = |path| {
         let text = format!(
             "on node {node_id}, {path} is empty, and counts as a lost disk. Check the mount."
         );
@@ -116,7 +116,7 @@ fn new_report(directories: &LogDirectories<'_>, node: &Node) -> Result<NodeRepor
         node_id,
         cluster_id: meta_properties.cluster_id_text().into(),
         fingerprint: directories.fingerprint()?,
-        notes: empty_paths.into_iter().map(note).collect(),
+        notes: empty_paths.into_iter().map(lost_disk).collect(),
         is_unprivileged: directories.is_unprivileged(),
         ..NodeReport::default()
     })

@@ -18,7 +18,7 @@ use crate::log_directories::{
 };
 use crate::meta_properties::{FILE_NAME, MetaProperties, TEMPORARY_FILE_NAME};
 
-/// A node that may start, once [`apply`](super::apply) has written the missing files.
+/// A node that may start, once `apply` has written the missing files.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Boot {
     /// The id of the cluster.
@@ -59,7 +59,7 @@ pub struct Change {
     pub steps: Vec<Step>,
 }
 
-/// The reason for a [`Change`].
+/// The reason for a `Change`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ChangeKind {
     /// The directory has no `meta.properties`: it was added after the node was formatted.

@@ -16,7 +16,7 @@ use crate::shown::Shown;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum BootError {
     /// No log directory has a readable `meta.properties`: the node is not formatted, or none of its
-    /// disks can be read. The [`Findings`](super::Findings) tell which.
+    /// disks can be read. The `Findings` tell which.
     #[error("No readable meta.properties files found.")]
     NoneReadable,
     /// The formatted directories belong to different clusters or to another node, or have a

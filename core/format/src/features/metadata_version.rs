@@ -141,7 +141,7 @@ pub struct UnknownRelease(pub String);
 impl FromStr for MetadataVersion {
     type Err = UnknownRelease;
 
-    /// Parses a release as [`from_release`](Self::from_release) does. Releases that are not
+    /// Parses a release as `from_release` does. Releases that are not
     /// stable yet are accepted too.
     fn from_str(text: &str) -> Result<Self, UnknownRelease> {
         Self::LATEST_TESTING

@@ -93,6 +93,9 @@ impl KafkaVersion {
     }
 
     /// Returns the cluster id as the release stores it: as typed, or before 3.7 as a parsed UUID.
+    ///
+    /// # Errors
+    /// The version cannot start with these values.
     pub fn cluster_id(self, text: &str) -> Result<GivenClusterId, KafkaVersionError> {
         if self.release.tool().compares_ids {
             return Ok(GivenClusterId::as_typed(text));
@@ -115,6 +118,9 @@ impl KafkaVersion {
 
     /// Applies the feature level checks that only older Kafka versions have. `data_directories` is
     /// the number of directories that hold partitions.
+    ///
+    /// # Errors
+    /// The version cannot start with these values.
     pub fn check_levels(
         self,
         features: &FinalizedFeatures,

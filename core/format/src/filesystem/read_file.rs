@@ -49,6 +49,9 @@ pub trait ReadFile: core::fmt::Debug {
 }
 
 /// Reads until `buffer` is full or the file ends, and returns the number of bytes read.
+///
+/// # Errors
+/// Those of [`ReadFile::read`].
 pub fn fill(file: &mut dyn ReadFile, buffer: &mut [u8]) -> Result<usize, Fault> {
     let mut filled = 0;
     while let Some(unfilled @ [_, ..]) = buffer.get_mut(filled..) {

@@ -115,6 +115,9 @@ pub trait Repairable {
 
     /// Clears this directory's permission bits for the group and for others, except `classes`. Does
     /// nothing if this user may not change the mode.
+    ///
+    /// # Errors
+    /// Those of the platform.
     fn restrict_to(&self, _classes: u32) -> Result<(), Fault> {
         self.make_private()
     }

@@ -202,6 +202,9 @@ impl RawSettings {
 
     /// Replaces `kafka_version` with the settings that it implies. The command line calls this
     /// before [`Self::check`], to report an error as one of its usage.
+    ///
+    /// # Errors
+    /// The version cannot start with these settings.
     pub fn apply_kafka_version(&mut self) -> Result<(), KafkaVersionError> {
         let Some(target) = self.kafka_version.take() else {
             return Ok(());

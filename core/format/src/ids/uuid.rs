@@ -121,7 +121,7 @@ impl Uuid {
     ///
     /// # Errors
     ///
-    /// [`UuidError`], with Kafka's text.
+    /// `UuidError`, with Kafka's text.
     pub fn parse(text: &str) -> Result<Self, UuidError> {
         // Fast path for the canonical form. The rest handles Java's other spellings and its errors.
         let mut bytes = [0; 16];

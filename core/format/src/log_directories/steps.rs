@@ -14,7 +14,7 @@ use crate::filesystem::{Identity, Opened, Readers, join};
 use crate::layout::{METADATA_PARTITION, ZERO_CHECKPOINT};
 use crate::meta_properties;
 
-/// A directory of a plan: an index into [`Plan::places`](crate::format::Plan::places).
+/// A directory of a plan: an index into `Plan::places`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Place(pub(crate) usize);
 

@@ -110,6 +110,9 @@ impl MetaProperties {
     }
 
     /// Like [`parse`](Self::parse), but also accepts version 0 and a free-form cluster id.
+    ///
+    /// # Errors
+    /// Kafka would not start with the file.
     pub fn parse_for_kafka(bytes: &[u8]) -> Result<Self, MetaPropertiesError> {
         Self::from_kafka(&KafkaMetaProperties::parse(bytes)?)
     }

@@ -11,6 +11,7 @@ use crate::ids::Uuid;
 /// The reason why Kafka would not start with a well-formed file. Each message begins with Kafka's
 /// wording.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
+#[expect(clippy::enum_variant_names, reason = "each names an id")]
 pub enum StartError {
     /// The node id is negative, which no configuration can have.
     #[error("Stored node id {0} doesn't match any node: ids begin at 0")]

@@ -2,9 +2,9 @@
 //!
 //! The same record types have two encodings:
 //!
-//! - [`kafka`]: flexible-version messages in record batches v2, big-endian, in
+//! - `kafka`: flexible-version messages in record batches v2, big-endian, in
 //!   a `KRaft` snapshot (`…-0000000000.checkpoint`);
-//! - [`krabka`]: positional fields, little-endian, in `bootstrap.records.bin`
+//! - `krabka`: positional fields, little-endian, in `bootstrap.records.bin`
 //!   and, for operators, in `bootstrap.json`.
 //!
 //! [`MetadataRecord`] covers the bootstrap records, which a new cluster starts with.
@@ -16,7 +16,11 @@ mod access_control;
 mod client_quota;
 pub(crate) mod control_record;
 pub(crate) mod crc;
-#[expect(missing_docs, reason = "the module is internal")]
+#[expect(
+    missing_docs,
+    clippy::missing_errors_doc,
+    reason = "the module is internal"
+)]
 pub(crate) mod kafka;
 pub(crate) mod krabka;
 mod metadata_record;

@@ -159,8 +159,8 @@ impl AclSpecification {
     ///
     /// # Errors
     ///
-    /// [`AclError::SecondEntry`] for several entries, whatever separates them. Otherwise
-    /// [`AclError`] for the first faulty `KEY=VALUE` from the left. If there is none, for the first
+    /// `AclError::SecondEntry` for several entries, whatever separates them. Otherwise
+    /// `AclError` for the first faulty `KEY=VALUE` from the left. If there is none, for the first
     /// missing key, in the order `resource`, `principal`, `host`, `operation`, `permission`.
     pub fn parse(text: &str) -> Result<Self, AclError> {
         let is_repeated = |key: &&str| {

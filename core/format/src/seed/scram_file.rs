@@ -71,7 +71,7 @@ impl ScramFileError {
 ///
 /// # Errors
 ///
-/// [`ScramFileError::Line`] for the first faulty line; [`ScramFileError::Empty`].
+/// `ScramFileError::Line` for the first faulty line; `ScramFileError::Empty`.
 pub fn parse_scram_file(text: &[u8]) -> Result<Vec<ScramSpecification>, ScramFileError> {
     let file = TextFile::decode(text).map_err(|EncodingError { line, fault }| {
         let fault = ScramFileFault::Encoding(fault);

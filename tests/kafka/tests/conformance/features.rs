@@ -166,11 +166,12 @@ fn release_texts_are_looked_up_as_kafka_does() {
 }
 
 fn settings(release: Option<&str>, features: &[(String, i16)], unstable: bool) -> FeatureSettings {
-    let mut settings = FeatureSettings::default();
-    settings.release = release.map(str::to_owned);
-    settings.features = features.to_vec();
-    settings.unstable = unstable;
-    settings
+    FeatureSettings {
+        release: release.map(str::to_owned),
+        features: features.to_vec(),
+        unstable,
+        ..FeatureSettings::default()
+    }
 }
 
 /// Returns the expected outcome, and krabka-format's outcome. The expected outcome has Kafka's

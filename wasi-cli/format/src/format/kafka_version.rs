@@ -19,6 +19,6 @@ pub(super) fn message(error: &KafkaVersionError) -> String {
              directories (aka JBOD) are not supported in the current MetadataVersion {version}. \
              Need {first} or higher"
         ),
-        other => other.to_string(),
+        other @ KafkaVersionError::Feature(_) => other.to_string(),
     }
 }

@@ -31,13 +31,17 @@ fn for_quoting_error(cause: &(dyn Error + 'static)) -> Option<&'static str> {
     if let Some(error) = cause.downcast_ref() {
         return Some(match error {
             FeatureArgumentError::NoEqualsSign { .. } => "it has no equals sign: use NAME=LEVEL",
-            _ => "the level in NAME=LEVEL must be a whole number up to 32767",
+            FeatureArgumentError::NotAShort { .. } => {
+                "the level in NAME=LEVEL must be a whole number up to 32767"
+            }
         });
     }
     if let Some(error) = cause.downcast_ref() {
         return Some(match error {
             InvalidDirectoryId::NotAnId(_) => ID_SYNTAX,
-            _ => "the id is reserved. Pass another id, or omit the flag to generate one",
+            InvalidDirectoryId::Reserved(_) => {
+                "the id is reserved. Pass another id, or omit the flag to generate one"
+            }
         });
     }
     if cause.is::<ListenerNameError>() {
@@ -55,6 +59,6 @@ const fn for_controller_listener(error: &ControllerListenerError) -> &'static st
         Listener::NotIpv6 { .. } => "only an IPv6 address can be in brackets",
         Listener::InvalidHost { .. } => "the host may have only letters, digits and -._%",
         Listener::InvalidPort { .. } => "the port must be a number from 1 to 65535",
-        _ => "it must be HOST:PORT or [IPv6]:PORT",
+        Listener::BracketNotClosed { .. } => "it must be HOST:PORT or [IPv6]:PORT",
     }
 }

@@ -195,15 +195,17 @@ pub(crate) fn run(
     form: &mut dyn Form,
     console: &mut dyn Console,
 ) -> ExitCode {
-    let mut request = Request::default();
-    request.paths = invocation.paths();
-    request.compose_files.clone_from(&invocation.compose_files);
-    request.is_each_alone = invocation.each;
-    request.is_tracked_only = invocation.tracked;
-    request.is_strict = invocation.strict;
-    request.ignored.clone_from(&invocation.ignore);
-    request.outside = invocation.outside_name.iter().cloned().collect();
-    request.excluded.clone_from(&invocation.exclude);
+    let request = Request {
+        paths: invocation.paths(),
+        compose_files: invocation.compose_files.clone(),
+        is_each_alone: invocation.each,
+        is_tracked_only: invocation.tracked,
+        is_strict: invocation.strict,
+        ignored: invocation.ignore.clone(),
+        outside: invocation.outside_name.iter().cloned().collect(),
+        excluded: invocation.exclude.clone(),
+        ..Request::default()
+    };
     let node = NodeOptions {
         kafka_version: invocation.kafka_version.clone(),
         ..NodeOptions::default()

@@ -36,22 +36,25 @@ pub struct DumpInvocation {
 impl DumpInvocation {
     pub(crate) fn new(arguments: DumpArguments) -> Self {
         let notes = arguments.notes().collect();
-        let mut filter = Filter::default();
-        filter.types = arguments.types;
-        filter.from = arguments.from;
-        filter.to = arguments.to;
-        filter.since_ms = arguments.since.map(GivenTime::ms);
-        filter.until_ms = arguments.until.map(GivenTime::ms);
-        filter.topic = arguments.topic;
-        let mut options = Options::default();
-        options.form = if arguments.verify {
-            Form::Verdict
-        } else if arguments.state || arguments.topics {
-            Form::State
-        } else if arguments.json {
-            Form::Json
-        } else {
-            Form::Text
+        let filter = Filter {
+            types: arguments.types,
+            from: arguments.from,
+            to: arguments.to,
+            since_ms: arguments.since.map(GivenTime::ms),
+            until_ms: arguments.until.map(GivenTime::ms),
+            topic: arguments.topic,
+        };
+        let mut options = Options {
+            form: if arguments.verify {
+                Form::Verdict
+            } else if arguments.state || arguments.topics {
+                Form::State
+            } else if arguments.json {
+                Form::Json
+            } else {
+                Form::Text
+            },
+            ..Options::default()
         };
         if arguments.deep_iteration {
             options.log = Log::Partition;

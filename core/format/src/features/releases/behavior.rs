@@ -128,7 +128,7 @@ pub enum FeatureFlag {
     AllFeatures,
 }
 
-/// The values of [`NodeBehavior::zero_checkpoint_records`].
+/// The values of `NodeBehavior::zero_checkpoint_records`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ZeroCheckpointRecords {
     /// The node loads them like any snapshot, so they never reach the log.

@@ -81,11 +81,11 @@ pub(super) fn check(paths: &[OpenedPath], nesting: Nesting) -> Result<(), Survey
     }
 }
 
-/// Checks the paths as [`check`] does. Opens no directory, so it does not find a directory that is
+/// Checks the paths as `check` does. Opens no directory, so it does not find a directory that is
 /// inside another because of a symbolic link.
 ///
 /// # Errors
-/// The same as [`check`].
+/// The same as `check`.
 pub fn refuse_nested_paths(paths: &[String], outer: AllowedParents) -> Result<(), SurveyError> {
     let candidates = paths.iter().map(|path| Candidate {
         path,

@@ -80,6 +80,9 @@ pub fn decode(payload: &[u8]) -> Result<MetadataRecord, DecodeError> {
 
 /// Like [`decode`], but returns `None` for a valid krabka record type that is not a bootstrap
 /// record.
+///
+/// # Errors
+/// The payload is malformed.
 pub fn decode_if_bootstrap(payload: &[u8]) -> Result<Option<MetadataRecord>, DecodeError> {
     match decode(payload) {
         Err(DecodeError::UnsupportedRecord(..=LAST_VARIANT)) => Ok(None),
