@@ -1,11 +1,8 @@
 """A restore in which each partition loses two of its three replicas. `restore apply` runs against
-`--restore-from` of the last release, and `restore collect` against `cksum`."""
+that of the last release, and `restore collect` against `cksum`."""
 
 import json
-import re
-import shlex
 import shutil
-import subprocess
 import tempfile
 import time
 from pathlib import Path
@@ -34,55 +31,46 @@ def write_source(source: Path, big_log: BigLog, partitions: int) -> None:
     (log / "quorum-state").write_text(json.dumps(election | rest))
 
 
-def prepare(binary: str, old: str, folder: Path, survivor: Path) -> list[str]:
-    """Plans with both programs, and returns the first command of the old one. Node 0 stays."""
-    source, reports, kit = folder / "source", folder / "reports", folder / "kit"
-    reports.mkdir()
+def plan(binary: str, kit: Path, source: Path, survivor: Path) -> str:
+    """Collects and plans, and returns the cost of the plan. The disk of node 0 stays."""
     for node in reversed(NODES[::3]):
         shutil.rmtree(survivor, ignore_errors=True)
         log = "__cluster_metadata-0"
         shutil.copytree(source / log, survivor / log)
         write_broker(survivor, node, PARTITIONS, has_records=False)
-        ask = [old, "quorum", "--json", "--log-dir", str(survivor)]
-        (reports / f"{node}.json").write_bytes(subprocess.check_output(ask))
         call([binary, "restore", "collect", str(kit), str(survivor)])
-    cost = call([binary, "restore", "plan", str(kit)], ["time", "-f%e s, %M KiB"])
-    print(f"The plan takes {cost.strip()}.")
-    answer = subprocess.check_output([old, "quorum", "--json", *reports.iterdir()])
-    steps = json.loads(answer)["recovery"]["steps"]
-    command = next(str(step["command"]) for step in steps if step["command"])
-    values = {"FROM": source, "REPORTS": reports, "DIR": folder / "new"}
-    command = re.sub(r"\$\{(\w+):.*?\}", lambda it: str(values[it[1]]), command)
-    return shlex.split(command)[1:]
+    return call([binary, "restore", "plan", str(kit)], ["time", "-f%e s, %M KiB"])
 
 
 def applying(binary: str, folder: Path, memory: Path, big_log: BigLog) -> list[Bound]:
-    old, survivor = released.binary(), memory / "survivor"
-    write_source(folder / "source", big_log, PARTITIONS)
-    flags = prepare(binary, old, folder, survivor)
-    apply = [binary, "restore", "apply", str(folder / "kit"), "--node-id"]
-    commands = {
-        "the last release": [old, *flags],
-        "--restore-from": [binary, *flags],
-        "apply, lost node": [*apply, "1", str(folder / "new")],
-        "apply, survivor": [*apply, "0", str(survivor)],
-    }
+    source, new = folder / "source", folder / "new"
+    write_source(source, big_log, PARTITIONS)
+    commands = {}
+    for name, program in {"apply": binary, "last release": released.binary()}.items():
+        kit, survivor = folder / f"kit of {name}", memory / f"survivor of {name}"
+        print(f"{name}: the plan takes {plan(program, kit, source, survivor).strip()}.")
+        apply = [program, "restore", "apply", str(kit), "--node-id"]
+        commands[f"{name}, lost node"] = [*apply, "1", str(new)]
+        commands[f"{name}, survivor"] = [*apply, "0", str(survivor)]
 
-    def begin_anew(_: str) -> None:
-        shutil.rmtree(folder / "new", ignore_errors=True)
-        if (survivor / ASIDE).exists():
-            call([*commands["apply, survivor"], "--undo"])
-            shutil.rmtree(survivor / ASIDE)
-        for receipt in folder.glob("kit/receipt-*"):
+    def begin_anew(name: str) -> None:
+        aside = Path(commands[name][-1], ASIDE)
+        shutil.rmtree(new, ignore_errors=True)
+        if aside.exists():
+            call([*commands[name], "--undo"])
+            shutil.rmtree(aside)
+        for receipt in folder.glob("kit*/receipt-*"):
             receipt.unlink()
         time.sleep(PAUSE_SECONDS)
 
     costs = in_turn(commands, 3, min, begin_anew)
-    shutil.rmtree(survivor)
+    for survivor in memory.iterdir():
+        shutil.rmtree(survivor)
     bounds = []
-    for name in list(commands)[1:]:
-        memory_ratio = costs[name].mib / costs["the last release"].mib
-        bounds.append(ratio(costs, name, "the last release", "<=", 1.25))
+    for node in ("lost node", "survivor"):
+        name, baseline = f"apply, {node}", f"last release, {node}"
+        memory_ratio = costs[name].mib / costs[baseline].mib
+        bounds.append(ratio(costs, name, baseline, "<=", 1.25))
         bounds.append(Bound(f"its memory ({name})", memory_ratio, "<=", 1.25))
     return bounds
 
