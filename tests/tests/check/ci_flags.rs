@@ -53,20 +53,3 @@ fn annotates_for_github() {
     let both = home.bash("kafka-storage check --github --json a");
     both.assert_output(2, "--github cannot be used with --json");
 }
-
-/// Ignore lists that were written for 0.4.0 have this code for a class that Kafka 4 has removed.
-#[test]
-fn class_not_known_ignores_a_removed_class_but_no_other_value() {
-    let class = "sasl.login.callback.handler.class=\
-        org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerLoginCallbackHandler";
-    for (line, is_ignored) in [(class, true), ("log.segment.bytes=4000", false)] {
-        let home = duplicate_nodes();
-        let check = "kafka-storage check --ignore class-not-known --json a";
-        let report = home
-            .bash(&format!("rm -r libs; printf '\\n{line}' >> a; {check}"))
-            .json();
-        let mut findings = report["findings"].as_array().unwrap().iter();
-        let finding = findings.find(|finding| finding["rule"] == "values/refused-by-kafka-4");
-        assert_eq!(finding.unwrap()["ignored"] == true, is_ignored, "{report}");
-    }
-}

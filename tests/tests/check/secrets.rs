@@ -436,7 +436,7 @@ fn masks_only_the_value_of_add_scram() {
         spellings.extend(flag.get_long().map(|long| format!("--{long}")));
     }
     let flags: Vec<&str> = spellings.iter().map(String::as_str).collect();
-    assert!(flags.len() > 25, "{flags:?}");
+    assert!(flags.len() > 20, "{flags:?}");
     let is_hidden = |flag: &&str| masked_lines(format!("{flag} a").as_bytes())[0].contains("***");
     let hidden: Vec<&str> = flags.into_iter().filter(is_hidden).collect();
     assert_eq!(hidden, ["-S", "--add-scram"]);

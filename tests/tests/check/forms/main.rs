@@ -92,7 +92,7 @@ fn accepts_the_documented_example(context: &Context) {
     let note = "Note: line 4: cluster id 5L6g3nShT-eMCtK--X86sw is a sample from documentation, ";
     run.assert_code(0).assert_stderr_contains(note);
     assert_eq!(run.stderr.lines().count(), 1, "{run}");
-    run.assert_stdout("4 nodes checked: no errors found.\n");
+    run.assert_stdout("4 nodes checked: no errors found. 1 note.\n");
 }
 
 fn reports_the_line_of_each_conflict(context: &Context) {
