@@ -1,5 +1,5 @@
 //! The allowlist of configuration keys whose values are safe to print. The module `mask` of
-//! `krabka-format-disks` applies it to the text of input files.
+//! `krabka-format-config` applies it to the text of input files.
 
 use crate::key_table::KeyRows;
 
@@ -25,6 +25,19 @@ const PLUGIN_KEY_SUFFIXES: [&str; 4] = [
     ".param.allowed.paths",
     ".param.allowlist.pattern",
 ];
+
+/// The keys of `GroupConfig` and `ClientMetricsConfigs` in Kafka 4.4. None is a password.
+const GROUP_AND_METRICS_KEYS: &str = "\
+    consumer.assignment.interval.ms consumer.assignor.offload.enable consumer.heartbeat.interval.ms \
+    consumer.session.timeout.ms errors.deadletterqueue.copy.record.enable \
+    errors.deadletterqueue.topic.name share.assignment.interval.ms share.assignor.offload.enable \
+    share.auto.offset.reset share.delivery.count.limit share.heartbeat.interval.ms \
+    share.isolation.level share.partition.max.record.locks share.record.lock.duration.ms \
+    share.renew.acknowledge.enable share.session.timeout.ms streams.acceptable.recovery.lag \
+    streams.assignment.interval.ms streams.assignor.name streams.assignor.offload.enable \
+    streams.heartbeat.interval.ms streams.initial.rebalance.delay.ms streams.num.standby.replicas \
+    streams.num.warmup.replicas streams.rack.aware.assignment.tags streams.session.timeout.ms \
+    streams.task.offset.interval.ms interval.ms match metrics";
 
 /// Looks up a broker or topic key. Also accepts `listener.name.LISTENER.[MECHANISM.]KEY`.
 fn find_kafka_key(name: &str) -> Option<KeyRows> {
@@ -62,4 +75,9 @@ pub fn is_harmless_key(key: &str) -> bool {
     // URL keys are allowlisted because rules compare their values, but a query string may hold a
     // token.
     is_allowlisted_key(key) && !key.contains(".url")
+}
+
+/// Returns whether the value of a key in the metadata log is safe to print, for any kind of resource.
+pub(crate) fn is_harmless_stored_key(key: &str) -> bool {
+    is_harmless_key(key) || GROUP_AND_METRICS_KEYS.split(' ').any(|known| known == key)
 }

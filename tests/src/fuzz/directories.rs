@@ -151,7 +151,7 @@ fn verify(disk: &SimulatedFilesystem, path: &str) -> CapturedDump {
 /// Checks that the records are JSON, and that a valid directory has no damaged record.
 fn check_records(disk: &SimulatedFilesystem, verdicts: &CapturedDump) {
     let records = dump(disk, Form::Json, |options| {
-        options.redact = true;
+        options.shows_secrets = true;
         options.summary = true;
     });
     for line in &records.lines {

@@ -24,8 +24,8 @@ pub struct Options {
     pub summary: bool,
     /// True if [`Form::Text`] prints times in the format of RFC 3339.
     pub iso_time: bool,
-    /// True if keys of credentials and configured secrets are redacted.
-    pub redact: bool,
+    /// True if keys of credentials and configured secrets are printed (`--no-redact`).
+    pub shows_secrets: bool,
     /// True if [`Form::State`] prints one JSON object.
     pub state_as_json: bool,
     /// True if [`Form::State`] prints only the names of the topics, one in each line.

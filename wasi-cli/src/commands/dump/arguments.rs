@@ -90,9 +90,13 @@ pub(crate) struct DumpArguments {
     #[arg(long, conflicts_with_all = ["verify", "state", "summary", "max_bytes"])]
     pub(crate) follow: bool,
 
-    /// Mask secret configuration values and credential keys
-    #[arg(long)]
-    pub(crate) redact: bool,
+    /// Mask secret configuration values and credential keys, which is the default
+    #[arg(long, overrides_with_all = ["redact", "no_redact"])]
+    redact: bool,
+
+    /// Print those secrets, as Kafka's tool does. --state always masks them
+    #[arg(long, overrides_with_all = ["redact", "no_redact"])]
+    pub(crate) no_redact: bool,
 
     /// Print only records about this topic. If its `TOPIC_RECORD` is in another file, pass that
     /// file first

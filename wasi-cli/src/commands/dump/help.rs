@@ -6,8 +6,9 @@ pub(crate) const ABOUT: &str = "Print a metadata log, like `kafka-dump-log`";
 
 pub(crate) const AFTER_LONG_HELP: &str = "\
 Reads segments, snapshots and whole log directories. The output matches
-kafka-dump-log of the newest known Kafka. Corrupt data is reported on standard
-error with its position, and reading continues after it.
+kafka-dump-log of the newest known Kafka, except that secrets are masked.
+Corrupt data is reported on standard error with its position, and reading
+continues after it.
 
 Examples:
   A single file, which can be a segment or a snapshot:
@@ -22,8 +23,6 @@ Examples:
     krabka-format dump --state /data
   New topics, as soon as they are created:
     krabka-format dump --follow --type TOPIC_RECORD /data
-  Output to share, with secrets masked:
-    krabka-format dump --redact /data
   A corruption check, including topic logs:
     krabka-format dump --verify /data
 

@@ -64,7 +64,7 @@ impl DumpInvocation {
         options.max_bytes = arguments.max_bytes.filter(|bytes| *bytes < UNLIMITED_BYTES);
         options.summary = arguments.summary;
         options.iso_time = arguments.iso_time;
-        options.redact = arguments.redact;
+        options.shows_secrets = arguments.no_redact;
         options.state_as_json = arguments.json;
         options.topic_names = arguments.topics;
         let mut invocation = Self {

@@ -56,7 +56,7 @@ impl Sink for JsonSink {
                 encoded(&entry.position),
                 entry.index,
                 metadata::schema(entry.record).type_name(),
-                bootstrap::to_json(entry, self.options.redact)
+                bootstrap::to_json(entry, !self.options.shows_secrets)
             )),
             Event::Properties(bytes) if let Ok(properties) = properties::load(bytes) => {
                 let members = properties.iter();

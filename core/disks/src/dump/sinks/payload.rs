@@ -4,6 +4,7 @@ use alloc::string::String;
 
 use krabka_format_formatter::internal::append;
 use krabka_format_formatter::internal::records::kafka::log::{Batch, Record};
+use krabka_format_formatter::internal::records::kafka::schema::may_hold_secret;
 
 use crate::dump::options::Options;
 use crate::metadata_log::content::{Content, encoded_metadata};
@@ -11,7 +12,7 @@ use crate::metadata_log::content::{Content, encoded_metadata};
 /// Appends `prefix` and a metadata record's type, version and data straight from its encoded bytes,
 /// and returns `None`.
 ///
-/// This fast path works only for valid metadata without redaction. Otherwise nothing is appended,
+/// This fast path works only for valid metadata that needs no masking. Otherwise nothing is appended,
 /// and the decoded content is returned for the caller to print.
 pub(super) fn print_or_decode(
     out: &mut String,
@@ -20,7 +21,8 @@ pub(super) fn print_or_decode(
     record: &Record<'_>,
     options: &Options,
 ) -> Option<Content> {
-    if let Some(message) = encoded_metadata(batch, record, options.log).filter(|_| !options.redact)
+    if let Some(message) = encoded_metadata(batch, record, options.log)
+        && (options.shows_secrets || !may_hold_secret(message.type_name()))
     {
         let length = out.len();
         write_header(out, prefix, message.type_name(), message.version());
@@ -31,7 +33,7 @@ pub(super) fn print_or_decode(
         out.truncate(length);
     }
     let mut content = Content::read(batch, record, options.log);
-    if options.redact {
+    if !options.shows_secrets {
         content.redact();
     }
     Some(content)

@@ -87,7 +87,7 @@ impl Sink for TextSink {
                 entry.index,
                 entry.size,
                 metadata::schema(entry.record).type_name(),
-                bootstrap::to_json(entry, options.redact)
+                bootstrap::to_json(entry, !options.shows_secrets)
             )),
             Event::Properties(bytes) => {
                 for (name, value) in properties::load(bytes).iter().flatten() {

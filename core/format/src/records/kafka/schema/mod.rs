@@ -37,7 +37,7 @@ pub use control_type::ControlType;
 pub use payload::{METADATA_TYPE_NAMES, PayloadError, decode_control, decode_metadata};
 pub use value::{Struct, Value};
 
-use crate::mask::is_harmless_key;
+use crate::mask::is_harmless_stored_key;
 
 /// The text in place of a secret.
 pub const REDACTED: &str = "***";
@@ -52,8 +52,13 @@ const SECRET_WORDS: [&str; 6] = [
     "credential",
 ];
 
-/// `ConfigResource.Type.BROKER`. Broker configs can have arbitrary keys, for plugins.
-const BROKER: i64 = 4;
+const CONFIG_RECORD: &str = "CONFIG_RECORD";
+const SCRAM_RECORD: &str = "USER_SCRAM_CREDENTIAL_RECORD";
+
+/// Returns whether [`Message::redact`] may change a message of this type.
+pub fn may_hold_secret(type_name: &str) -> bool {
+    matches!(type_name, CONFIG_RECORD | SCRAM_RECORD)
+}
 
 /// A message: its schema, its version and the values of its fields.
 #[derive(Debug, Clone)]
@@ -100,19 +105,17 @@ impl Message {
     ///
     /// - the keys and salt of a SCRAM credential
     /// - a config value whose name suggests a secret
-    /// - a broker config value whose key is not known to be safe, as in Kafka's `DescribeConfigs`
+    /// - a config value whose key is not known to be safe: plugins and vendors add their own keys
     ///
     /// A null value is kept, because it means that the config is deleted.
     pub fn redact(&mut self) {
         let is_secret = |name: &str| {
-            let is_broker_config = self.field("resourceType") == Some(&Value::Int(BROKER));
             let lower = name.to_ascii_lowercase();
-            SECRET_WORDS.iter().any(|word| lower.contains(word))
-                || (is_broker_config && !is_harmless_key(name))
+            SECRET_WORDS.iter().any(|word| lower.contains(word)) || !is_harmless_stored_key(name)
         };
         let secrets: &[&str] = match self.type_name() {
-            "USER_SCRAM_CREDENTIAL_RECORD" => &["salt", "storedKey", "serverKey"],
-            "CONFIG_RECORD" => match self.field("name") {
+            SCRAM_RECORD => &["salt", "storedKey", "serverKey"],
+            CONFIG_RECORD => match self.field("name") {
                 Some(Value::String(name)) if is_secret(name) => &["value"],
                 _ => &[],
             },
