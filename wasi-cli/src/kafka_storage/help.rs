@@ -89,7 +89,9 @@ const fn flag_help(command: Option<Command>, flag: Flag) -> &'static str {
              cp-server, confluent-local or bitnami"
         }
         Flag::Override => "Override a configuration key; repeatable",
-        Flag::Output => "Replace this file, with mode 0600; by default standard output",
+        Flag::Output => {
+            "Replace this file, with mode 0600. Only - prints secrets; by default standard output"
+        }
         Flag::DryRun => "Print what would be written, and change nothing",
         Flag::Json => "Print one JSON object",
         Flag::Deep => "Read every batch and index",

@@ -13,6 +13,9 @@ use crate::commands::configuration::{CommandContext, kafka_version, load};
 use crate::kafka_arguments::{Arguments, Flag};
 use crate::render;
 
+const MAY_HOLD_SECRET: &str = "The configuration has a secret, or a key that may hold one. Pass \
+    --output FILE to write it to a private file, or --output - to print it.";
+
 pub(super) fn run(
     arguments: &Arguments,
     context: &mut CommandContext<'_>,
@@ -25,7 +28,9 @@ pub(super) fn run(
     context.console.print_all(&notes);
     match arguments.get(Flag::Output).map(String::from) {
         Some(path) if path != "-" => write_atomically(context, &path, text.as_bytes(), has_secret)?,
-        _ => text.lines().for_each(|line| context.print_data(line)),
+        // Standard output often ends up in a container's log, or in a file that everybody can read.
+        None if has_secret => return Err(Refusal::new(Code::Usage, MAY_HOLD_SECRET)),
+        Some(_) | None => text.lines().for_each(|line| context.print_data(line)),
     }
     Ok(finish(ExitCode::Success, context.console))
 }
