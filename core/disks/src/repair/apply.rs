@@ -10,7 +10,9 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, FsError, Owner, ReadFile};
+use krabka_format_formatter::filesystem::{
+    EntryKind, ErrorKind, FsError, Owner, ReadFile, Readers,
+};
 use krabka_format_formatter::ids::{DirectoryId, NodeId};
 use krabka_format_formatter::internal::diagnostics::Transfer;
 use krabka_format_formatter::internal::filesystem::join_all;
@@ -119,7 +121,8 @@ impl Executor<'_> {
                         if *by == Transfer::Unpack {
                             file = Box::new(GzipFile::new(file));
                         }
-                        create::records(partial, file.as_mut(), *size, owner)
+                        let readers = source.readers_below(&components(from))?;
+                        create::records(partial, file.as_mut(), *size, owner, readers)
                     })?;
                 }
                 self.sync_attempt_folder(disk)?;
@@ -190,16 +193,17 @@ impl Executor<'_> {
         self.ensure_folders(disk, parents(wrapper))?;
         if disk.kind_below(wrapper)?.is_none() {
             self.publish(disk, wrapper, &|partial, owner| {
-                let folder = &create::folder(partial.folder, partial.name, owner)?;
+                let folder =
+                    &create::folder(partial.folder, partial.name, owner, Readers::Everybody)?;
                 let copy = FolderEntry {
                     folder,
                     name: STAGED_COPY,
                 };
-                disks
-                    .folder(from.disk)?
-                    .within(&components(from), |source| {
-                        create::partition(copy, source, except, owner)
-                    })
+                let source_disk = disks.folder(from.disk)?;
+                let readers = source_disk.readers_below(&components(from))?;
+                source_disk.within(&components(from), |source| {
+                    create::partition(copy, source, except, owner, readers)
+                })
             })?;
         }
         self.sync_attempt_folder(disk)?;
@@ -218,10 +222,22 @@ impl Executor<'_> {
             (Edit::Write(text), _) => self.write(disk, entry, text.as_bytes()),
             (Edit::Salvage(ranges), _) => self.publish(disk, entry, &|partial, owner| {
                 let reader = &mut SalvageReader::new(disk.open_below(damaged)?, ranges);
-                create::records(partial, reader, change.edit.new_bytes(), owner)
+                // The new segment returns to the directory of the damaged one, so only the mode of
+                // that file counts.
+                let (name, folders) = damaged.split_last().unwrap_or((&"", &[]));
+                let is_open = disk.within(folders, |folder| {
+                    Ok(folder.repairable()?.is_open_to_others(Some(name)))
+                })?;
+                let readers = if is_open {
+                    Readers::Everybody
+                } else {
+                    Readers::Owner
+                };
+                create::records(partial, reader, change.edit.new_bytes(), owner, readers)
             }),
             (Edit::Restore(log), Some(source)) => self.publish(disk, entry, &|partial, owner| {
-                let folder = &create::folder(partial.folder, partial.name, owner)?;
+                let folder =
+                    &create::folder(partial.folder, partial.name, owner, Readers::Everybody)?;
                 folder.restrict_to_writers_of(Some(disk))?;
                 for LogFile { name, size, .. } in &log.files {
                     create::records(
@@ -229,6 +245,7 @@ impl Executor<'_> {
                         source(name)?.as_mut(),
                         *size,
                         owner,
+                        Readers::Everybody,
                     )?;
                 }
                 folder.sync()
@@ -295,7 +312,19 @@ impl Executor<'_> {
         };
         if self.durable_folders.insert(join_all(&disk.path, path)) {
             self.ensure_folders(disk, ancestors)?;
-            disk.within(ancestors, |parent| create::folder(parent, name, self.owner))?;
+            // The folders below the attempt's receive entries from directories that may be private.
+            let holds_entries = path.len() > self.attempt.folder().len();
+            let readers = if holds_entries {
+                Readers::Owner
+            } else {
+                Readers::Everybody
+            };
+            let folder = disk.within(ancestors, |parent| {
+                create::folder(parent, name, self.owner, readers)
+            })?;
+            if ancestors.is_empty() {
+                folder.restrict_to_writers_of(Some(disk))?;
+            }
         }
         Ok(())
     }

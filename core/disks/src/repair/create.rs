@@ -1,7 +1,8 @@
 //! Creates the files and folders of a repair.
 //!
 //! Each new entry is synced and belongs to the node's user. Otherwise a repair run by root would
-//! leave files that Kafka cannot open.
+//! leave files that Kafka cannot open. No copy is readable to more users than its source (INV-17),
+//! except for a group that may write the log directory, through which the node may have its access.
 
 use alloc::format;
 use alloc::string::String;
@@ -18,14 +19,19 @@ const MAX_ENTRIES: usize = 1_000_000;
 
 /// Creates or opens a folder. Ownership and syncs are always repeated, because an interrupted run
 /// may have stopped right after creating the folder.
-pub(super) fn folder(parent: &Folder, name: &str, owner: Option<Owner>) -> Result<Folder, FsError> {
+pub(super) fn folder(
+    parent: &Folder,
+    name: &str,
+    owner: Option<Owner>,
+    readers: Readers,
+) -> Result<Folder, FsError> {
     if parent.kind(name)?.is_none() {
         let created = parent.handle.create_directory(name);
         created.map_err(parent.at(name))?;
     }
     let folder = parent.enter(name)?;
     folder.set_owner(None, owner)?;
-    parent.share(name)?;
+    parent.share(name, readers)?;
     if owner.is_some() {
         folder.sync()?;
     }
@@ -63,7 +69,7 @@ pub(super) fn file(
         Err(fault) if fault.kind == ErrorKind::PermissionDenied => {}
         changed => changed.map_err(folder.at(name))?,
     }
-    set_access_and_sync(FolderEntry { folder, name }, owner)
+    set_access_and_sync(FolderEntry { folder, name }, owner, readers)
 }
 
 /// Creates a segment or a snapshot from the first bytes of a file.
@@ -72,23 +78,26 @@ pub(super) fn records(
     source: &mut dyn ReadFile,
     size: u64,
     owner: Option<Owner>,
+    readers: Readers,
 ) -> Result<(), FsError> {
     let copied = to
         .folder
         .handle
         .copy_file(to.name, source, size, Readers::Owner);
     copied.map_err(to.folder.at(to.name))?;
-    set_access_and_sync(to, owner)
+    set_access_and_sync(to, owner, readers)
 }
 
 /// Creates a partition from the files of `source`. Kafka reads no subdirectory, so none is copied.
+/// `readers` are those who can reach `source`.
 pub(super) fn partition(
     to: FolderEntry<'_>,
     source: &Folder,
     except: &[String],
     owner: Option<Owner>,
+    readers: Readers,
 ) -> Result<(), FsError> {
-    let copy = &folder(to.folder, to.name, owner)?;
+    let copy = &folder(to.folder, to.name, owner, readers)?;
     for entry in source.list()? {
         if entry.kind != EntryKind::Directory && !except.contains(&entry.name) {
             let mut file = source.open_below(&[&entry.name])?;
@@ -101,6 +110,7 @@ pub(super) fn partition(
                 file.as_mut(),
                 size,
                 owner,
+                source.readers_below(&[&entry.name])?,
             )?;
         }
     }
@@ -110,9 +120,10 @@ pub(super) fn partition(
 fn set_access_and_sync(
     FolderEntry { folder, name }: FolderEntry<'_>,
     owner: Option<Owner>,
+    readers: Readers,
 ) -> Result<(), FsError> {
     folder.set_owner(Some(name), owner)?;
-    folder.share(name)?;
+    folder.share(name, readers)?;
     folder.handle.sync_file(name).map_err(folder.at(name))
 }
 
@@ -151,7 +162,7 @@ fn copy_recursively(
     if entries.len() >= MAX_ENTRIES {
         return Err(too_large(source));
     }
-    let copy = &folder(to.folder, to.name, owner)?;
+    let copy = &folder(to.folder, to.name, owner, Readers::Owner)?;
     for entry in &entries {
         let named = |folder| FolderEntry {
             folder,

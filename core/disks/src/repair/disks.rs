@@ -9,7 +9,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::{
-    EntryKind, ErrorKind, Fault, Filesystem, FsError, Holder, Identity, Operation, Owner, Room,
+    EntryKind, ErrorKind, Fault, Filesystem, FsError, Holder, Identity, Operation, Owner, Readers,
+    Room,
 };
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::layout::BROKER_LOCK;
@@ -211,7 +212,7 @@ impl Disks {
                 if (folder.owner(Some(BROKER_LOCK))?).is_some_and(|owner| owner.user == 0) {
                     folder.set_owner(Some(BROKER_LOCK), self.owner)?;
                 }
-                folder.share(BROKER_LOCK)?;
+                folder.share(BROKER_LOCK, Readers::Everybody)?;
                 folder.sync()?;
             }
         }
@@ -330,7 +331,12 @@ impl Disks {
         let mut innermost: Option<Folder> = None;
         for name in missing {
             let parent = innermost.as_ref().unwrap_or(ancestor);
-            innermost = Some(create::folder(parent, name, self.owner)?);
+            innermost = Some(create::folder(
+                parent,
+                name,
+                self.owner,
+                Readers::Everybody,
+            )?);
         }
         if let Some(folder) = innermost {
             let mut open = OpenDisk::unlocked(folder);

@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::{
-    Directory, Entry, EntryKind, ErrorKind, Fault, FsError, Operation, Owner, ReadFile,
+    Directory, Entry, EntryKind, ErrorKind, Fault, FsError, Operation, Owner, ReadFile, Readers,
 };
 use krabka_format_formatter::internal::filesystem::{Repairable, join};
 
@@ -85,9 +85,23 @@ impl Folder {
         Ok(Some(self.open_below(names)?.size()))
     }
 
-    /// Grants access to an entry to everyone who has access to this directory.
-    pub(crate) fn share(&self, name: &str) -> Result<(), FsError> {
-        self.repairable()?.share(name).map_err(self.at(name))
+    /// Sets the access to an entry, as [`Repairable::share`] describes.
+    pub(crate) fn share(&self, name: &str, readers: Readers) -> Result<(), FsError> {
+        let shared = self.repairable()?.share(name, readers);
+        shared.map_err(self.at(name))
+    }
+
+    /// Returns who may read a copy of the entry at a path below this directory. Any directory on
+    /// the way can make that entry private.
+    pub(crate) fn readers_below(&self, names: &[&str]) -> Result<Readers, FsError> {
+        let this = self.repairable()?;
+        match names {
+            _ if !this.is_open_to_others(None) => Ok(Readers::Owner),
+            [] => Ok(Readers::Everybody),
+            [name] if this.is_open_to_others(Some(name)) => Ok(Readers::Everybody),
+            [_] => Ok(Readers::Owner),
+            [first, rest @ ..] => self.enter(first)?.readers_below(rest),
+        }
     }
 
     pub(crate) fn sync(&self) -> Result<(), FsError> {

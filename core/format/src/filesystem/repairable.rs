@@ -122,7 +122,14 @@ pub trait Repairable {
         self.make_private()
     }
 
+    /// Returns whether others may read the file `name`, or enter the directory `name` or this one.
+    fn is_open_to_others(&self, _name: Option<&str>) -> bool {
+        false
+    }
+
     /// Grants the group and others the same permissions on the entry `name` as on this directory.
+    /// With [`Readers::Owner`], takes their permissions away instead, except those of a group that
+    /// may write this directory.
     ///
     /// If the directory is group-writable, the entry also gets the directory's group, since that
     /// group may be the node's only write access. Does nothing if this user may not change the
@@ -133,7 +140,7 @@ pub trait Repairable {
     ///
     /// # After a crash
     /// The change may be lost until the entry is synced.
-    fn share(&self, _name: &str) -> Result<(), Fault> {
+    fn share(&self, _name: &str, _readers: Readers) -> Result<(), Fault> {
         Ok(())
     }
 }

@@ -17,6 +17,8 @@ use crate::lock::RecordLock;
 
 const GROUP_CLASS: u32 = 0o070;
 const OTHERS_CLASS: u32 = 0o007;
+const OTHERS_READ: u32 = 0o004;
+const OTHERS_ENTER: u32 = 0o001;
 
 impl Repairable for NativeDirectory {
     fn finish_program(&self) -> Option<FinishProgram> {
@@ -106,13 +108,25 @@ impl Repairable for NativeDirectory {
         }
     }
 
-    fn share(&self, name: &str) -> Result<(), Fault> {
+    fn is_open_to_others(&self, name: Option<&str>) -> bool {
+        let status = self.directory.symlink_metadata(name.unwrap_or("."));
+        status.is_ok_and(|status| {
+            let needed = if status.is_dir() {
+                OTHERS_ENTER
+            } else {
+                OTHERS_READ
+            };
+            !status.is_symlink() && status.mode() & needed != 0
+        })
+    }
+
+    fn share(&self, name: &str, readers: Readers) -> Result<(), Fault> {
         let result = if let Some(lock) = self.file_locks.borrow().get(name) {
             // Closing another descriptor of the file would end the lock.
-            inherit_permissions(&self.directory, &lock.file)
+            inherit_permissions(&self.directory, &lock.file, readers)
         } else {
             open_for_reading(&self.directory, name)
-                .and_then(|file| inherit_permissions(&self.directory, &file))
+                .and_then(|file| inherit_permissions(&self.directory, &file, readers))
         };
         match result {
             Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(()),
@@ -128,9 +142,8 @@ fn clear_mode_bits(directory: &Dir, bits: u32) -> io::Result<()> {
         .set_permissions(Permissions::from_mode(mode))
 }
 
-/// Adds the directory's permission bits for the group and for others to `entry`. If the directory
-/// is group-writable, the entry also gets its group.
-fn inherit_permissions(directory: &Dir, entry: &File) -> io::Result<()> {
+/// Implements [`Repairable::share`] for an open entry.
+fn inherit_permissions(directory: &Dir, entry: &File, readers: Readers) -> io::Result<()> {
     const GROUP_WRITES: u32 = 0o020;
     const STICKY: u32 = 0o1000;
     let parent = directory.dir_metadata()?;
@@ -146,7 +159,12 @@ fn inherit_permissions(directory: &Dir, entry: &File) -> io::Result<()> {
         fchown(entry, None, Some(Gid::from_raw(parent.gid())))?;
     }
     let mask = if child.is_dir() { 0o077 } else { 0o066 };
-    let mode = child.mode() | (inherited_mode & mask);
+    let excluded = match readers {
+        Readers::Everybody => 0,
+        Readers::Owner if inherited_mode & GROUP_WRITES != 0 => OTHERS_CLASS,
+        Readers::Owner => GROUP_CLASS | OTHERS_CLASS,
+    };
+    let mode = (child.mode() | (inherited_mode & mask)) & !excluded;
     if mode != child.mode() {
         entry.set_permissions(Permissions::from_mode(mode))?;
     }
