@@ -41,7 +41,7 @@ fn describe(reports: &[Vec<u8>]) -> Description {
         let number = number.ok_or(Fault::new(Operation::Open, ErrorKind::NotFound))?;
         Ok(Box::new(MemoryFile::new(reports[number].clone())))
     };
-    quorum::describe(&paths, false, &disk, &open)
+    quorum::describe(&paths, false, true, &disk, &open)
 }
 
 /// Replaces a wrong checksum with the one that the error message states, so that a fuzzed report

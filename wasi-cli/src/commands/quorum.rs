@@ -62,11 +62,12 @@ Examples:
   krabka-format quorum 1.json 4.json
 
 Exit codes:
-  0  the disks agree, whether or not they are a majority
+  0  the disks agree, and can elect a leader. The report of one node needs no
+     majority
   2  invalid command line
-  3  the disks belong to different quorums, one is missing or corrupt, the
-     voters are behind, or a replica that has lost records could lead
-  4  something could not be read";
+  3  the disks elect no leader or belong to different quorums, one is missing
+     or corrupt, the voters are behind, or records would be lost
+  4  something could not be read, or a loss depends on the other replicas";
 
 /// The maximum number of directories. Each has a buffer and two open handles.
 const MAX_DIRECTORIES: usize = 100;
@@ -139,7 +140,13 @@ pub(crate) fn run(
     let open = |path: &str| form.open_input_file(path);
     let is_one_node = !invocation.log_dir.is_empty();
     let paths = &invocation.directories;
-    let answer = describe(paths, is_one_node, form.filesystem(), &open);
+    let answer = describe(
+        paths,
+        is_one_node,
+        invocation.json,
+        form.filesystem(),
+        &open,
+    );
     if invocation.json {
         console.print(&render::data(answer.to_json()));
     } else {

@@ -95,7 +95,7 @@ pub struct Broker {
     pub replicas: usize,
     /// True if the broker is known to have no other replica.
     pub complete: bool,
-    /// The findings of `doctor` that do not stop the node. They do not affect the exit code.
+    /// The findings of `doctor` that do not stop the node.
     pub findings: Vec<Entry>,
 }
 

@@ -24,7 +24,7 @@ use krabka_format_formatter::{Code, ExitCode};
 use crate::cluster::leader_risks::{find_risks, risk_findings};
 use crate::cluster::report::{NodeDetails, NodeDiagnosis, Report, assignments_in_log};
 use crate::cluster::{Quorum, recovery};
-use crate::doctor::{Entry, OpenLinked};
+use crate::doctor::{Effect, Entry, OpenLinked};
 use crate::dump::IsoTime;
 use crate::metadata_log::Silent;
 use crate::node::{Coverage, NodeFiles, QuorumChange, Replica, ReplicaKey, Replicas, Summary};
@@ -38,10 +38,12 @@ pub use description::{Broker, Changed, Description, Recovery, Row, Voter};
 /// a file with the output of `quorum --json` for that node.
 ///
 /// With `is_one_node`, the paths are all remaining log directories of a single node. The first path
-/// counts as the metadata log directory, unless another one has the log.
+/// counts as the metadata log directory, unless another one has the log. With `is_json`, the
+/// output for a single node is its report.
 pub fn describe(
     paths: &[String],
     is_one_node: bool,
+    is_json: bool,
     filesystem: &dyn Filesystem,
     open_linked: OpenLinked<'_>,
 ) -> Description {
@@ -69,7 +71,10 @@ pub fn describe(
     for number in Quorum::with_details(&replicas, &details).nodes_to_replay() {
         replicas.replay(number, files, output);
     }
-    build_description(&Quorum::with_details(&replicas, &details), &replicas)
+    let mut description = build_description(&Quorum::with_details(&replicas, &details), &replicas);
+    let is_report = is_json && description.report.is_some();
+    description.exit_code = exit_code(&description, is_report);
+    description
 }
 
 /// Reads each path that is a file as a report. Returns the summaries by position in `paths`, and
@@ -133,7 +138,7 @@ fn build_description(quorum: &Quorum<'_>, replicas: &Replicas) -> Description {
     };
     Description {
         schema: SCHEMA,
-        exit_code: exit_code(&findings),
+        exit_code: findings_exit_code(&findings),
         cluster_id: quorum
             .most_up_to_date()
             .and_then(Replica::cluster_id)
@@ -199,7 +204,30 @@ fn describe_broker(quorum: &Quorum<'_>, replica: &Replica) -> Option<Broker> {
     })
 }
 
-fn exit_code(findings: &[Finding]) -> ExitCode {
+/// Raises the exit code for a printed loss, and for disks that elect no leader. The report of one
+/// node does not fail for what only the other nodes can decide.
+fn exit_code(description: &Description, is_report: bool) -> ExitCode {
+    let has_effect = |effect| {
+        let mut entries = description
+            .brokers
+            .iter()
+            .flat_map(|broker| &broker.findings);
+        entries.any(|entry| entry.consequence == effect)
+    };
+    let lacks_leader = description.can_elect == Some(false) && !is_report;
+    if lacks_leader || has_effect(Effect::Fails) || has_effect(Effect::Degraded) {
+        ExitCode::Directory
+    } else if description.exit_code == ExitCode::Success
+        && !is_report
+        && has_effect(Effect::Unknown)
+    {
+        ExitCode::Write
+    } else {
+        description.exit_code
+    }
+}
+
+fn findings_exit_code(findings: &[Finding]) -> ExitCode {
     let consequences = findings.iter().map(Finding::consequence);
     let mut errors = consequences
         .filter(|consequence| *consequence != Consequence::Note)
