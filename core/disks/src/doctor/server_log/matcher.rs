@@ -18,16 +18,18 @@ use crate::explain::causes::{self, Cause, MARKS, Mark, VERSION_PREFIXES};
 pub(super) enum Author {
     /// A node, or one of the scripts and tools that come with it.
     Distribution,
-    /// A Java client. A plugin of a node may have one too.
+    /// A Java client, or a command-line tool. A plugin of a node may have one too.
     Client,
     Node,
 }
 
+pub(super) const STORAGE_TOOL: &str = "kafka.tools.StorageTool";
+
 /// The strings that identify a program. They tell a node's service from the others in a shared log,
 /// and the log of a node from that of a client.
-const IDENTIFIERS: [(&str, Author); 15] = [
+const IDENTIFIERS: [(&str, Author); 18] = [
     ("kafka.Kafka", Author::Distribution),
-    ("kafka.tools.StorageTool", Author::Distribution),
+    (STORAGE_TOOL, Author::Distribution),
     ("KafkaDockerWrapper", Author::Distribution),
     ("Bitnami kafka container", Author::Distribution),
     ("kafka.Log4jController", Author::Distribution),
@@ -36,6 +38,9 @@ const IDENTIFIERS: [(&str, Author); 15] = [
     ("[Consumer instanceId=", Author::Client),
     ("[ShareConsumer clientId=", Author::Client),
     ("[AdminClient clientId=", Author::Client),
+    ("[LegacyAdminClient clientId=", Author::Client),
+    ("org.apache.kafka.tools.", Author::Client),
+    ("at kafka.admin.", Author::Client),
     ("[Worker clientId=", Author::Client),
     ("Failed to construct kafka ", Author::Client),
     ("Failed to create new KafkaAdminClient", Author::Client),

@@ -10,7 +10,7 @@ use smallvec::SmallVec;
 
 use super::entry::{CauseMatch, LogEntry, Quote, is_in_stack_frame};
 use super::line::{Level, Line, Origin};
-use super::matcher::{Author, Matcher};
+use super::matcher::{Author, Matcher, STORAGE_TOOL};
 use super::start::{Outcome, StartAttempt};
 use crate::explain::causes::{FormatScript, Mark, STRIMZI_BANNER};
 
@@ -30,6 +30,8 @@ pub(super) struct Node {
     /// The format that the previous line has announced.
     format: Option<AnnouncedFormat>,
     entry: LogEntry,
+    /// True if the current entry has a stack frame of the storage tool.
+    is_entry_of_tool: bool,
     start: StartAttempt,
     /// The outcome of the previous start attempt.
     previous: Option<Outcome>,
@@ -74,6 +76,7 @@ impl Node {
             is_understood: false,
             format: None,
             entry: LogEntry::default(),
+            is_entry_of_tool: false,
             start: StartAttempt::default(),
             previous: None,
             earlier_starts: 0,
@@ -146,6 +149,7 @@ impl Node {
             if fragment.text == STRIMZI_BANNER {
                 self.operator = Some("Strimzi");
             }
+            self.is_entry_of_tool |= fragment.text == STORAGE_TOOL;
             self.has_kafka_output |=
                 matches!(fragment.author, Some(Author::Distribution | Author::Node));
             self.author = self.author.max(fragment.author);
@@ -222,10 +226,22 @@ impl Node {
     }
 
     fn close_entry(&mut self, matcher: &Matcher) {
-        if let Some(error) = self.entry.error.take() {
+        let error = self.entry.error.take();
+        let hit = self.entry.close(matcher, self.is_client());
+        let cause = hit
+            .as_ref()
+            .and_then(|hit| matcher.causes.get(hit.cause_index));
+        let is_of_tool = mem::take(&mut self.is_entry_of_tool);
+        // A script or a tool prints no banner, so only its error shows that the user has run it.
+        if (is_of_tool || cause.is_some_and(|cause| cause.is_from_script))
+            && self.start.has_died_earlier()
+        {
+            self.begin_start();
+        }
+        if let Some(error) = error {
             self.start.add_error(error);
         }
-        if let Some(hit) = self.entry.close(matcher, self.is_client()) {
+        if let Some(hit) = hit {
             self.start.add(hit);
         }
     }

@@ -157,6 +157,12 @@ impl StartAttempt {
         !self.is_up() && (self.stage.is_some() || self.has_leader == Some(false))
     }
 
+    /// Returns whether the process has died before the current entry.
+    pub(super) fn has_died_earlier(&self) -> bool {
+        self.fatal_entry
+            .is_some_and(|fatal| fatal < self.now.entries)
+    }
+
     pub(super) const fn has_exited(&self) -> bool {
         self.has_exited
     }

@@ -93,6 +93,9 @@ causes! {
     Fatal SettingRefused, "fetchLogConfig…Invalid value" | "LogConfig.fromProps…Invalid value",
         "A topic has a stored setting that this Kafka version rejects.",
         "Start the previous Kafka version again, and change the setting there.", RUN_DOCTOR, KEEP_FILES;
+    Fatal ServerProperties, "values must not be empty",
+        "A list has an empty item.",
+        "Remove the extra comma from the list, or set the variable that has left the item empty.", RUN_CHECK;
     Fatal ServerProperties, "Missing required configuration",
         "A key that Kafka needs is not set.",
         SET_KEY, RUN_CHECK;

@@ -48,7 +48,8 @@ causes! {
         "Clear the file's read-only attribute with attrib -R.", AVOID_WINDOWS, KEEP_FILES;
     Fatal NoAccess,
         "WindowsException…AccessDeniedException" | ":\\…AccessDeniedException"
-            | "being used by another process",
+            | "being used by another process" | "user-mapped section open"
+            | "another process has locked a portion",
         "Windows refuses access to a file. It does not delete or rename one that is open or read-only.",
         "Check the file's attributes and permissions, and close programs that use it.", AVOID_WINDOWS,
         KEEP_FILES;

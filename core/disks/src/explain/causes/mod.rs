@@ -107,6 +107,8 @@ pub(crate) struct Cause {
     pub(crate) kind: CauseKind,
     /// True if the cause applies only to the log of a client.
     pub(crate) is_for_client: bool,
+    /// True if only a start script or the storage tool prints the cause, and never a running node.
+    pub(crate) is_from_script: bool,
     /// The possible codes, the likeliest first. The log does not distinguish them.
     pub(crate) codes: Vec<Code>,
     pub(crate) patterns: Vec<&'static str>,
@@ -118,19 +120,20 @@ pub(crate) struct Cause {
 /// lines that disk checks predict, then the fallbacks.
 pub(crate) fn all() -> Vec<Cause> {
     let specific = [
-        launchers::ROWS,
-        security::ROWS,
-        java::ROWS,
-        machine::ROWS,
-        scripts::ROWS,
-        disks::ROWS,
-        configuration::ROWS,
-        quorum::ROWS,
-        degraded::ROWS,
+        (launchers::ROWS, true),
+        (security::ROWS, false),
+        (java::ROWS, false),
+        (machine::ROWS, false),
+        (scripts::ROWS, true),
+        (disks::ROWS, false),
+        (configuration::ROWS, false),
+        (quorum::ROWS, false),
+        (degraded::ROWS, false),
     ];
     let from_row = |row: &CauseRow| Cause {
         kind: row.kind,
         is_for_client: false,
+        is_from_script: false,
         codes: row.codes.into(),
         patterns: row.patterns.into(),
         meaning: row.meaning,
@@ -141,7 +144,12 @@ pub(crate) fn all() -> Vec<Cause> {
         ..from_row(row)
     };
     let mut causes: Vec<Cause> = clients::ROWS.iter().map(for_client).collect();
-    causes.extend(specific.into_iter().flatten().map(from_row));
+    for (rows, is_from_script) in specific {
+        causes.extend(rows.iter().map(|row| Cause {
+            is_from_script,
+            ..from_row(row)
+        }));
+    }
     let mut predicted = BTreeMap::<&str, Vec<Code>>::new();
     for row in logged().filter(|row| !AMBIGUOUS_LINES.contains(&row.line)) {
         let codes = predicted.entry(row.line).or_default();
@@ -156,6 +164,7 @@ pub(crate) fn all() -> Vec<Cause> {
             causes.push(Cause {
                 kind: CauseKind::Fatal,
                 is_for_client: false,
+                is_from_script: false,
                 codes,
                 patterns: [line].into(),
                 meaning: explained.map_or("", |text| text.meaning),
