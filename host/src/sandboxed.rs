@@ -75,7 +75,7 @@ mod with_guest {
             Invocation::Doctor(doctor) if doctor.reads_server_logs(form) => {
                 run_job(Job::ReadLogs(&doctor.question.paths), console)
             }
-            Invocation::Doctor(doctor) => run_job(Job::Examine(&doctor.question.paths), console),
+            Invocation::Doctor(doctor) => run_job(Job::Read(&doctor.sandbox_inputs(form)), console),
             Invocation::Quorum(quorum) => match quorum.with_directories(form, console) {
                 Ok(quorum) => {
                     let job = Job::Compare(&quorum.invocation.directories);

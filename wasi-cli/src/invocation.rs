@@ -255,7 +255,7 @@ fn other_invocation(
         },
         OtherCommand::Doctor(arguments) => match arguments.node_options() {
             Some(node) => configured(node, Task::Doctor, arguments.json),
-            None => Invocation::Doctor(DoctorInvocation::new(arguments)?),
+            None => Invocation::Doctor(DoctorInvocation::new(arguments, inputs)?),
         },
         OtherCommand::Repair(arguments) => {
             let node = arguments.node_options();

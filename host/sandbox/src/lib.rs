@@ -139,11 +139,9 @@ pub enum Job<'a> {
     Look(&'a [String]),
     /// A command that needs no files, such as `random-uuid`.
     Answer,
-    /// `doctor`: read everything in these log directories.
-    Examine(&'a [String]),
     /// `quorum`: read these log directories and report files.
     Compare(&'a [String]),
-    /// A command that reads configurations, such as `check`: read these inputs.
+    /// `doctor`, `check`, or another command that reads configurations: read these inputs.
     Read(&'a SandboxInputs),
     /// `doctor`: read these server logs. For `-`, the guest inherits standard input.
     ReadLogs(&'a [String]),
@@ -227,7 +225,6 @@ impl GuestResources {
             Job::Dump(dump) => Self::new(handles::open_to_read(&dump.paths, dump.options.form)),
             Job::Look(paths) => Self::new(handles::open_for_info(paths)),
             Job::Answer => Self::new(handles::Preopens::default()),
-            Job::Examine(paths) => Self::new(handles::open_for_doctor(paths)),
             Job::Compare(paths) => Self::new(handles::open_for_quorum(paths)),
             Job::Read(shared) => Self {
                 stdin: shared.stdin.clone(),

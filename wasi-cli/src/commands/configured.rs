@@ -9,7 +9,7 @@ use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::Fault;
 
 use super::configuration::{CommandContext, NodeOptions, environment, kafka_version, load};
-use super::doctor::{self, DoctorInvocation};
+use super::doctor;
 use super::info::{self, InfoInvocation};
 use super::repair::{self, RepairInvocation};
 use super::restore::{self, RestoreInvocation};
@@ -84,9 +84,8 @@ pub(crate) fn run(task: &Task, context: &mut CommandContext<'_>) -> Result<ExitC
         }
         Task::Doctor => {
             let question = question(context)?;
-            let invocation = DoctorInvocation::for_directories(question, json);
             let sources = sources(context);
-            doctor::run_on_directories(&invocation, &sources, context.form, context.console)
+            doctor::run_on_directories(&question, json, &sources, context.form, context.console)
         }
         Task::Repair(repair) => repair::run(
             &repair.for_node(question(context)?),
@@ -109,6 +108,7 @@ fn question(context: &mut CommandContext<'_>) -> Result<Question, Refusal> {
     let mut question = question::for_node(&config, review, &kafka);
     let cluster_id = environment::cluster_id(context, dialect)?.filter(|id| !id.is_default);
     question.cluster_id = cluster_id.map(|id| id.text);
+    question.is_kafka_detected = context.node.kafka_version.is_none();
     question.is_deep = context.node.is_deep;
     question.ignored.clone_from(&context.node.ignored);
     question.program = Some(context.program.clone());

@@ -4,16 +4,17 @@ use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use clap::{Parser, value_parser};
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::{finish, print_usage};
-use krabka_format_command::form::Form;
+use krabka_format_command::form::{Form, Inputs};
 use krabka_format_command::names;
 use krabka_format_command::usage::Usage;
 use krabka_format_disks::doctor::{self, Examination, Question, examine};
 use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::{Code, ExitCode, Note};
 
-use super::configuration::{ConfigurationArguments, NodeOptions, kafka_version};
+use super::configuration::{ConfigurationArguments, NodeOptions, kafka_version, variable};
 use super::directories::DirectoryArguments;
 use super::dump::Printer;
+use super::sandbox_inputs::SandboxInputs;
 use super::server_log;
 use crate::commands::configuration::question;
 use crate::render::{self, SourceFiles};
@@ -36,7 +37,7 @@ pub(crate) struct DoctorArguments {
     #[command(flatten)]
     configuration: ConfigurationArguments,
 
-    /// Read every batch and index, not only the tails of the segments
+    /// Read every batch and index, not only what Kafka reads at startup
     #[arg(long)]
     deep: bool,
 
@@ -46,7 +47,8 @@ pub(crate) struct DoctorArguments {
     broker: Option<Layout>,
 
     /// The Kafka version that the node will run, such as 4.3.1. Use it to check an upgrade or a
-    /// downgrade. A server log is read the same way for all versions
+    /// downgrade. A server log is read the same way for all versions [default: from
+    /// `KAFKA_HOME` or `KAFKA_VERSION`]
     #[arg(long, value_name = "VERSION")]
     kafka_version: Option<String>,
 
@@ -109,8 +111,11 @@ Exit codes:
   4  unknown: something could not be inspected, or the log shows no cause";
 
 /// One invocation of `doctor`.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Clone, derive_more::Debug)]
 pub struct DoctorInvocation {
+    /// The program's path, which is used to find Kafka's jars.
+    #[debug(skip)]
+    inputs: Inputs,
     /// The node to diagnose.
     pub question: Question,
     /// True if the answer is JSON.
@@ -120,12 +125,27 @@ pub struct DoctorInvocation {
 }
 
 impl DoctorInvocation {
-    pub(crate) const fn for_directories(question: Question, json: bool) -> Self {
-        Self {
-            question,
-            json,
-            may_be_server_logs: false,
+    /// Collects the log directories and the installed Kafka version for the sandbox guest.
+    pub fn sandbox_inputs(&self, form: &dyn Form) -> SandboxInputs {
+        SandboxInputs {
+            log_directories: self.question.paths.clone(),
+            has_doctor_access: true,
+            ..SandboxInputs::with_variables(&[], &self.inputs, form)
         }
+    }
+
+    /// Returns the question, with the installed Kafka version unless the flags name a server.
+    fn with_installed_version(&self, form: &dyn Form) -> Question {
+        let mut question = self.question.clone();
+        let is_named = question.kafka.is_some() || question.unknown_release.is_some();
+        if !is_named && question.broker != Some(Layout::Krabka) {
+            let environment = form.variables();
+            let variables = |name: &str| variable(&environment, name);
+            let kafka = kafka_version::installed(&self.inputs, &variables, form);
+            question::name_kafka(&kafka, &mut question);
+            question.is_kafka_detected = true;
+        }
+        question
     }
 
     /// Returns whether the paths are Kafka's server logs instead of log directories.
@@ -138,7 +158,7 @@ impl DoctorInvocation {
                 .any(|path| server_log::is_log_operand(path, form))
     }
 
-    pub(crate) fn new(arguments: DoctorArguments) -> Result<Self, Usage> {
+    pub(crate) fn new(arguments: DoctorArguments, inputs: &Inputs) -> Result<Self, Usage> {
         let has_role = |role: &str| arguments.roles.iter().any(|given| given == role);
         let mut question = Question::default();
         let directories = arguments.directories.resolve()?;
@@ -165,6 +185,7 @@ impl DoctorInvocation {
         let json = arguments.json;
         let may_be_server_logs = question.metadata_holds_partitions.is_none();
         Ok(Self {
+            inputs: inputs.without_arguments(),
             question,
             json,
             may_be_server_logs,
@@ -179,7 +200,14 @@ pub(crate) fn run(
     console: &mut dyn Console,
 ) -> ExitCode {
     if !invocation.reads_server_logs(form) {
-        return run_on_directories(invocation, &SourceFiles::default(), form, console);
+        let question = &invocation.with_installed_version(form);
+        return run_on_directories(
+            question,
+            invocation.json,
+            &SourceFiles::default(),
+            form,
+            console,
+        );
     }
     let json = invocation.json;
     if has_disk_options(&invocation.question) {
@@ -205,13 +233,14 @@ fn has_disk_options(question: &Question) -> bool {
 
 /// Diagnoses log directories and prints the result. Findings may quote lines of `files`.
 pub(crate) fn run_on_directories(
-    invocation: &DoctorInvocation,
+    question: &Question,
+    is_json: bool,
     files: &SourceFiles,
     form: &dyn Form,
     console: &mut dyn Console,
 ) -> ExitCode {
-    let answer = examine_node(&invocation.question, form, console);
-    if invocation.json {
+    let answer = examine_node(question, form, console);
+    if is_json {
         console.print(&render::data(answer.to_json()));
     } else if let Some(screen) = console.screen() {
         console.print_all(&render::examination_on_screen(&answer, files, screen));

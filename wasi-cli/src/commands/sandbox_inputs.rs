@@ -108,7 +108,7 @@ impl SandboxInputs {
     }
 
     /// Starts with the variables in `names`, and those that identify the Kafka version.
-    fn with_variables(names: &[&'static str], inputs: &Inputs, form: &dyn Form) -> Self {
+    pub(super) fn with_variables(names: &[&'static str], inputs: &Inputs, form: &dyn Form) -> Self {
         let environment = form.variables();
         let mut shared = Self::default();
         let value = |name: &str| variable(&environment, name);

@@ -251,7 +251,15 @@ fn assumed(node: &Assumed) -> String {
     let broker = node.broker.owner();
     let parts = [
         Some(match &node.oldest_kafka_version {
-            Some(oldest) => format!("{broker} {oldest} or later"),
+            Some(oldest) => match &node.newest_kafka_version {
+                Some(newest) if newest == oldest => {
+                    format!("{broker} {oldest}, since later versions refuse a stored setting")
+                }
+                Some(newest) => format!(
+                    "{broker} {oldest} to {newest}, since later versions refuse a stored setting"
+                ),
+                None => format!("{broker} {oldest} or later"),
+            },
             None => marked("broker", broker.into()),
         }),
         (node.kafka_version.as_ref()).map(|version| format!("version {version}")),

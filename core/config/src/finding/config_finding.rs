@@ -7,6 +7,7 @@ use core::fmt::Display;
 
 use krabka_format_formatter::internal::Severity as NoteSeverity;
 use krabka_format_formatter::internal::diagnostics::Consequence;
+use krabka_format_formatter::internal::features::KafkaRelease;
 use krabka_format_formatter::{Code, Note};
 
 use super::place::Place;
@@ -32,6 +33,8 @@ struct Inner {
     is_about_nodeless_file: bool,
     /// True if the mistake changes the path of a log directory.
     changes_path: bool,
+    /// The error that this note becomes if the node runs that Kafka version, or any later one.
+    error_since: Option<(KafkaRelease, ConfigFinding)>,
 }
 
 impl ConfigFinding {
@@ -70,6 +73,7 @@ impl ConfigFinding {
             is_rejected_by_kafka: true,
             is_about_nodeless_file: false,
             changes_path: false,
+            error_since: None,
         }))
     }
 
@@ -81,6 +85,21 @@ impl ConfigFinding {
     /// Creates the finding that a file cannot be read.
     pub fn unreadable(path: &str, code: Code, error: &dyn Display) -> Self {
         Self::new(&Place::file(path), ConfigProblem::from_error(code, error))
+    }
+
+    /// Records that every Kafka from `release` on has `error` instead of this note.
+    #[must_use]
+    pub fn with_error_since(mut self, release: KafkaRelease, error: Self) -> Self {
+        self.0.error_since = Some((release, error));
+        self
+    }
+
+    /// Returns the finding for a node that runs `oldest` or a later Kafka.
+    pub fn for_kafka_since(&self, oldest: Option<KafkaRelease>) -> &Self {
+        match &self.0.error_since {
+            Some((release, error)) if oldest >= Some(*release) => error,
+            Some(_) | None => self,
+        }
     }
 
     /// Adds the location that contradicts this one.

@@ -50,6 +50,8 @@ pub enum MigrationState {
     Waiting,
     /// The controllers have copied that metadata.
     Copied,
+    /// The record has a number that Kafka does not define.
+    Undefined(i8),
 }
 
 /// The known facts about a node's cluster. The default is a first start after an unknown format.

@@ -77,7 +77,10 @@ impl EnabledMigration {
             Some(MigrationState::None) => self.in_kraft_cluster,
             // The disk rules report a waiting cluster, because the setting makes no difference to
             // it. Once the metadata is copied, the setting stops no node.
-            None | Some(MigrationState::Waiting | MigrationState::Copied) => return None,
+            None
+            | Some(
+                MigrationState::Waiting | MigrationState::Copied | MigrationState::Undefined(_),
+            ) => return None,
         };
         let consequence = if problem.severity().is_note() {
             // The Kafka version is unknown, and Kafka 4 ignores the setting.

@@ -8,6 +8,7 @@ use krabka_format_formatter::internal::layout::Layout;
 
 use super::Question;
 use super::examination::Assumed;
+use crate::startup::settings::{Acceptors, newest_acceptor};
 use crate::startup::{CheckScope, GivenConfig, Roles, Startup, release};
 use krabka_format_config::definitions::Definitions;
 
@@ -57,6 +58,10 @@ pub(super) fn describe(question: &Question, start: &Startup<'_>) -> Assumed {
         dedicated_metadata_directory: !start.metadata_holds_partitions,
         kafka_version: question.kafka.map(KafkaVersion::name),
         oldest_kafka_version: oldest_kafka.flatten().map(|release| release.name().into()),
+        newest_kafka_version: match lacks_version.then(|| newest_acceptor(start)) {
+            Some(Acceptors::UpTo(release)) => Some(release.name().into()),
+            None | Some(Acceptors::Latest | Acceptors::None { .. }) => None,
+        },
         running: shows_locks.then_some(start.is_running),
         user: start.owner,
         given: given.map(|(name, _)| name.into()).collect(),
@@ -67,6 +72,11 @@ pub(super) fn describe(question: &Question, start: &Startup<'_>) -> Assumed {
 pub(super) fn not_read(question: &Question, start: &Startup<'_>) -> Vec<String> {
     let is_krabka = start.node.broker == Layout::Krabka;
     let has_partitions = start.has_partitions();
+    let is_recovered = !is_krabka
+        && start.is_broker
+        && start
+            .log_dirs()
+            .any(|log_dir| log_dir.disk.has_partitions() && start.recovers(log_dir));
     let shows_access = start
         .log_dirs()
         .all(|directory| directory.disk.shows_access);
@@ -106,7 +116,11 @@ pub(super) fn not_read(question: &Question, start: &Startup<'_>) -> Vec<String> 
             "records outside the segments of partitions",
         ),
         (
-            has_partitions && !question.is_deep,
+            has_partitions && !question.is_deep && is_recovered,
+            "all but the tails of the segments that Kafka does not recover (--deep reads them in full)",
+        ),
+        (
+            has_partitions && !question.is_deep && !is_recovered,
             "all but the tails of segments and indexes (--deep reads them in full)",
         ),
         (

@@ -69,6 +69,24 @@ impl Collector {
         }
     }
 
+    /// Turns the note about a running node into the verdict `unknown`, unless the node has a known
+    /// problem.
+    pub(super) fn doubt_running_node(&mut self, ignored: &[Code]) {
+        let is_problem = |Group { entry, .. }: &Group| {
+            entry.consequence != Effect::Note && !entry.is_ignored(ignored)
+        };
+        if self.groups.iter().any(is_problem) {
+            return;
+        }
+        let mut entries = self.groups.iter_mut().map(|group| &mut group.entry);
+        if let Some(entry) = entries.find(|entry| entry.code == Code::NodeRunning) {
+            entry.consequence = Effect::Unknown;
+            entry
+                .message
+                .push_str(", so its partitions cannot be checked");
+        }
+    }
+
     /// Sorts the entries by severity, and adds their `repair` commands.
     pub(super) fn add_repair_commands(
         &mut self,

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use super::cluster_facts;
 use super::examination::{Effect, Entry, Source, SourceLine};
-use crate::startup::Startup;
+use crate::startup::{Startup, release};
 use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::node::Configuration;
 
@@ -18,7 +18,12 @@ pub(super) fn entries(configuration: &Configuration, start: Option<&Startup<'_>>
     let mut found = configuration.found.clone();
     found.extend(suspicions.filter_map(|suspicion| suspicion.resolve(&history)));
     found.sort_by_key(|found| found.place().without_key());
-    found.iter().map(to_entry).collect()
+    // No Kafka runs on disks that it cannot read.
+    let oldest = start
+        .filter(|_| !found.is_empty())
+        .and_then(release::oldest_reader);
+    let found = found.iter().map(|found| found.for_kafka_since(oldest));
+    found.map(to_entry).collect()
 }
 
 fn to_entry(finding: &ConfigFinding) -> Entry {

@@ -104,6 +104,10 @@ pub struct Assumed {
     /// on the disks.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub oldest_kafka_version: Option<String>,
+    /// Without a version, the newest Apache Kafka that accepts the stored settings, if a later one
+    /// does not.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub newest_kafka_version: Option<String>,
     /// Whether a node runs on the directories, if the platform shows it.
     pub running: Option<bool>,
     /// The uid whose permissions were checked, if `doctor` ran as root.

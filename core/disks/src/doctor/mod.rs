@@ -22,6 +22,7 @@ mod unlocked;
 pub(crate) mod walk;
 mod work_planner;
 
+use alloc::borrow::Cow;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -43,6 +44,7 @@ use crate::metadata_log::{Output, order};
 use crate::node::search::Search;
 use crate::node::{NodeFiles, OpenNode, ReplayScope, SegmentReader};
 use crate::remedy::Offers;
+use crate::startup::directories::check_aliases;
 use crate::startup::misplaced_records::Guarded;
 use crate::startup::stored_quorum;
 use crate::startup::{GivenConfig, Startup};
@@ -85,6 +87,8 @@ pub struct Question {
     pub ignored: Vec<Code>,
     /// The Apache Kafka version that will start on the directories.
     pub kafka: Option<KafkaVersion>,
+    /// True if `kafka` is the installed version, which the user has not named.
+    pub is_kafka_detected: bool,
     /// The program name in printed `repair` commands. The default is `krabka-format`.
     pub program: Option<String>,
     /// The result of checking the node's configuration, if it was read.
@@ -94,6 +98,18 @@ pub struct Question {
 }
 
 impl Question {
+    /// Drops an installed Kafka's version for a node that runs krabka.
+    fn for_broker(&self, broker: Layout) -> Cow<'_, Self> {
+        if !self.is_kafka_detected || broker == Layout::Kafka {
+            return Cow::Borrowed(self);
+        }
+        Cow::Owned(Self {
+            kafka: None,
+            unknown_release: None,
+            ..self.clone()
+        })
+    }
+
     /// Returns the entries that concern the configuration and the Kafka version, not the disks.
     fn entries(&self, start: Option<&Startup<'_>>) -> Vec<Entry> {
         let configuration = self.configuration.as_ref();
@@ -172,6 +188,7 @@ pub(crate) fn examine_for_repair(
         others.sort_by(|left, right| left.path.cmp(&right.path));
     }
     let node_user = surveyed_node_user(&survey);
+    let aliases = check_aliases(&survey);
     drop(survey);
     let files = NodeFiles {
         filesystem,
@@ -182,7 +199,9 @@ pub(crate) fn examine_for_repair(
     let open = OpenNode::open(files, &mut directories);
     let inferred = open.detect_kafka_on_krabka_layout();
     let inferred = inferred.unwrap_or_else(|| NodeFacts::infer_broker(&directories));
-    let mut facts = NodeFacts::for_broker(directories, question.broker.or(Some(inferred)));
+    let broker = question.broker.unwrap_or(inferred);
+    let question = &question.for_broker(broker);
+    let mut facts = NodeFacts::for_broker(directories, Some(broker));
     if question.configuration.is_some() {
         facts.path_source = PathSource::Configuration;
     }
@@ -205,6 +224,11 @@ pub(crate) fn examine_for_repair(
         Layout::Kafka => walk::check_kafka(start, &question.ignored, &open, reader, search),
         Layout::Krabka => walk::check_krabka(start, &open, reader),
     };
+    if broker == Layout::Kafka && start.is_broker {
+        for finding in aliases {
+            collector.add(&Guarded::without_actions(finding));
+        }
+    }
     for finding in findings {
         collector.add(&finding);
     }
@@ -214,6 +238,11 @@ pub(crate) fn examine_for_repair(
         collector.add(&Guarded::without_actions(finding));
     }
     collector.prepend(question.entries(Some(start)));
+    // With a named version, the question is whether the running node can be upgraded.
+    let is_upgrade_check = question.kafka.is_some() && !question.is_kafka_detected;
+    if start.is_running && start.is_broker && start.has_partitions() && !is_upgrade_check {
+        collector.doubt_running_node(&question.ignored);
+    }
     let stopped_node =
         StoppedNode::new(question, start, RepairFlags::new(question, &node, inferred));
     let offered =

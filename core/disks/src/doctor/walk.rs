@@ -51,7 +51,7 @@ pub(crate) type PartitionVisitor<'a> =
 /// Checks the directories and partitions of an Apache Kafka node.
 ///
 /// Returns the findings about `meta.properties`, which must be listed first, and passes all others
-/// to `emit`. For [`Purpose::Compare`], it reads every batch that Kafka's log recovery would.
+/// to `emit`. It reads every batch that Kafka's log recovery would.
 pub(crate) fn check_partitions(
     start: &Startup<'_>,
     ignored: &[Code],
@@ -77,10 +77,8 @@ pub(crate) fn check_partitions(
                 name,
                 parsed,
             };
-            reader.recovery_point = None;
-            if matches!(purpose, Purpose::Compare(_)) && !log_directory.disk.was_shut_down_cleanly {
-                reader.recovery_point = Some(checker.recovery_point(directory));
-            }
+            reader.recovery_point =
+                (start.recovers(log_directory)).then(|| checker.recovery_point(directory));
             let facts = open.partition(log_directory.number, name, reader, &|files| {
                 checker.gaps_from(directory, files)
             });

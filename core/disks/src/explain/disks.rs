@@ -342,8 +342,8 @@ pub(super) const DOCTOR_FINDINGS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::DuplicatePartition, Code::StrayPartition],
-            meaning: "The node has two copies of a partition, which stops Kafka. Or the metadata \
-                      does not assign the partition to this node, so Kafka does not serve it.",
+            meaning: "The node has two copies of a partition, which stops Kafka, or of which Kafka \
+                      keeps the shorter one. Or the metadata does not assign the partition to this node, so Kafka does not serve it.",
             help: "If `doctor` prints a command, run it: it keeps the copy with all records. Do \
                    not delete either copy.",
         },

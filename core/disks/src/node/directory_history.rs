@@ -46,11 +46,12 @@ pub(crate) struct DroppedDirectories {
 }
 
 impl DroppedDirectories {
-    /// Returns whether a disk that was shut down in this broker epoch is a dropped one, which has
-    /// since received the id of its replacement.
-    pub(crate) fn has_returned(&self, broker_epoch: i64, current_id: Uuid) -> bool {
-        let mut runs = self.runs_before_drops.iter();
-        runs.any(|run| run.epoch == broker_epoch && !run.directories.contains(&current_id))
+    /// Returns the broker epochs that ended with a drop, and in which no directory had this id. A
+    /// disk from such a run was dropped, and has since received the id of its replacement.
+    pub(crate) fn runs_without(&self, id: Uuid) -> impl Iterator<Item = i64> {
+        let runs = self.runs_before_drops.iter();
+        runs.filter(move |run| !run.directories.contains(&id))
+            .map(|run| run.epoch)
     }
 }
 

@@ -268,7 +268,7 @@ impl<'a> SegmentReader<'a> {
         range: SegmentRange,
         visit: &mut dyn FnMut(&VisitedBatch<'_>),
     ) -> WalkSummary {
-        let path = self.is_deep.then(|| join(&folder.path, &segment.name));
+        let path = (self.is_deep || self.needs_recovery).then(|| join(&folder.path, &segment.name));
         let read = folder.with_file(&segment.name, |file| {
             let size = file.size();
             segment.size = size;

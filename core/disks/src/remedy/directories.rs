@@ -15,6 +15,7 @@ use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::meta_properties::FILE_NAME;
 
 use super::PATH;
+use super::partitions::DELETE_AGAIN;
 
 /// The location and contents of a `meta.properties` to write.
 pub(crate) struct NewMetaProperties<'a> {
@@ -210,7 +211,9 @@ pub(crate) fn move_foreign(entry: Target) -> Remedy {
 
 pub(crate) fn drop_checkpoint(checkpoint: Target) -> Remedy {
     let cost = match &*checkpoint.entry {
-        LOG_START_OFFSETS => "Each partition then starts at its first segment.",
+        LOG_START_OFFSETS => {
+            &format!("Each partition then starts at its first segment. {DELETE_AGAIN}")
+        }
         HIGH_WATERMARKS => "Consumers wait until the replicas have caught up.",
         CLEANER_OFFSETS => "Compaction restarts at the first segment.",
         _ => {

@@ -13,6 +13,10 @@ use krabka_format_formatter::internal::shown::Shown;
 
 use super::PATH;
 
+/// Ends every remedy that says that deleted records may return.
+pub(crate) const DELETE_AGAIN: &str =
+    "If deleted records come back, delete them again with kafka-delete-records after the start.";
+
 /// A segment, and the indexes of it that Kafka must rebuild.
 pub(crate) struct IndexRebuild {
     pub(crate) segment: Target,
@@ -98,6 +102,14 @@ pub(crate) fn drop_copy(copy: Target, dropped: DuplicateCopy) -> Remedy {
 pub(crate) fn drop_future(future: Target) -> Remedy {
     Remedy::new("Move the future log aside. It is only a copy of the live one.")
         .with_move_aside(future)
+}
+
+pub(crate) fn put_source_back(source: &str) -> Remedy {
+    Remedy::new(format!(
+        "Before starting the node, restore {} from another disk or a backup, and run doctor again. \
+         Without it, the node serves only the records of the future log.",
+        Shown(source)
+    ))
 }
 
 pub(crate) fn pass_all_disks() -> Remedy {
@@ -215,6 +227,8 @@ pub(crate) fn find_the_copy() -> Remedy {
 
 pub(crate) fn drop_start_offsets(directory: &str) -> Remedy {
     let checkpoint = Target::new(directory, LOG_START_OFFSETS);
-    Remedy::new("Move the checkpoint aside. Each partition then starts at its first segment.")
-        .with_actions([Action::MoveAsideIfExists(checkpoint)])
+    Remedy::new(format!(
+        "Move the checkpoint aside. Each partition then starts at its first segment. {DELETE_AGAIN}"
+    ))
+    .with_actions([Action::MoveAsideIfExists(checkpoint)])
 }

@@ -1,14 +1,18 @@
 //! Checks the top level of each log directory: locks, entry names, offset checkpoints, free space
 //! and permissions (`LogManager`, `ReplicaManager`).
 
+use alloc::vec::Vec;
+
 use krabka_format_formatter::filesystem::ErrorKind;
 use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Fails, Note, Unknown};
-use krabka_format_formatter::internal::diagnostics::{Detail, Finding, problems};
-use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::diagnostics::{Detail, Finding, Remedy, problems};
+use krabka_format_formatter::internal::filesystem::{clean, join};
 use krabka_format_formatter::internal::layout::{
     CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS, META_PROPERTIES_TMP,
     METADATA_PARTITION,
 };
+use krabka_format_formatter::internal::log_directories::Survey;
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::meta_properties::FILE_NAME;
 
 use super::{LogDir, Startup, newer_format};
@@ -16,9 +20,13 @@ use crate::diagnostics::Effects as _;
 use crate::node::{AccessProblems, InvalidCheckpoint, ShutdownMark};
 use crate::remedy::directories as remedy;
 use crate::remedy::metadata_log::mount_the_target;
+use crate::remedy::partitions::DELETE_AGAIN;
 
 problems! {
     locked_by_node(holder: Detail<'_>) => NodeRunning, "is locked by {holder}: the node is running";
+    same_directory(other: Shown<'_>) => DuplicateDirectoryId,
+        "is the same directory as {other}, as with a symlink or a second mount. A broker does not \
+         start with both";
     foreign_directory() => ForeignName,
         "is a directory whose name is not TOPIC-PARTITION, so a broker stops",
         logs "is not in the form of topic-partition";
@@ -56,6 +64,21 @@ pub(super) fn check_running(startup: &Startup<'_>) -> Option<Finding> {
         let problem = locked_by_node(log_dir.disk.lock_holder.as_ref()?);
         Some(Note.at(log_dir.path, problem).with(remedy::stop_the_node()))
     })
+}
+
+/// Reports two different paths of one directory. Kafka reads its directory id twice.
+pub(crate) fn check_aliases(survey: &Survey) -> Vec<Finding> {
+    let aliases = survey.directories.iter().filter_map(|directory| {
+        let alias = directory.second_spelling.as_ref()?;
+        (clean(alias) != clean(&directory.path)).then(|| {
+            let finding = Fails.at(alias, same_directory(Shown(&directory.path)));
+            finding.with(Remedy::new(
+                "If another disk belongs at one of these paths, mount it there. Otherwise, keep only \
+                 one of them in log.dirs and metadata.log.dir.",
+            ))
+        })
+    });
+    aliases.collect()
 }
 
 /// Checks a directory whose name is not that of a partition (`LogManager.loadLogs`).
@@ -153,6 +176,7 @@ pub(super) fn check_start_offsets(log_dir: LogDir<'_>) -> Option<Finding> {
             &join(log_dir.path, LOG_START_OFFSETS),
             start_offsets_missing(),
         )
+        .with(Remedy::new(DELETE_AGAIN))
     })
 }
 

@@ -63,7 +63,8 @@ impl DroppedDisks {
         folder: &LogFolder<'_>,
         end: i64,
     ) {
-        let Some(former_epoch) = epoch_at_displacement(startup, directory, folder) else {
+        let Some(former_epoch) = epoch_at_displacement(startup, directory.parsed.partition, folder)
+        else {
             return;
         };
         let first_epoch = folder.files.epochs.first();
@@ -147,16 +148,22 @@ fn remedy(has_new_records: bool) -> Remedy {
 }
 
 /// Returns the partition's leader epoch at the time when its replica was displaced, if it was.
-fn epoch_at_displacement(
-    startup: &Startup<'_>,
-    directory: PartitionDirectory<'_>,
-    folder: &LogFolder<'_>,
-) -> Option<i32> {
+fn epoch_at_displacement(startup: &Startup<'_>, index: i32, folder: &LogFolder<'_>) -> Option<i32> {
     let replica = folder.replica?;
-    let index = directory.parsed.partition;
     let epochs_since = epochs_since_displacement(startup, replica, index)?;
     let partition = replica.topic.partitions.get(index)?;
     Some(partition.leader_epoch.saturating_sub(epochs_since))
+}
+
+/// Returns whether a displaced replica's log has been out of service since it was displaced. Returns
+/// `None` if it was not displaced, or has no leader epoch.
+pub(super) fn predates_displacement(
+    startup: &Startup<'_>,
+    index: i32,
+    folder: &LogFolder<'_>,
+) -> Option<bool> {
+    let former_epoch = epoch_at_displacement(startup, index, folder)?;
+    Some(folder.files.epochs.last()?.epoch <= former_epoch)
 }
 
 /// Returns by how much a partition's leader epoch has risen since its replica was displaced, if it

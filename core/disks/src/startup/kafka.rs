@@ -17,11 +17,11 @@ use super::files::{self, LogFolder};
 use super::leader_epochs::LeaderEpochs;
 use super::replica_inventory::{self, ReplicaInventory};
 use super::segments::PartitionLog;
-use super::start_offsets::StartOffsets;
+use super::stale_disks::StaleDisks;
+use super::start_offsets::{self, StartOffsets};
 use super::{
     EmitFinding, LoadedReplica, LogDir, PartitionDirectory, Startup, cleaner, controller,
-    directories, directory_identity, gaps, release, restored, settings, stale_disks, strays,
-    unclean_stop,
+    directories, directory_identity, gaps, release, restored, settings, strays, unclean_stop,
 };
 use crate::node::search::Search;
 use crate::node::{CheckpointedOffsets, PartitionFacts, PartitionFiles};
@@ -31,10 +31,12 @@ pub(crate) struct KafkaChecker<'a> {
     startup: &'a Startup<'a>,
     /// The codes that the user ignores. Such a finding must not hide another one.
     accepted: &'a [Code],
+    search: Option<&'a Search<'a>>,
     inventory: ReplicaInventory<'a>,
     start_offsets: StartOffsets<'a>,
     leader_epochs: LeaderEpochs<'a>,
     dropped_disks: DroppedDisks,
+    stale_disks: StaleDisks,
     /// True if the node may wait for a controller forever. It loads no partition until it has
     /// registered.
     may_never_register: bool,
@@ -62,6 +64,8 @@ impl<'a> KafkaChecker<'a> {
         if let Some(kafka) = startup.kafka {
             findings.extend(release::check(startup, kafka));
             findings.extend(settings::check(startup, kafka));
+        } else {
+            findings.extend(settings::check_for_readers(startup));
         }
         let lacks_log = |finding: &Finding| finding.code() == Code::MetadataLogMissing;
         let may_never_register = findings.iter().any(lacks_log) && !startup.is_observer();
@@ -69,6 +73,8 @@ impl<'a> KafkaChecker<'a> {
         Self {
             startup,
             accepted,
+            search,
+            stale_disks: StaleDisks::default(),
             inventory: ReplicaInventory::new(startup, search),
             start_offsets: StartOffsets::new(startup),
             leader_epochs: LeaderEpochs::default(),
@@ -211,11 +217,15 @@ impl<'a> KafkaChecker<'a> {
             findings.extend(check_interrupted_copy(&log, checkpointed));
         }
         findings.extend(inventory_finding);
+        if state == PartitionState::Future {
+            self.inventory.truncate_future(directory, log.end().offset);
+        }
         if is_live {
             self.start_offsets
                 .add(startup, directory, &folder, facts.end());
             self.dropped_disks
                 .add(startup, directory, &folder, facts.end());
+            self.stale_disks.add(startup, directory, &folder);
             findings.extend(self.inventory.check_hard_link(&folder, facts));
         }
         // A broker also loads the logs that it does not serve, so their fatal errors count too.
@@ -232,6 +242,13 @@ impl<'a> KafkaChecker<'a> {
             let name = directory.parsed;
             self.leader_epochs
                 .add(startup, name.topic, name.partition, &folder);
+            // The checkpoints of a running node lag behind.
+            let search = self.search.filter(|_| !startup.is_running);
+            findings.extend(search.and_then(|search| {
+                start_offsets::check_trimmed_epochs(search, directory, &folder, facts)
+            }));
+        } else if is_live {
+            self.stale_disks.explained.insert(folder.disk);
         }
         findings.extend(most_severe(log_findings, self.accepted));
         Some(LoadedReplica {
@@ -265,6 +282,8 @@ impl<'a> KafkaChecker<'a> {
         let clones = self.cloned_disks();
         deferred.retain(|finding| !clones.iter().any(|clone| clone.explains(startup, finding)));
         replica_inventory::without_moved_duplicates(deferred).for_each(&mut *emit);
+        let outdated = self.leader_epochs.findings(startup, &self.stale_disks);
+        self.stale_disks.explained.extend(outdated.keys());
         let emit = &mut |finding| emit(self.adjust_for_registration(finding));
         for log_dir in startup.loaded_log_dirs() {
             let obstacles =
@@ -280,8 +299,8 @@ impl<'a> KafkaChecker<'a> {
         cleaner::check(startup)
             .into_iter()
             .chain(self.dropped_disks.findings(startup))
-            .chain(stale_disks::check(startup))
-            .chain(self.leader_epochs.findings(startup))
+            .chain(self.stale_disks.findings(startup))
+            .chain(outdated.into_values().flatten())
             .chain(self.start_offsets.findings(startup))
             .chain(unclean_stop::check(startup))
             .chain(restored::suspended_cleanup(startup))

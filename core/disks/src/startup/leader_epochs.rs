@@ -14,12 +14,14 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::internal::diagnostics::Consequence::Note;
 use krabka_format_formatter::internal::diagnostics::{Finding, Remedy, problems};
-use krabka_format_formatter::internal::layout::is_aside;
 
+use super::dropped_disks::predates_displacement;
 use super::files::LogFolder;
-use super::{AssignedReplica, CheckScope, Startup, loss_finding, restored, stale_disks};
+use super::stale_disks::{StaleDisks, look_in_replacement};
+use super::{AssignedReplica, CheckScope, Startup, loss_finding, restored};
 use crate::metadata_log::image::SinceElection;
 use crate::remedy::PATH;
+use crate::remedy::partitions::DELETE_AGAIN;
 use crate::remedy::peers::Peers;
 
 problems! {
@@ -49,6 +51,8 @@ struct OutdatedDirectory<'a> {
     found: i32,
     latest: i32,
     since_election: SinceElection,
+    /// True if Kafka has since recreated the partition, so that the later log lacks these records.
+    is_recreated: bool,
 }
 
 /// Collects the directories that lack their epoch, by log directory.
@@ -94,6 +98,7 @@ impl<'a> LeaderEpochs<'a> {
             found,
             latest,
             since_election: partition.since_election,
+            is_recreated: predates_displacement(startup, index, folder) == Some(true),
         };
         self.outdated
             .entry(folder.disk)
@@ -101,21 +106,24 @@ impl<'a> LeaderEpochs<'a> {
             .push(directory);
     }
 
-    pub(super) fn findings(&self, startup: &Startup<'_>) -> Vec<Finding> {
+    /// Returns the findings of each log directory that has some.
+    pub(super) fn findings(
+        &self,
+        startup: &Startup<'_>,
+        disks: &StaleDisks,
+    ) -> BTreeMap<usize, Vec<Finding>> {
         // A restore raises the epochs on purpose.
         let is_checked = !startup.is_running
             && matches!(startup.scope, CheckScope::OneNode)
             && !restored::is_freshly_restored(startup);
         if !is_checked || !self.has_applied_elections(startup) {
-            return Vec::new();
+            return BTreeMap::new();
         }
-        let mut findings = Vec::new();
+        let mut findings = BTreeMap::new();
         for log_dir in startup
             .data_dirs()
-            .filter(|log_dir| !stale_disks::has_missed_last_run(startup, *log_dir))
+            .filter(|log_dir| !disks.has_missed_last_run(startup, *log_dir))
         {
-            // The user has accepted the age of what a repair has put back.
-            let is_repaired = log_dir.disk.directories().any(|(name, _)| is_aside(name));
             let outdated = self.outdated.get(&log_dir.number).into_iter().flatten();
             let has_missed_shutdown = !log_dir.disk.was_shut_down_cleanly
                 && startup
@@ -124,7 +132,14 @@ impl<'a> LeaderEpochs<'a> {
                 && !self.with_current_partition.contains(&log_dir.number);
             let proven =
                 outdated.filter(|directory| directory.is_proven(startup, has_missed_shutdown));
-            findings.extend(proven.map(|directory| directory.finding(is_repaired)));
+            // The user has accepted the age of what a repair has put back.
+            let is_repaired = log_dir.is_repaired();
+            let found: Vec<Finding> = proven
+                .map(|directory| directory.finding(is_repaired))
+                .collect();
+            if !found.is_empty() {
+                findings.insert(log_dir.number, found);
+            }
         }
         findings
     }
@@ -156,10 +171,15 @@ impl OutdatedDirectory<'_> {
         if is_repaired {
             return Note.at(&self.path, problem);
         }
-        let remedy = Remedy::new(format!(
-            "Before starting the node, put the current version of {PATH} back if it still exists. \
-             If only this copy is left, the node starts with the older state."
-        ));
+        let remedy = if self.is_recreated {
+            look_in_replacement()
+        } else {
+            Remedy::new(format!(
+                "Before starting the node, put the current version of {PATH} back if it still exists, \
+                 and keep this one elsewhere. If only this copy is left, the node starts with the older \
+                 state. {DELETE_AGAIN}"
+            ))
+        };
         loss_finding(Some(self.replica), &self.path, problem, remedy)
     }
 }

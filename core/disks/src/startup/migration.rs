@@ -8,6 +8,7 @@ use krabka_format_formatter::internal::diagnostics::Consequence::{Fails, Unknown
 use krabka_format_formatter::internal::diagnostics::{Finding, Remedy, problems};
 
 use super::Startup;
+use crate::remedy::release::keep_kafka_version;
 use krabka_format_config::finding::MigrationState;
 
 problems! {
@@ -15,6 +16,9 @@ problems! {
         "shows that the cluster waits for a migration from ZooKeeper, because its first leader had \
          zookeeper.metadata.migration.enable. Until the migration has run, Kafka 3.x refuses this \
          node's broker, and the node stops";
+    undefined_state(number: i8) => RecordNotSupported,
+        "has the ZooKeeper migration state {number}, which Apache Kafka does not define. Kafka 3.x stops \
+         on that record";
 }
 
 /// Returns the state that the metadata log records, or `None` if the log may lack that record.
@@ -29,6 +33,15 @@ pub(crate) fn state(startup: &Startup<'_>) -> Option<MigrationState> {
 }
 
 pub(super) fn check(startup: &Startup<'_>) -> Option<Finding> {
+    if let MigrationState::Undefined(number) = state(startup)? {
+        let consequence = match startup.kafka {
+            Some(kafka) if !kafka.release.config().has_zookeeper_mode => return None,
+            Some(_) => Fails,
+            None => Unknown,
+        };
+        let finding = consequence.at(&startup.log?.path, undefined_state(number));
+        return Some(finding.with(keep_kafka_version()));
+    }
     // A broker in ZooKeeper mode also copies the metadata log, and is the broker that is awaited.
     let mut markers = startup.node.formatted();
     let is_kraft_broker = startup.is_broker && markers.all(|(_, marker)| marker.version() != 0);

@@ -34,7 +34,7 @@ pub(crate) mod seed;
 pub(crate) mod segments;
 pub(crate) mod settings;
 mod stale_disks;
-mod start_offsets;
+pub(crate) mod start_offsets;
 pub(crate) mod stored_quorum;
 pub(crate) mod strays;
 #[cfg(test)]
@@ -54,7 +54,7 @@ use krabka_format_formatter::internal::diagnostics::Consequence::{
 };
 use krabka_format_formatter::internal::diagnostics::{Finding, NodeFacts, Problem, Remedy, Target};
 use krabka_format_formatter::internal::features::KafkaVersion;
-use krabka_format_formatter::internal::layout::{Layout, METADATA_PARTITION};
+use krabka_format_formatter::internal::layout::{Layout, METADATA_PARTITION, is_aside};
 use krabka_format_formatter::internal::partition_name::PartitionName;
 
 use crate::diagnostics::{Effects as _, OfflineRole};
@@ -127,6 +127,11 @@ struct AssignedReplica<'a> {
 }
 
 impl LogDir<'_> {
+    /// Returns whether `repair` has changed this directory.
+    fn is_repaired(&self) -> bool {
+        self.disk.directories().any(|(name, _)| is_aside(name))
+    }
+
     fn target(&self, entry: &str) -> Target {
         Target::new(self.path, entry)
     }
@@ -224,6 +229,11 @@ impl<'a> Startup<'a> {
 
     const fn is_data_dir(&self, disk: usize) -> bool {
         self.is_broker && (disk > 0 || self.metadata_holds_partitions)
+    }
+
+    /// Returns whether Kafka will recover the logs of a directory, as it does after a kill.
+    pub(crate) const fn recovers(&self, log_dir: LogDir<'_>) -> bool {
+        !self.is_running && !log_dir.disk.was_shut_down_cleanly
     }
 
     pub(crate) fn has_partitions(&self) -> bool {

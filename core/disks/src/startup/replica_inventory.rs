@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{EntryKind, Identity};
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Fails, Note};
+use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Fails, Note, Unknown};
 use krabka_format_formatter::internal::diagnostics::{Finding, Target, problems};
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::log_directories::State;
@@ -25,6 +25,7 @@ use super::restored::PendingReplicas;
 use super::{
     AssignedReplica, EmitFinding, LogDir, PartitionDirectory, Startup, loss_finding, strays,
 };
+use crate::diagnostics::Effects as _;
 use crate::node::search::{FoundDirectory, Search};
 use crate::node::{CheckpointedOffsets, PartitionFacts, partition_key};
 use crate::remedy::partitions as remedy;
@@ -38,6 +39,12 @@ problems! {
         "is a future log beside its live log. Kafka cannot rename it, and takes the log directory \
          offline or stops",
         logs "DirectoryNotEmptyException";
+    future_behind(end: i64, live: Shown<'_>, live_end: i64) => DuplicatePartition,
+        "ends at offset {end}, and {live} at {live_end}. Kafka puts this future log into service, and \
+         deletes the longer log";
+    future_short(end: i64, source: Shown<'_>, source_end: i64) => PartitionShort,
+        "ends at offset {end}, but {source}, which is missing, reached offset {source_end}. Kafka puts \
+         this future log into service";
     on_another_disk(directory_id: Uuid) => DiskMissing,
         "is on the disk with directory id {directory_id}, which is not one of these directories. \
          The node does not serve its records";
@@ -411,7 +418,52 @@ impl<'a> ReplicaInventory<'a> {
             (None, future) if !future.is_some_and(is_promoted) => {
                 self.check_absent(startup, topic_partition, replica, future)
             }
+            (None, Some(future)) => {
+                self.check_promoted_alone(startup, topic_partition, replica, future)
+            }
+            (Some(live), Some(future))
+                if startup.directory_id(future.disk) == replica.directory
+                    && replica.directory.is_some() =>
+            {
+                check_promoted(startup, replica, live, future)
+            }
             _ => None,
+        }
+    }
+
+    /// Compares a future log that Kafka promotes with the checkpoints of its missing source.
+    fn check_promoted_alone(
+        &self,
+        startup: &Startup<'_>,
+        topic_partition: TopicPartition<'a>,
+        replica: AssignedReplica<'_>,
+        future: &LogLocation<'_>,
+    ) -> Option<Finding> {
+        let sources = startup
+            .data_dirs()
+            .filter(|log_dir| log_dir.number != future.disk);
+        let source = self
+            .checkpoints
+            .highest(startup, sources, topic_partition, replica)?;
+        let (end, source_end) = future
+            .end
+            .zip(source.known_end)
+            .filter(|(end, source_end)| end < source_end)?;
+        let name = partition_key(topic_partition.topic, topic_partition.partition);
+        let source = &join(startup.path(source.disk), &name);
+        Some(loss_finding(
+            Some(replica),
+            &join(startup.path(future.disk), future.name),
+            future_short(end, Shown(source), source_end),
+            remedy::put_source_back(source),
+        ))
+    }
+
+    /// Lowers the end of a future log to the offset at which Kafka's recovery truncates it.
+    pub(super) fn truncate_future(&mut self, directory: PartitionDirectory<'a>, end: i64) {
+        let found = self.found.get_mut(&LogKey::from(directory.parsed));
+        if let Some(future) = found.filter(|future| future.name == directory.name) {
+            future.end = future.end.min(Some(end));
         }
     }
 
@@ -494,6 +546,29 @@ impl<'a> Startup<'a> {
             && self.loaded_log_dirs().all(is_listed)
             && all.all(|(disk, facts)| disk.is_some() || matches!(facts.state, State::Absent))
     }
+}
+
+/// Compares a future log with the live log that it replaces (`LogManager.recoverAbandonedFutureLogs`).
+/// A broker reports the new directory before the copy is complete, and takes writes until then.
+fn check_promoted(
+    startup: &Startup<'_>,
+    replica: AssignedReplica<'_>,
+    live: &LogLocation<'_>,
+    future: &LogLocation<'_>,
+) -> Option<Finding> {
+    let (end, live_end) = future
+        .end
+        .zip(live.end)
+        .filter(|(end, live_end)| end < live_end)?;
+    let live = join(startup.path(live.disk), live.name);
+    let future = Target::new(startup.path(future.disk), future.name);
+    let problem = future_behind(end, Shown(&live), live_end);
+    let finding = if replica.peers.any_in_sync() {
+        Unknown.at(&future.path(), problem.with_replicas_in_sync())
+    } else {
+        Degraded.at(&future.path(), problem.without_replicas_in_sync())
+    };
+    Some(finding.with(remedy::drop_future(future)))
 }
 
 /// Reports a file or dangling symlink that keeps Kafka from creating a missing partition.

@@ -9,11 +9,11 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::internal::diagnostics::Consequence::{Fails, Note};
 use krabka_format_formatter::internal::diagnostics::{Detail, Finding, Remedy, problems};
-use krabka_format_formatter::internal::features::KafkaVersion;
+use krabka_format_formatter::internal::features::{KafkaRelease, KafkaVersion};
 use krabka_format_formatter::internal::records::kafka::schema::REDACTED;
 use krabka_format_formatter::internal::shown::Shown;
 
-use super::Startup;
+use super::{Startup, release};
 use crate::metadata_log::image::{ConfigResourceType, Topic};
 use crate::remedy::release as remedy;
 use krabka_format_config::definitions::{Definitions, InvalidValue, Scope};
@@ -80,6 +80,39 @@ pub(super) fn check(startup: &Startup<'_>, kafka: KafkaVersion) -> Vec<Finding> 
         }
     }
     findings
+}
+
+/// Without a version: reports the settings with which no Kafka that can read the disks starts.
+pub(super) fn check_for_readers(startup: &Startup<'_>) -> Vec<Finding> {
+    match newest_acceptor(startup) {
+        Acceptors::Latest | Acceptors::UpTo(_) => Vec::new(),
+        Acceptors::None { oldest_reader } => check(startup, KafkaVersion::new(oldest_reader, None)),
+    }
+}
+
+/// The Kafka versions that can read the disks, and also accept the stored settings.
+pub(crate) enum Acceptors {
+    Latest,
+    UpTo(KafkaRelease),
+    None { oldest_reader: KafkaRelease },
+}
+
+pub(crate) fn newest_acceptor(startup: &Startup<'_>) -> Acceptors {
+    let accepts = |release: &KafkaRelease| {
+        let findings = check(startup, KafkaVersion::new(*release, None));
+        findings.iter().all(|finding| finding.consequence() == Note)
+    };
+    let mut releases = KafkaRelease::all().rev();
+    if releases.next().as_ref().is_none_or(accepts) {
+        return Acceptors::Latest;
+    }
+    let Some(oldest_reader) = release::oldest_reader(startup) else {
+        return Acceptors::Latest;
+    };
+    let mut readers = releases.take_while(|release| *release >= oldest_reader);
+    readers
+        .find(accepts)
+        .map_or(Acceptors::None { oldest_reader }, Acceptors::UpTo)
 }
 
 fn topic_finding(

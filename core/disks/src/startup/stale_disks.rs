@@ -5,8 +5,10 @@
 //! nothing: the file is empty before Kafka 3.7, and has -1 if the broker never registered.
 //!
 //! A *returned* disk has an older epoch too, but is no old copy. It was not mounted, so the node ran
-//! with a new directory in its place. A repair has then given it the id of that replacement.
+//! with a new directory in its place. A repair has then given it the id of that replacement. If
+//! it left in a kill, it has no broker epoch, and the leader epochs of its partitions show its age.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -15,9 +17,13 @@ use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Unkn
 use krabka_format_formatter::internal::diagnostics::{Finding, Remedy, problems};
 use krabka_format_formatter::internal::shown::Shown;
 
-use super::dropped_disks::epochs_since_displacement;
-use super::{AssignedReplica, CheckScope, LogDir, Startup, loss_finding, restored};
+use super::dropped_disks::{epochs_since_displacement, predates_displacement};
+use super::files::LogFolder;
+use super::{
+    AssignedReplica, CheckScope, LogDir, PartitionDirectory, Startup, loss_finding, restored,
+};
 use crate::node::partition_key;
+use crate::remedy::partitions::DELETE_AGAIN;
 use crate::remedy::peers::Peers;
 use crate::wording::first_names;
 
@@ -33,50 +39,120 @@ problems! {
     returned(partitions: Shown<'_>) => PartitionShort,
         "was replaced by another directory while the node led {partitions}. Either no client wrote \
          to them then, and nothing is lost. Or that directory has records which this one lacks";
+    missed_shutdown(other: Shown<'_>) => PartitionShort,
+        "was not shut down cleanly, but {other} was, and both were online. Either the node was killed \
+         during its shutdown or its start, and nothing is lost. Or this is a copy of the running node, \
+         and the later records are missing";
 }
 
-pub(super) fn check(startup: &Startup<'_>) -> Vec<Finding> {
-    if startup.is_running
-        || !matches!(startup.scope, CheckScope::OneNode)
-        || restored::is_freshly_restored(startup)
-    {
-        return Vec::new();
+/// Collects what the partitions show about the age of their log directories.
+#[derive(Default)]
+pub(super) struct StaleDisks {
+    /// For each disk with displaced replicas: true if none has been in service since.
+    predates_displacement: BTreeMap<usize, bool>,
+    /// The disks with a finding about lost records, which says more than a missed shutdown.
+    pub(super) explained: BTreeSet<usize>,
+}
+
+impl StaleDisks {
+    /// Adds a live partition.
+    pub(super) fn add(
+        &mut self,
+        startup: &Startup<'_>,
+        directory: PartitionDirectory<'_>,
+        folder: &LogFolder<'_>,
+    ) {
+        if let Some(predates) = predates_displacement(startup, directory.parsed.partition, folder) {
+            *self
+                .predates_displacement
+                .entry(folder.disk)
+                .or_insert(true) &= predates;
+        }
     }
-    // Skip another node's directory: its epochs are unrelated, and another rule reports it.
-    let is_own = |log_dir: &LogDir<'_>| {
-        startup.node.formatted().any(|(path, marker)| {
-            path == log_dir.path
-                && Some(marker.node_id()) == startup.node_id
-                && Some(marker.cluster_id_text()) == startup.cluster_id()
-        })
-    };
-    let own = || startup.data_dirs().filter(is_own);
-    let newest = own().max_by_key(|log_dir| log_dir.disk.broker_epoch);
-    own()
-        .filter_map(|log_dir| compare(startup, log_dir, newest?))
-        .collect()
+
+    pub(super) fn findings(&self, startup: &Startup<'_>) -> Vec<Finding> {
+        if startup.is_running
+            || !matches!(startup.scope, CheckScope::OneNode)
+            || restored::is_freshly_restored(startup)
+        {
+            return Vec::new();
+        }
+        // Skip another node's directory: its epochs are unrelated, and another rule reports it.
+        let is_own = |log_dir: &LogDir<'_>| {
+            startup.node.formatted().any(|(path, marker)| {
+                path == log_dir.path
+                    && Some(marker.node_id()) == startup.node_id
+                    && Some(marker.cluster_id_text()) == startup.cluster_id()
+            })
+        };
+        let own = || startup.data_dirs().filter(is_own);
+        let Some(newest) = own().max_by_key(|log_dir| {
+            (
+                log_dir.disk.broker_epoch,
+                log_dir.disk.was_shut_down_cleanly,
+            )
+        }) else {
+            return Vec::new();
+        };
+        let mut findings = Vec::new();
+        for log_dir in
+            own().filter(|log_dir| !was_offline(startup, *log_dir, newest.disk.broker_epoch))
+        {
+            if self.has_returned(startup, log_dir) {
+                findings.extend(check_returned(startup, log_dir));
+            } else if log_dir.disk.was_shut_down_cleanly {
+                findings.extend(check_broker_epoch(startup, log_dir, newest));
+            } else if newest.disk.was_shut_down_cleanly && !self.explained.contains(&log_dir.number)
+            {
+                findings.extend(check_missed_shutdown(startup, log_dir, newest));
+            }
+        }
+        findings
+    }
+
+    fn has_returned(&self, startup: &Startup<'_>, log_dir: LogDir<'_>) -> bool {
+        let known = startup.log.zip(startup.node_id);
+        let dropped = known.and_then(|(log, broker)| log.records.directories.dropped_by(broker));
+        let Some((dropped, id)) = dropped.zip(startup.directory_id(log_dir.number)) else {
+            return false;
+        };
+        dropped
+            .runs_without(id)
+            .any(|run| match log_dir.disk.broker_epoch {
+                Some(epoch) => epoch == run,
+                None => self.predates_displacement.get(&log_dir.number) == Some(&true),
+            })
+    }
+
+    /// Returns whether a log directory took no part in the broker's last run, because it was offline,
+    /// has returned or is an old copy.
+    pub(super) fn has_missed_last_run(&self, startup: &Startup<'_>, log_dir: LogDir<'_>) -> bool {
+        let newest = startup
+            .data_dirs()
+            .filter_map(|other| other.disk.broker_epoch)
+            .max();
+        let is_older = log_dir.disk.broker_epoch.is_some() && log_dir.disk.broker_epoch < newest;
+        is_older || was_offline(startup, log_dir, newest) || self.has_returned(startup, log_dir)
+    }
 }
 
-fn compare(startup: &Startup<'_>, log_dir: LogDir<'_>, newest: LogDir<'_>) -> Option<Finding> {
+fn check_broker_epoch(
+    startup: &Startup<'_>,
+    log_dir: LogDir<'_>,
+    newest: LogDir<'_>,
+) -> Option<Finding> {
     let epoch = log_dir.disk.broker_epoch?;
-    let newest_epoch = newest.disk.broker_epoch?;
-    if epoch == newest_epoch || was_offline(startup, log_dir, newest_epoch) {
-        return None;
-    }
-    let has_returned = has_returned(startup, log_dir, epoch);
-    let assigned = DiskReplicas::collect(startup, log_dir, has_returned);
-    if has_returned && let Some(finding) = check_replacement(log_dir, &assigned) {
-        return Some(finding);
-    }
+    let newest_epoch = newest.disk.broker_epoch.filter(|newest| *newest != epoch)?;
+    let assigned = DiskReplicas::collect(startup, log_dir, false);
     let evidence = &format!(
         "its .kafka_cleanshutdown has broker epoch {epoch}, and that of {} has {newest_epoch}{}",
         Shown(newest.path),
         assigned.describe_missing(),
     );
-    let remedy = Remedy::new(
+    let remedy = Remedy::new(format!(
         "Before starting the node, mount the current disk if it still exists. If only this copy \
-         is left, the node starts with the older state.",
-    );
+         is left, the node starts with the older state. {DELETE_AGAIN}"
+    ));
     if log_dir.number == 0 && startup.is_only_voter() {
         return Some(
             Degraded
@@ -94,53 +170,62 @@ fn compare(startup: &Startup<'_>, log_dir: LogDir<'_>, newest: LogDir<'_>) -> Op
     ))
 }
 
-fn has_returned(startup: &Startup<'_>, log_dir: LogDir<'_>, epoch: i64) -> bool {
-    let known = startup.log.zip(startup.node_id);
-    let dropped = known.and_then(|(log, broker)| log.records.directories.dropped_by(broker));
-    let current_id = startup.directory_id(log_dir.number);
-    dropped
-        .zip(current_id)
-        .is_some_and(|(dropped, id)| dropped.has_returned(epoch, id))
-}
-
-/// Reports the sole replicas of a returned disk that have led from its replacement. Only that
-/// directory shows whether clients have written to them.
-fn check_replacement(log_dir: LogDir<'_>, assigned: &DiskReplicas<'_>) -> Option<Finding> {
-    // A replica with peers needs the advice for a cluster.
-    if assigned.sole.is_empty() || assigned.has_peers {
+/// Reports a directory without the file that a clean shutdown has left on another one.
+fn check_missed_shutdown(
+    startup: &Startup<'_>,
+    log_dir: LogDir<'_>,
+    clean: LogDir<'_>,
+) -> Option<Finding> {
+    // One of the repairs moves that file aside.
+    if log_dir.is_repaired() || !log_dir.disk.has_partitions() {
         return None;
     }
-    let partitions = first_names(&assigned.sole, MAX_NAMED_PARTITIONS);
+    let replica = DiskReplicas::collect(startup, log_dir, false).least_protected?;
     let remedy = Remedy::new(
-        "Look at the .log files in that directory, which may be hidden below this mount. If they are \
-         all empty, start the node. Otherwise, save the directory first: no command merges two logs, \
-         and the node serves only the records on this disk.",
+        "If this disk is a copy, stop here: copy it again from the original, now that the node is \
+         stopped. Otherwise, start the node.",
     );
-    let finding = Unknown.at(log_dir.path, returned(Shown(&partitions)));
-    Some(finding.with(remedy))
+    let finding = Unknown.at(log_dir.path, missed_shutdown(Shown(clean.path)));
+    (!replica.peers.any_in_sync()).then(|| finding.with(remedy))
 }
 
-/// Returns whether a log directory took no part in the broker's last run, because it was offline or
-/// is an old copy.
-pub(super) fn has_missed_last_run(startup: &Startup<'_>, log_dir: LogDir<'_>) -> bool {
-    let newest = startup
-        .data_dirs()
-        .filter_map(|other| other.disk.broker_epoch)
-        .max();
-    let is_older = log_dir.disk.broker_epoch.is_some() && log_dir.disk.broker_epoch < newest;
-    is_older || was_offline(startup, log_dir, newest.unwrap_or(i64::MIN))
+/// Reports the replicas of a returned disk that have led from its replacement. Only that directory
+/// shows whether clients have written to a sole replica. It began empty, so it is no later version
+/// of this disk.
+fn check_returned(startup: &Startup<'_>, log_dir: LogDir<'_>) -> impl Iterator<Item = Finding> {
+    let assigned = DiskReplicas::collect(startup, log_dir, true);
+    let sole = (!assigned.sole.is_empty()).then(|| {
+        let partitions = first_names(&assigned.sole, MAX_NAMED_PARTITIONS);
+        let finding = Unknown.at(log_dir.path, returned(Shown(&partitions)));
+        finding.with(look_in_replacement())
+    });
+    // A replica with peers needs the advice for a cluster.
+    let replicated = assigned.least_protected_with_peers.map(|replica| {
+        let problem =
+            stale_partitions("the node has since run with another directory in its place");
+        loss_finding(Some(replica), log_dir.path, problem, look_in_replacement())
+    });
+    sole.into_iter().chain(replicated)
+}
+
+pub(super) fn look_in_replacement() -> Remedy {
+    Remedy::new(
+        "Look at the .log files in the directory that the node used instead, which may be hidden below \
+         this mount. If they are all empty, start the node. Otherwise, save that directory first: no \
+         command merges two logs, and the node serves only the records on this disk.",
+    )
 }
 
 /// A directory that was offline or not configured in the last run keeps its older file, and has
 /// missed no write. The broker's registration lists the online directories.
-fn was_offline(startup: &Startup<'_>, log_dir: LogDir<'_>, last_epoch: i64) -> bool {
+fn was_offline(startup: &Startup<'_>, log_dir: LogDir<'_>, last_epoch: Option<i64>) -> bool {
     let registration = startup
         .image()
         .and_then(|image| image.metadata.brokers.get(&startup.node_id?));
     registration
         .zip(startup.directory_id(log_dir.number))
         .is_some_and(|(broker, id)| {
-            broker.epoch >= last_epoch
+            Some(broker.epoch) >= last_epoch
                 && !broker.directories.is_empty()
                 && !broker.directories.contains(&id)
         })
@@ -154,7 +239,8 @@ struct DiskReplicas<'a> {
     missing: Vec<String>,
     /// The partitions that have no other replica.
     sole: Vec<String>,
-    has_peers: bool,
+    /// Like `least_protected`, among the partitions that have other replicas.
+    least_protected_with_peers: Option<AssignedReplica<'a>>,
 }
 
 impl<'a> DiskReplicas<'a> {
@@ -183,14 +269,9 @@ impl<'a> DiskReplicas<'a> {
                 if replica.peers == Peers::None {
                     assigned.sole.push(name);
                 } else {
-                    assigned.has_peers = true;
+                    keep_least_protected(&mut assigned.least_protected_with_peers, replica);
                 }
-                if assigned
-                    .least_protected
-                    .is_none_or(|chosen| chosen.peers.any_in_sync())
-                {
-                    assigned.least_protected = Some(replica);
-                }
+                keep_least_protected(&mut assigned.least_protected, replica);
             }
         }
         assigned
@@ -202,6 +283,15 @@ impl<'a> DiskReplicas<'a> {
         }
         let partitions = first_names(&self.missing, MAX_NAMED_PARTITIONS);
         format!(". It lacks {}", Shown(&partitions))
+    }
+}
+
+fn keep_least_protected<'a>(
+    chosen: &mut Option<AssignedReplica<'a>>,
+    replica: AssignedReplica<'a>,
+) {
+    if chosen.is_none_or(|chosen| chosen.peers.any_in_sync()) {
+        *chosen = Some(replica);
     }
 }
 

@@ -1,5 +1,5 @@
-//! Detects partitions that were moved or copied to another log directory by hand, without their log
-//! start offsets.
+//! Detects partitions that have lost their log start offsets: in a move or a copy by hand, or in a
+//! kill between a deletion and Kafka's next checkpoint.
 //!
 //! Kafka reads a log start offset only from the checkpoint beside the partition
 //! (`LogManager.loadLog`). Without the entry, it serves the deleted records of the first segment.
@@ -9,8 +9,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::diagnostics::Consequence::Degraded;
-use krabka_format_formatter::internal::diagnostics::{Action, Finding, Remedy, problems};
+use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Unknown};
+use krabka_format_formatter::internal::diagnostics::{Action, Finding, Remedy, Target, problems};
 use krabka_format_formatter::internal::layout::LOG_START_OFFSETS;
 use krabka_format_formatter::internal::partition_name::PartitionState;
 use krabka_format_formatter::internal::shown::{Shown, counted};
@@ -18,7 +18,9 @@ use krabka_format_formatter::internal::shown::{Shown, counted};
 use super::checkpoints::is_former_disk;
 use super::files::LogFolder;
 use super::{LogDir, PartitionDirectory, Startup};
-use crate::node::partition_key;
+use crate::node::search::{Content, NotRead, Search, SearchDepth};
+use crate::node::{PartitionFacts, partition_key};
+use crate::remedy::partitions::DELETE_AGAIN;
 
 problems! {
     left_behind(partition: Shown<'_>, offset: i64, origin: Shown<'_>, more: &str) => OffsetCheckpoint,
@@ -28,6 +30,9 @@ problems! {
         "has lost the log start offset of {partition}, whose first leader epoch begins at offset \
          {offset}, inside its first segment. If the records before that offset were deleted, Kafka \
          would serve them again";
+    not_checkpointed(offset: i64, start: i64) => OffsetCheckpoint,
+        "is served from offset {start}, but its first leader epoch begins at offset {offset}. If the \
+         records in between were deleted, as just before a kill, Kafka serves them again";
 }
 
 struct MovedPartition<'a> {
@@ -132,6 +137,41 @@ impl<'a> StartOffsets<'a> {
     }
 }
 
+/// Checks a live partition that has its checkpoint entries. When Kafka deletes records, it trims the
+/// leader epochs at once, and checkpoints the log start offset up to a minute later. An epoch file
+/// that was lost and rebuilt looks the same.
+pub(super) fn check_trimmed_epochs(
+    search: &Search<'_>,
+    directory: PartitionDirectory<'_>,
+    folder: &LogFolder<'_>,
+    facts: &PartitionFacts,
+) -> Option<Finding> {
+    folder.own_replica()?;
+    let entry = directory.log_dir.disk.offsets.get(directory.name)?;
+    let start = facts
+        .segments
+        .first()?
+        .base
+        .max(entry.log_start.unwrap_or(0));
+    let offset = facts.files.epochs.first()?.offset;
+    if offset <= start
+        || offset > facts.end()
+        || trimmed_start(search, &folder.target(), facts) == Ok(None)
+    {
+        return None;
+    }
+    let remedy = Remedy::new(
+        "If those records were deleted, start the node, and delete them again with \
+         kafka-delete-records before consumers read them. If they were not, the epochs were rebuilt: \
+         pass --ignore offset-checkpoint.",
+    );
+    Some(
+        Unknown
+            .at(&folder.path(), not_checkpointed(offset, start))
+            .with(remedy),
+    )
+}
+
 /// The epochs may be incomplete instead. So no repair writes the offsets, which would delete records.
 fn lost_findings(
     startup: &Startup<'_>,
@@ -151,7 +191,8 @@ fn lost_findings(
             .collect();
         format!(
             "This file on the old disk shows whether those records were deleted. If so, add {} before \
-             starting the node: {}. Raise the count in the second line to match, and run doctor again.",
+             starting the node: {}. Raise the count in the second line to match, and run doctor again. \
+             {DELETE_AGAIN}",
             counted(lines.len(), "line", "lines"),
             lines.join(", ")
         )
@@ -203,7 +244,9 @@ fn checkpoint_finding(
         .iter()
         .map(|partition| (partition.name, partition.log_start))
         .collect();
-    let advice = "Add the missing entries before starting the node, or Kafka discards them.";
+    let advice = format!(
+        "Add the missing entries before starting the node, or Kafka discards them. {DELETE_AGAIN}"
+    );
     Some(finding.with(Remedy::new(advice).with_actions(rewrite(log_dir, &added))))
 }
 
@@ -237,4 +280,28 @@ pub(super) fn rewrite(log_dir: LogDir<'_>, added: &BTreeMap<&str, i64>) -> Vec<A
 fn checkpoint_line(name: &str, log_start: i64) -> Option<String> {
     let (topic, partition) = name.rsplit_once('-')?;
     Some(format!("{topic} {partition} {log_start}"))
+}
+
+/// Returns the offset of a replica's first leader epoch, if the replica has a batch before it.
+///
+/// The name of a segment does not show that: Kafka's copy of a compacted log has no epoch before its
+/// first batch, which may lie far behind the segment's base offset.
+pub(crate) fn trimmed_start(
+    search: &Search<'_>,
+    partition: &Target,
+    facts: &PartitionFacts,
+) -> Result<Option<i64>, NotRead> {
+    let Some(epoch) = facts.files.epochs.first() else {
+        return Ok(None);
+    };
+    let segments = facts.segments.iter();
+    for segment in segments.take_while(|segment| segment.base < epoch.offset) {
+        match search.content(&partition.child(&segment.name), SearchDepth::Quick)? {
+            Content::Batches(first) => {
+                return Ok((first.offset < epoch.offset).then_some(epoch.offset));
+            }
+            Content::Empty | Content::Other | Content::Snapshot => {}
+        }
+    }
+    Ok(None)
 }

@@ -30,7 +30,7 @@ const UNKNOWN_VERSION: &str = "Cannot tell which Kafka this is for, so the defau
 pub(crate) fn detect(context: &CommandContext<'_>) -> Result<Kafka, Refusal> {
     match context.node.kafka_version.as_deref() {
         Some(given) => parse(given),
-        None => Ok(Kafka::new(from_installation(context))),
+        None => Ok(installed(context.inputs, context.variables, context.form)),
     }
 }
 
@@ -57,12 +57,21 @@ pub(crate) fn from_jars(context: &CommandContext<'_>) -> Option<Dialect> {
         .ok()
 }
 
-fn from_installation(context: &CommandContext<'_>) -> Result<Dialect, Refusal> {
-    let variable = |name| (context.variables)(name).filter(|text| !text.is_empty());
+/// Detects the version without `--kafka-version`.
+pub(crate) fn installed(inputs: &Inputs, variables: Variables<'_>, form: &dyn Form) -> Kafka {
+    Kafka::new(from_installation(inputs, variables, form))
+}
+
+fn from_installation(
+    inputs: &Inputs,
+    variables: Variables<'_>,
+    form: &dyn Form,
+) -> Result<Dialect, Refusal> {
+    let variable = |name| variables(name).filter(|text| !text.is_empty());
     if let Some(version) = variable(HOST_KAFKA_VERSION) {
         return parse_version(&version, "the installed Kafka");
     }
-    if let Some(jars) = Jars::find(context.inputs, context.variables, context.form) {
+    if let Some(jars) = Jars::find(inputs, variables, form) {
         return jars.dialect();
     }
     match variable("KAFKA_VERSION") {

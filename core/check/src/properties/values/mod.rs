@@ -16,6 +16,7 @@ use alloc::vec::Vec;
 
 use krabka_format_config::definitions::Definitions;
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_formatter::internal::features::KafkaRelease;
 
 use super::dialect::{Dialect, refused_by_kafka_4, refused_by_some};
 use super::findings::NodeFindings;
@@ -80,7 +81,12 @@ pub(crate) fn review(
     }
     for refusal in find_refusals(&settings, definitions) {
         if !refused_lines.contains(&file.places.for_key(&refusal.key).without_key()) {
-            findings.add(file.finding(&refusal.key, refusal.error_or_note(file.dialect)));
+            let mut finding = file.finding(&refusal.key, refusal.error_or_note(file.dialect));
+            if let Some(release) = refusal.refused_since().filter(|_| !file.dialect.is_known) {
+                let error = file.finding(&refusal.key, refusal.problem);
+                finding = finding.with_error_since(release, error);
+            }
+            findings.add(finding);
         }
     }
     ignored::review(file, definitions, findings);
@@ -127,6 +133,14 @@ impl KeyRefusal {
             return refused_by_kafka_4(&self.problem);
         }
         self.note()
+    }
+
+    /// Returns the release from which on all refuse the key, if an earlier one accepts it.
+    fn refused_since(&self) -> Option<KafkaRelease> {
+        let refusing = KafkaRelease::all()
+            .rev()
+            .take_while(|release| self.releases.contains(&release.name()));
+        refusing.last().filter(|_| !self.is_certain)
     }
 
     fn note(&self) -> ConfigProblem {

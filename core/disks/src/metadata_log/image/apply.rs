@@ -143,7 +143,8 @@ impl Metadata {
                 self.migration = match fields.int("zkMigrationState")? {
                     0_i8 => MigrationState::None,
                     2 => MigrationState::Waiting,
-                    _ => MigrationState::Copied,
+                    1 | 3 | 4 => MigrationState::Copied,
+                    other => MigrationState::Undefined(other),
                 };
             }
             key::REGISTER_BROKER => {

@@ -13,6 +13,7 @@ use krabka_format_formatter::internal::shown::{Shown, counted};
 
 use crate::node::search::NotRead;
 use crate::remedy::PATH;
+use crate::remedy::partitions::DELETE_AGAIN;
 
 /// Why records are not put back.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -65,6 +66,22 @@ pub(crate) enum Doubt {
         "Deleted or foreign records may come back. A file that could rule this out was not read: {0}."
     )]
     NotRead(#[from] NotRead),
+}
+
+impl Doubt {
+    /// Returns how to remove what may come back, with a space in front.
+    fn cure(&self) -> String {
+        const DELETE_KEYS: &str = "Delete a key again by producing a tombstone for it.";
+        match self {
+            Self::Origin | Self::Deleted | Self::StartOffsets | Self::NotRead(_) => {
+                format!(" {DELETE_AGAIN}")
+            }
+            Self::Compacted => format!(" {DELETE_KEYS}"),
+            Self::OlderCopy => format!(" {DELETE_AGAIN} {DELETE_KEYS}"),
+            Self::Metadata => " Delete such topics again with kafka-topics after the start.".into(),
+            Self::OtherTopicId | Self::LowerEnd => String::new(),
+        }
+    }
 }
 
 /// The records that would go out of service with one file. It displays as a sentence.
@@ -129,7 +146,7 @@ pub(crate) fn put_back(actions: Vec<Action>, doubt: Option<&Doubt>) -> Remedy {
 /// Makes a remedy depend on `--accept-old-records`.
 pub(crate) fn with_consent(remedy: Remedy, doubt: &Doubt) -> Remedy {
     Remedy {
-        advice: format!("{} {doubt}", remedy.advice),
+        advice: format!("{} {doubt}{}", remedy.advice, doubt.cure()),
         actions: remedy.actions,
         condition: Condition::OldRecordsAccepted,
     }
@@ -138,7 +155,8 @@ pub(crate) fn with_consent(remedy: Remedy, doubt: &Doubt) -> Remedy {
 pub(crate) fn undecided(doubt: &Doubt) -> Remedy {
     Remedy::new(format!(
         "No command is safe here, so keep all files. {doubt} Decide which copy is obsolete, move it out of \
-         the log directory, and run doctor again."
+         the log directory, and run doctor again.{}",
+        doubt.cure()
     ))
 }
 

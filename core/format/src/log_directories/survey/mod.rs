@@ -69,7 +69,7 @@ pub struct SurveyedDirectory {
     /// The path, in the first spelling that was given.
     pub path: String,
     /// The second spelling that was given, if there is one.
-    pub(crate) second_spelling: Option<String>,
+    pub second_spelling: Option<String>,
     /// The state.
     pub state: State,
     /// The process that has locked the file `.lock` in the directory, as a running broker does.
