@@ -167,6 +167,10 @@ struct PlanArguments {
     /// Accept that the listed records will no longer be served. plan prints the ID
     #[arg(long, value_name = "ID")]
     accept_loss: Option<String>,
+
+    /// Accept that deleted records may be served until you delete them again. plan prints the ID
+    #[arg(long, value_name = "ID")]
+    accept_old_records: Option<String>,
 }
 
 /// One command of `restore`.
@@ -217,6 +221,7 @@ impl PlanArguments {
             earlier_restores: self.earlier_restores,
             has_backups: self.from_backups,
             accepted_loss: self.accept_loss,
+            accepted_old_records: self.accept_old_records,
         }
     }
 }

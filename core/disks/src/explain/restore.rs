@@ -44,6 +44,13 @@ pub(super) const RESTORE: Section = Section {
                    `--accept-loss`.",
         },
         ExplainedCodes {
+            codes: &[Code::OldRecordsNotAccepted],
+            meaning: "The restored cluster may serve deleted records again.",
+            help: "Review the kit's `delete-records.json`, and run `restore plan` again with the \
+                   printed `--accept-old-records`. `restore verify` prints the command that deletes \
+                   the records again.",
+        },
+        ExplainedCodes {
             codes: &[Code::NodeUnfit],
             meaning: "The directories belong to another node, some of the node's directories are \
                       missing, or they have an error that a restore does not fix.",

@@ -17,7 +17,24 @@ use sha2::{Digest as _, Sha256};
 use super::error::KitError;
 use crate::remedy::LogFile;
 
-const VERSION: u32 = 1;
+/// The version of a file. A release ignores unknown fields, but refuses an unknown version.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Version {
+    Base,
+    /// The file says which log directory has a replica, or that deleted records may return.
+    ReplicaDetails,
+}
+
+impl Version {
+    const ALL: [Self; 2] = [Self::Base, Self::ReplicaDetails];
+
+    const fn number(self) -> u32 {
+        match self {
+            Self::Base => 1,
+            Self::ReplicaDetails => 2,
+        }
+    }
+}
 
 /// The number of hexadecimal digits in the id of a report or a plan.
 const ID_DIGITS: usize = 16;
@@ -68,10 +85,11 @@ pub(super) fn checksum_file(
     })
 }
 
-pub(super) fn to_envelope(value: &impl Serialize) -> String {
+pub(super) fn to_envelope(value: &impl Serialize, version: Version) -> String {
+    let version = version.number();
     let content = encoded(value);
     let sha256 = to_hex(Sha256::new_with_prefix(&content));
-    format!("{{\"version\":{VERSION},\"sha256\":\"{sha256}\",\"content\":{content}}}\n")
+    format!("{{\"version\":{version},\"sha256\":\"{sha256}\",\"content\":{content}}}\n")
 }
 
 pub(super) fn from_envelope<T: DeserializeOwned>(bytes: &[u8], path: &str) -> Result<T, KitError> {
@@ -115,7 +133,7 @@ fn stated_checksum<'a>(bytes: &'a [u8], path: &str) -> Result<&'a str, KitError>
     let fields = header.and_then(|text| text.strip_prefix("{\"version\":")?.split_once(','));
     let (version, rest) = fields.ok_or_else(damaged)?;
     match version.parse().map_err(|_| damaged())? {
-        VERSION => rest
+        version if Version::ALL.map(Version::number).contains(&version) => rest
             .strip_prefix("\"sha256\":\"")
             .and_then(|rest| rest.strip_suffix("\",\"content\":"))
             .ok_or_else(damaged),

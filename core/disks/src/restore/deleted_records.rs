@@ -9,14 +9,18 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::diagnostics::Target;
+use krabka_format_formatter::filesystem::FsError;
 use krabka_format_formatter::internal::json::encoded;
 use krabka_format_formatter::internal::shown::joined;
+use krabka_format_formatter::{Code, Note};
 use serde::Serialize;
 
-use super::store::DELETE_RECORDS;
-use crate::node::search::{Content, NotRead, Search, SearchDepth};
-use crate::node::{PartitionFacts, partition_key};
+use super::checksums::content_id;
+use super::store::{DELETE_RECORDS, Kit};
+use crate::node::partition_key;
+
+/// The list as `plan` last wrote it, which shows whether the operator has edited it since.
+const UNEDITED: &str = "delete-records.planned";
 
 /// The number of partitions that the warning names. The file lists all.
 const MAX_NAMED_PARTITIONS: usize = 5;
@@ -28,30 +32,6 @@ pub(super) struct ProbableStart {
     pub(super) topic: String,
     pub(super) partition: i32,
     pub(super) offset: i64,
-}
-
-/// Returns the offset of a replica's first leader epoch, if the replica has a batch before it.
-///
-/// The name of a segment does not show that: Kafka's copy of a compacted log has no epoch before its
-/// first batch, which may lie far behind the segment's base offset.
-pub(super) fn trimmed_start(
-    search: &Search<'_>,
-    partition: &Target,
-    facts: &PartitionFacts,
-) -> Result<Option<i64>, NotRead> {
-    let Some(epoch) = facts.files.epochs.first() else {
-        return Ok(None);
-    };
-    let segments = facts.segments.iter();
-    for segment in segments.take_while(|segment| segment.base < epoch.offset) {
-        match search.content(&partition.child(&segment.name), SearchDepth::Quick)? {
-            Content::Batches(first) => {
-                return Ok((first.offset < epoch.offset).then_some(epoch.offset));
-            }
-            Content::Empty | Content::Other | Content::Snapshot => {}
-        }
-    }
-    Ok(None)
 }
 
 /// Returns the warning of `plan`, or `None` if no partition is affected.
@@ -74,8 +54,40 @@ pub(super) fn warning(starts: &[ProbableStart]) -> Option<String> {
     })
 }
 
+/// Returns the id that `--accept-old-records` must give, or `None` if no partition is affected.
+pub(super) fn consent_id(starts: &[ProbableStart]) -> Option<String> {
+    (!starts.is_empty()).then(|| content_id(&starts))
+}
+
+/// Writes the list into the kit. An edited list stays as it is, because deleting records cannot be
+/// undone. But the offsets of an earlier plan must not stay in use: if they have changed, the edited
+/// list gets another name, and the returned note says so.
+pub(super) fn store(kit: &Kit, starts: &[ProbableStart]) -> Result<Option<Note>, FsError> {
+    let text = offsets_file(starts);
+    let new = text.as_bytes();
+    let unedited = kit.read_if_present(UNEDITED)?;
+    let mut note = None;
+    match kit.read_if_present(DELETE_RECORDS)? {
+        None if starts.is_empty() => return Ok(None),
+        Some(_) if unedited.as_deref() == Some(new) => return Ok(None),
+        Some(found) if found != new && Some(&found) != unedited.as_ref() => {
+            let name = format!("delete-records-edited-{}.json", content_id(&found));
+            kit.copy(&name, &mut found.as_slice())?;
+            let text = format!(
+                "this plan has replaced the kit's {DELETE_RECORDS}. The earlier list is in {name}: \
+                 repeat the edits that still apply."
+            );
+            note = Some(Note::new(Code::OffsetCheckpoint, text));
+        }
+        None | Some(_) => {}
+    }
+    kit.copy(DELETE_RECORDS, &mut { new })?;
+    kit.copy(UNEDITED, &mut { new })?;
+    Ok(note)
+}
+
 /// Returns the input of `kafka-delete-records`, with a line for each partition.
-pub(super) fn offsets_file(starts: &[ProbableStart]) -> String {
+fn offsets_file(starts: &[ProbableStart]) -> String {
     let lines: Vec<String> = starts.iter().map(encoded).collect();
     format!(
         "{{\"version\":1,\"partitions\":[\n{}\n]}}\n",

@@ -200,6 +200,11 @@ pub(super) enum KitError {
          losses in the kit's forecast.txt, rerun restore plan with --accept-loss={0}"
     )]
     LossNotAccepted(String),
+    #[error(
+        "The plan was not stored, since deleted records may come back. Review the kit's \
+         delete-records.json, and add --accept-old-records={0} to this command"
+    )]
+    OldRecordsNotAccepted(String),
     #[error(transparent)]
     Restore(#[from] RestoreRefusal),
     #[error(transparent)]
@@ -249,6 +254,7 @@ impl KitError {
             | Self::NoValidLog(_)
             | Self::NoMetadata => Code::NoPlan,
             Self::LossNotAccepted(_) => Code::LossNotAccepted,
+            Self::OldRecordsNotAccepted(_) => Code::OldRecordsNotAccepted,
             Self::Restore(error) => error.code(),
             Self::Repair(error) => error.code(),
             Self::File(error) => error.fault.code(),

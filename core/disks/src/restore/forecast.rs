@@ -53,6 +53,9 @@ pub(super) struct Forecast {
     pub(super) stray_topics: Vec<StrayTopic>,
     /// The value of `--accept-loss`, if the plan needs it.
     pub(super) loss_id: Option<String>,
+    /// The value of `--accept-old-records`, if the plan needs it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) old_records_id: Option<String>,
     #[serde(skip)]
     pub(super) incomplete_group_logs: Vec<IncompleteLog>,
     /// True if an earlier restore has not released unclean elections.

@@ -23,4 +23,6 @@ pub struct PlanOptions {
     pub has_backups: bool,
     /// The id of the loss that is accepted (INV-11).
     pub accepted_loss: Option<String>,
+    /// The id of the deleted records that may come back (INV-13).
+    pub accepted_old_records: Option<String>,
 }

@@ -2,7 +2,8 @@
 //! `finish.sh`.
 //!
 //! Planning reads only the kit, so it can run on any machine. No plan is stored until the operator
-//! has accepted the losses that need consent (INV-11). `plan.json` is written last and has the
+//! has accepted the losses and the returning records (INV-11, INV-13).
+//! `plan.json` is written last and has the
 //! checksums of the other files, so an interrupted run cannot leave a usable mix of two plans.
 
 use alloc::collections::BTreeMap;
@@ -25,7 +26,7 @@ use super::replica_selection::ReplicaSelection;
 use super::restored_state::RestoredState;
 use super::schema::{Availability, NodePlan, Plan};
 use super::script::Facts;
-use super::store::{DELETE_RECORDS, FACTS, FORECAST, JAR, Kit, PLAN, SCRIPT, SEGMENT};
+use super::store::{FACTS, FORECAST, JAR, Kit, PLAN, SCRIPT, SEGMENT};
 use super::{PlanOptions, absent_nodes, deleted_records, format_nodes, group_logs};
 use crate::cluster::Quorum;
 use crate::cluster::inputs::RestoreInputs;
@@ -122,31 +123,28 @@ pub(super) fn run(
     // The operator needs the full list to decide on `--accept-loss`.
     kit.copy(FORECAST, &mut full_text(&id, answer).as_bytes())?;
     let loss_id = draft.forecast.loss_id.clone();
-    let offsets_file = deleted_records::offsets_file(&draft.forecast.probable_starts);
+    let old_records_id = draft.forecast.old_records_id.clone();
+    let edits = deleted_records::store(&kit, &draft.forecast.probable_starts)?;
+    answer.notes.extend(edits);
     answer.forecast = Some(draft.forecast);
     if let Some(id) = loss_id
         && options.accepted_loss.as_ref() != Some(&id)
     {
         return Err(KitError::LossNotAccepted(id));
     }
+    if let Some(id) = old_records_id
+        && options.accepted_old_records.as_ref() != Some(&id)
+    {
+        return Err(KitError::OldRecordsNotAccepted(id));
+    }
     answer.awaited_nodes = kit.nodes_without_receipt(&plan)?;
     kit.copy(SEGMENT, draft.segment.open().as_mut())?;
     kit.copy(SCRIPT, &mut { program.launcher })?;
     kit.copy(JAR, &mut { program.jar })?;
     kit.copy(FACTS, &mut draft.facts.as_bytes())?;
-    store_probable_starts(&kit, &plan, &offsets_file)?;
-    kit.write(PLAN, &plan)?;
+    kit.write(PLAN, &plan, plan.version())?;
     add_apply_step(path, &id, &plan, answer);
     answer.plan_id = Some(id);
-    Ok(())
-}
-
-/// Writes the file for `kafka-delete-records`, if this plan or an earlier one has offsets for it.
-fn store_probable_starts(kit: &Kit, plan: &Plan, offsets_file: &str) -> Result<(), KitError> {
-    // The offsets of an earlier plan must not stay in the kit.
-    if plan.has_probable_starts || kit.folder.kind(DELETE_RECORDS)?.is_some() {
-        kit.copy(DELETE_RECORDS, &mut offsets_file.as_bytes())?;
-    }
     Ok(())
 }
 
@@ -221,6 +219,7 @@ impl Planner<'_> {
         );
         forecast.open_transactions = mem::take(&mut restored_state.open_transactions);
         forecast.probable_starts = mem::take(&mut restored_state.probable_starts);
+        forecast.old_records_id = deleted_records::consent_id(&forecast.probable_starts);
         // After a power cut, every replica may have lost its last records without a trace.
         let is_clean = self.reports.values().all(|report| report.is_clean);
         forecast.clients_wait =

@@ -22,7 +22,7 @@ use super::directories::LogDirectories;
 use super::error::KitError;
 use super::refusal::PlanRefusal;
 use super::schema::{NodeReport, ReplicaDetails};
-use super::{damage, deleted_records, files};
+use super::{damage, files};
 use crate::cluster::restore_safety::UnsafeRestore;
 use crate::doctor::{self, Effect, Entry, Question, walk};
 use crate::node::search::Search;
@@ -31,6 +31,7 @@ use crate::node::{
 };
 use crate::quorum::partitions::HoldingsBuilder;
 use crate::repair::Machine;
+use crate::startup::start_offsets::trimmed_start;
 use crate::startup::{GivenConfig, LoadedReplica, PartitionDirectory, Startup};
 
 /// Findings that no longer apply once the node has the restored log and its leaders.
@@ -313,7 +314,7 @@ fn replica_details(
         open_until: open().map(|(id, offsets)| (*id, *offsets.end())).collect(),
         damage: damage
             .map_err(|reason| unfit(format!("is corrupt and was not read, since {reason}")))?,
-        trimmed_start: deleted_records::trimmed_start(search, partition, facts)
+        trimmed_start: trimmed_start(search, partition, facts)
             .map_err(|reason| unfit(format!("was not read, since {reason}")))?,
         disk,
     })

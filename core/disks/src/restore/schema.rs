@@ -11,6 +11,7 @@ use krabka_format_formatter::Note;
 use krabka_format_formatter::ids::Uuid;
 use serde::{Deserialize, Serialize};
 
+use super::checksums::Version;
 use super::offsets::OffsetSet;
 use crate::node::{EpochStart, Holdings};
 use crate::remedy::{ByteRange, LogFile};
@@ -43,6 +44,17 @@ pub(super) struct NodeReport {
     /// True if the node is known to run as another user than root.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub(super) is_unprivileged: bool,
+}
+
+impl NodeReport {
+    pub(super) fn version(&self) -> Version {
+        let mut all = self.details.values();
+        if all.any(|details| details.disk.is_some() || details.trimmed_start.is_some()) {
+            Version::ReplicaDetails
+        } else {
+            Version::Base
+        }
+    }
 }
 
 /// A fingerprint with which `apply` detects changes since `collect`.
@@ -139,6 +151,17 @@ pub(super) struct Plan {
     /// True if the kit lists partitions that may serve deleted records again.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub(super) has_probable_starts: bool,
+}
+
+impl Plan {
+    pub(super) fn version(&self) -> Version {
+        let mut nodes = self.node_plans.values();
+        if self.has_probable_starts || nodes.any(|node| !node.replica_disks.is_empty()) {
+            Version::ReplicaDetails
+        } else {
+            Version::Base
+        }
+    }
 }
 
 /// Partition numbers in ascending order, by topic name.

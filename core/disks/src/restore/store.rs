@@ -19,7 +19,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::checksums::{
-    checksum_file, content_id, from_envelope, is_content_id, to_envelope, verify_envelope,
+    Version, checksum_file, content_id, from_envelope, is_content_id, to_envelope, verify_envelope,
 };
 use super::error::KitError;
 use super::format_nodes;
@@ -123,7 +123,7 @@ impl Kit {
             folder,
             now_ms: machine.now_ms,
         };
-        kit.write(MARKER, &MARKER_CONTENT)?;
+        kit.write(MARKER, &MARKER_CONTENT, Version::Base)?;
         Ok(kit)
     }
 
@@ -176,8 +176,13 @@ impl Kit {
         }
     }
 
-    pub(super) fn write(&self, name: &str, value: &impl Serialize) -> Result<(), KitError> {
-        let text = encode_within_limit(name, value)?;
+    pub(super) fn write(
+        &self,
+        name: &str,
+        value: &impl Serialize,
+        version: Version,
+    ) -> Result<(), KitError> {
+        let text = encode_within_limit(name, value, version)?;
         Ok(self.copy(name, &mut text.as_bytes())?)
     }
 
@@ -192,6 +197,15 @@ impl Kit {
             .rename_replacing(partial, name)
             .map_err(folder.at(name))?;
         folder.sync()
+    }
+
+    /// Reads a file that the operator may edit or remove.
+    pub(super) fn read_if_present(&self, name: &str) -> Result<Option<Vec<u8>>, FsError> {
+        if self.folder.kind(name)?.is_none() {
+            return Ok(None);
+        }
+        let bytes = self.folder.handle.read(name, MAX_JSON_BYTES);
+        bytes.map(Some).map_err(self.folder.at(name))
     }
 
     /// Returns the folder of each survivor's latest report.
@@ -223,7 +237,7 @@ impl Kit {
         from: Option<&Folder>,
     ) -> Result<(), KitError> {
         let id = content_id(report);
-        let text = encode_within_limit(REPORT, report)?;
+        let text = encode_within_limit(REPORT, report, report.version())?;
         let latest = self.survivors()?.remove(&report.node_id);
         if latest.is_some_and(|entry| entry.id == id && self.report(&entry).is_ok()) {
             return Ok(self.folder.sync()?);
@@ -323,7 +337,7 @@ impl Kit {
             return Ok(self.folder.sync()?);
         }
         let name = self.next_name("receipt", receipt.node_id, &content_id(receipt))?;
-        self.write(&format!("{name}.json"), receipt)
+        self.write(&format!("{name}.json"), receipt, Version::Base)
     }
 
     /// Lists the nodes whose latest receipt does not show this plan as applied.
@@ -374,8 +388,12 @@ pub(super) fn verify_file(
     Err(KitError::Damaged(join(&folder.path, path)))
 }
 
-fn encode_within_limit(name: &str, value: &impl Serialize) -> Result<String, KitError> {
-    let text = to_envelope(value);
+fn encode_within_limit(
+    name: &str,
+    value: &impl Serialize,
+    version: Version,
+) -> Result<String, KitError> {
+    let text = to_envelope(value, version);
     if text.len() > MAX_JSON_BYTES {
         return Err(KitError::TooLarge(name.into()));
     }

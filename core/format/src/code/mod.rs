@@ -399,6 +399,7 @@ codes! {
     StepMissing "step-missing" Directory;
     NoPlan "no-plan" Directory;
     LossNotAccepted "loss-not-accepted" Directory;
+    OldRecordsNotAccepted "old-records-not-accepted" Directory;
     NodeUnfit "node-unfit" Directory;
     NodeChanged "node-changed" Directory;
     RestorePending "restore-pending" Directory;

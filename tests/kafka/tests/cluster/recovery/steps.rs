@@ -100,6 +100,8 @@ pub(super) fn plan(cluster: &Cluster, flags: &str) -> RestoreResult {
             .as_str()
             .map(|id| format!("--accept-loss {id}")),
     );
+    let old_records = first["forecast"]["oldRecordsId"].as_str();
+    plan.extend(old_records.map(|id| format!("--accept-old-records {id}")));
     let forecast = succeed(cluster, &plan.join(" "))["forecast"].take();
     RestoreResult { empty, forecast }
 }
