@@ -24,6 +24,7 @@ import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.RenewDelegationTokenOptions;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
@@ -105,6 +106,9 @@ public final class Client {
             case "reassign": return done(admin.alterPartitionReassignments(Map.of(
                 new TopicPartition(text(call, "topic"), call.get("partition").intValue()),
                 Optional.of(new NewPartitionReassignment(integers(call.get("replicas")))))).all());
+            case "deleteRecords": return done(admin.deleteRecords(Map.of(
+                new TopicPartition(text(call, "topic"), call.get("partition").intValue()),
+                RecordsToDelete.beforeOffset(call.get("offset").longValue()))).all());
             case "moveReplica": return done(admin.alterReplicaLogDirs(Map.of(
                 new TopicPartitionReplica(
                     text(call, "topic"), call.get("partition").intValue(), call.get("broker").intValue()),

@@ -2,7 +2,7 @@
 //!
 //! `tests/data/other-machines` has owners, versions and messages as other users and systems meet
 //! them. `tests/data/safe-defaults` has what a format refuses without `--strict`, and what it must
-//! not refuse.
+//! not refuse. Its `disks.tsv` has the defaults of the commands for an outage.
 
 use std::process::{Command, Output};
 use std::{env, iter};
@@ -13,12 +13,13 @@ use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::tools::require_program;
 use krabka_format_tests::volumes::install_program;
 
-const TABLES: [(&str, &str); 5] = [
+const TABLES: [(&str, &str); 6] = [
     ("other_machines", "other-machines/cases.tsv"),
     ("defaults", "safe-defaults/format.tsv"),
     ("bugs", "safe-defaults/format-bugs.tsv"),
     ("causes", "safe-defaults/causes.tsv"),
     ("callers", "safe-defaults/callers.tsv"),
+    ("disks", "safe-defaults/disks.tsv"),
 ];
 
 /// A row must not count as refused because of a mistake in its command.

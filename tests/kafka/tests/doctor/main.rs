@@ -32,6 +32,7 @@ mod first_start;
 mod full;
 mod healthy;
 mod held_out;
+mod killed_nodes;
 mod leftovers;
 mod log;
 mod moved_disks;

@@ -24,6 +24,8 @@ pub(crate) struct Report {
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Finding {
     pub(crate) code: String,
+    pub(crate) count: u64,
+    pub(crate) message: String,
     consequence: String,
     path: Option<String>,
     kafka_logs: Option<String>,
