@@ -253,10 +253,10 @@ fn assumed(node: &Assumed) -> String {
         Some(match &node.oldest_kafka_version {
             Some(oldest) => match &node.newest_kafka_version {
                 Some(newest) if newest == oldest => {
-                    format!("{broker} {oldest}, since later versions refuse a stored setting")
+                    format!("{broker} {oldest} (later versions refuse a stored setting)")
                 }
                 Some(newest) => format!(
-                    "{broker} {oldest} to {newest}, since later versions refuse a stored setting"
+                    "{broker} {oldest} to {newest} (later versions refuse a stored setting)"
                 ),
                 None => format!("{broker} {oldest} or later"),
             },

@@ -7,7 +7,8 @@
 //! it is back in service, because the controller elects no replica on an unregistered directory
 //! (`ReplicationControlManager.LeaderAcceptor`).
 //!
-//! The rule needs no image, so it also holds for segments that a snapshot covers.
+//! The rule needs no image, so it also holds for segments that a snapshot covers. Only a report that
+//! precedes the registration is found in the image.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
@@ -121,18 +122,24 @@ impl DirectoryHistory {
         // Before metadata.version 3.7-IV2, a registration lists no directories.
         if api_key == key::REGISTER_BROKER && !directories.is_empty() {
             let epoch = fields.int("brokerEpoch").ok()?;
-            self.register(broker, Registration { epoch, directories });
+            self.register(broker, Registration { epoch, directories }, image);
         }
         Some(())
     }
 
-    fn register(&mut self, broker: i32, registration: Registration) {
+    fn register(&mut self, broker: i32, registration: Registration, image: Option<&ClusterImage>) {
         let current: BTreeSet<Uuid> = registration.directories.iter().copied().collect();
         self.owners.extend(current.iter().map(|id| (*id, broker)));
         if let Some(earlier) = self.registered.insert(broker, registration) {
             let listed = earlier.directories.iter().copied();
             let absent: Vec<Uuid> = listed.filter(|id| !current.contains(id)).collect();
             if !absent.is_empty() {
+                let added = current
+                    .iter()
+                    .filter(|id| !earlier.directories.contains(id));
+                if let Some(image) = image {
+                    self.add_early_reports(broker, &added.copied().collect::<Vec<_>>(), image);
+                }
                 let dropped = self.dropped.entry(broker).or_default();
                 dropped.ids.extend(absent);
                 dropped.registrations = 0;
@@ -142,6 +149,26 @@ impl DirectoryHistory {
         }
         if let Some(dropped) = self.dropped.get_mut(&broker) {
             dropped.registrations = dropped.registrations.saturating_add(1);
+        }
+    }
+
+    /// Finds the replicas that were reported on `added` directories before those were registered.
+    /// After a kill, the controller refuses the new registration until the old session has expired,
+    /// and the broker meanwhile recreates its replicas.
+    fn add_early_reports(&mut self, broker: i32, added: &[Uuid], image: &ClusterImage) {
+        let topics = &image.metadata.topics;
+        let is_added = |text| Uuid::parse(text).is_ok_and(|id| added.contains(&id));
+        for topic in topics.iter() {
+            for (index, partition) in topic.partitions.iter() {
+                if topics.directories(partition).any(is_added) {
+                    let replica = ReplicaId {
+                        topic: topic.id,
+                        partition: index,
+                        broker,
+                    };
+                    self.displaced.insert(replica, 0);
+                }
+            }
         }
     }
 

@@ -225,7 +225,9 @@ impl<'a> KafkaChecker<'a> {
                 .add(startup, directory, &folder, facts.end());
             self.dropped_disks
                 .add(startup, directory, &folder, facts.end());
-            self.stale_disks.add(startup, directory, &folder);
+            if facts.end() > 0 {
+                self.stale_disks.add(startup, directory, &folder);
+            }
             findings.extend(self.inventory.check_hard_link(&folder, facts));
         }
         // A broker also loads the logs that it does not serve, so their fatal errors count too.

@@ -55,7 +55,7 @@ pub(super) struct StaleDisks {
 }
 
 impl StaleDisks {
-    /// Adds a live partition.
+    /// Adds a live partition that has had records.
     pub(super) fn add(
         &mut self,
         startup: &Startup<'_>,
