@@ -121,3 +121,7 @@ pub enum Unusable {
     #[error(transparent)]
     Unwritable(#[from] StepError),
 }
+
+crate::error::from_causes! {
+    BootError => BootError::code,
+}

@@ -63,7 +63,6 @@ mod run;
 
 pub use crate::log_directories::Progress;
 pub use apply::{LogDirectory, Node};
-pub(crate) use error::BootError;
 pub use error::UnusableDirectory;
 pub use findings::BootSettings;
 pub use run::run;

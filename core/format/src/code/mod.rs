@@ -329,6 +329,7 @@ codes! {
     NodeRunning "node-running" Note;
     ForeignName "foreign-name" Finding;
     RecordsElsewhere "records-elsewhere" Finding;
+    DeletedRecordsReturn "deleted-records-return" Finding;
     LogDirectoryBelow "log-directory-below" Finding;
     NotSearched "not-searched" Finding;
     OutdatedCopy "outdated-copy" Note;

@@ -4,12 +4,14 @@
 use alloc::boxed::Box;
 use alloc::string::String;
 
+use super::FormatError;
 use super::options::RunOptions;
 use super::platform::{Event, Platform};
 use super::report::{FailedRun, Report};
 use super::request::{CheckedRequest, QuorumSettings, RawSettings, Seed};
 use super::run::run_checked;
 use crate::Error;
+use crate::error::from_causes;
 use crate::features::{Feature, KrabkaRelease, TargetKafka};
 use crate::ids::{DirectoryId, GivenClusterId, NodeId};
 use crate::voters::ListenerName;
@@ -173,4 +175,9 @@ pub fn run(
     emit: &mut dyn FnMut(Event<'_>),
 ) -> Result<Report, Box<FailedRun>> {
     run_checked(&request.0, options, platform, emit)
+}
+
+from_causes! {
+    Box<FailedRun> => |failed| Some(failed.error.code()),
+    FormatError => |error| Some(error.code()),
 }
