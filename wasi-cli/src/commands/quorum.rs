@@ -63,7 +63,7 @@ Examples:
 
 Exit codes:
   0  the disks agree, and can elect a leader. The report of one node needs no
-     majority
+     majority, and may show lost records
   2  invalid command line
   3  the disks elect no leader or belong to different quorums, one is missing
      or corrupt, the voters are behind, or records would be lost

@@ -72,8 +72,10 @@ pub fn describe(
         replicas.replay(number, files, output);
     }
     let mut description = build_description(&Quorum::with_details(&replicas, &details), &replicas);
-    let is_report = is_json && description.report.is_some();
-    description.exit_code = exit_code(&description, is_report);
+    // A script collects a report from each machine. What they show is judged when they are compared.
+    if !is_json || description.report.is_none() {
+        description.exit_code = exit_code(&description);
+    }
     description
 }
 
@@ -204,9 +206,8 @@ fn describe_broker(quorum: &Quorum<'_>, replica: &Replica) -> Option<Broker> {
     })
 }
 
-/// Raises the exit code for a printed loss, and for disks that elect no leader. The report of one
-/// node does not fail for what only the other nodes can decide.
-fn exit_code(description: &Description, is_report: bool) -> ExitCode {
+/// Raises the exit code for a printed loss, and for disks that elect no leader.
+fn exit_code(description: &Description) -> ExitCode {
     let has_effect = |effect| {
         let mut entries = description
             .brokers
@@ -214,13 +215,10 @@ fn exit_code(description: &Description, is_report: bool) -> ExitCode {
             .flat_map(|broker| &broker.findings);
         entries.any(|entry| entry.consequence == effect)
     };
-    let lacks_leader = description.can_elect == Some(false) && !is_report;
+    let lacks_leader = description.can_elect == Some(false);
     if lacks_leader || has_effect(Effect::Fails) || has_effect(Effect::Degraded) {
         ExitCode::Directory
-    } else if description.exit_code == ExitCode::Success
-        && !is_report
-        && has_effect(Effect::Unknown)
-    {
+    } else if description.exit_code == ExitCode::Success && has_effect(Effect::Unknown) {
         ExitCode::Write
     } else {
         description.exit_code
