@@ -341,6 +341,13 @@ pub(super) const DOCTOR_FINDINGS: Section = Section {
                    nodes are stopped, [restore the cluster](../guide/restore.md).",
         },
         ExplainedCodes {
+            codes: &[Code::DeletedRecordsReturn],
+            meaning: "A partition has records before its first leader epoch. Either they were deleted \
+                      just before a kill, and Kafka serves them again, or the epochs were rebuilt.",
+            help: "Start the node. If the records were deleted, delete them again with \
+                   `kafka-delete-records`. Otherwise, pass `--ignore deleted-records-return`.",
+        },
+        ExplainedCodes {
             codes: &[Code::DuplicatePartition, Code::StrayPartition],
             meaning: "The node has two copies of a partition, which stops Kafka, or of which Kafka \
                       keeps the shorter one. Or the metadata does not assign the partition to this node, so Kafka does not serve it.",

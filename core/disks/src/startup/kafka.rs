@@ -285,7 +285,9 @@ impl<'a> KafkaChecker<'a> {
         deferred.retain(|finding| !clones.iter().any(|clone| clone.explains(startup, finding)));
         replica_inventory::without_moved_duplicates(deferred).for_each(&mut *emit);
         let outdated = self.leader_epochs.findings(startup, &self.stale_disks);
-        self.stale_disks.explained.extend(outdated.keys());
+        self.stale_disks
+            .explained
+            .extend(outdated.keys().chain(self.start_offsets.disks()));
         let emit = &mut |finding| emit(self.adjust_for_registration(finding));
         for log_dir in startup.loaded_log_dirs() {
             let obstacles =

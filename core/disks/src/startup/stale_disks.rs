@@ -50,7 +50,7 @@ problems! {
 pub(super) struct StaleDisks {
     /// For each disk with displaced replicas: true if none has been in service since.
     predates_displacement: BTreeMap<usize, bool>,
-    /// The disks with a finding about lost records, which says more than a missed shutdown.
+    /// The disks with a finding about lost or returning records, which says more than a missed shutdown.
     pub(super) explained: BTreeSet<usize>,
 }
 

@@ -30,7 +30,7 @@ problems! {
         "has lost the log start offset of {partition}, whose first leader epoch begins at offset \
          {offset}, inside its first segment. If the records before that offset were deleted, Kafka \
          would serve them again";
-    not_checkpointed(offset: i64, start: i64) => OffsetCheckpoint,
+    not_checkpointed(offset: i64, start: i64) => DeletedRecordsReturn,
         "is served from offset {start}, but its first leader epoch begins at offset {offset}. If the \
          records in between were deleted, as just before a kill, Kafka serves them again";
 }
@@ -125,6 +125,11 @@ impl<'a> StartOffsets<'a> {
         }
     }
 
+    /// Lists the disks that lack a log start offset.
+    pub(super) fn disks(&self) -> impl Iterator<Item = &usize> {
+        self.by_disk.keys().chain(self.lost.keys())
+    }
+
     /// Returns one finding for each checkpoint, because its remedy writes the whole file.
     pub(super) fn findings(&self, startup: &Startup<'_>) -> impl Iterator<Item = Finding> {
         let lost = self.lost.iter().filter_map(|(disk, offsets)| {
@@ -163,7 +168,7 @@ pub(super) fn check_trimmed_epochs(
     let remedy = Remedy::new(
         "If those records were deleted, start the node, and delete them again with \
          kafka-delete-records before consumers read them. If they were not, the epochs were rebuilt: \
-         pass --ignore offset-checkpoint.",
+         pass --ignore deleted-records-return.",
     );
     Some(
         Unknown
