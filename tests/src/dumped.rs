@@ -27,6 +27,16 @@ impl CapturedDump {
         Self::from_file(&mut file, name, form)
     }
 
+    /// Like [`from_bytes`](Self::from_bytes), with `--no-redact`.
+    pub fn with_secrets(bytes: &[u8], name: &str, form: Form) -> Self {
+        let options = Options {
+            form,
+            shows_secrets: true,
+            ..Options::default()
+        };
+        Self::with_options(&mut MemoryFile::new(bytes.to_vec()), name, &options)
+    }
+
     /// Dumps a file of this name.
     pub fn from_file(file: &mut dyn ReadFile, name: &str, form: Form) -> Self {
         let options = Options {

@@ -60,7 +60,7 @@ fn check_undecoded(payload: &[u8]) {
     let decoded = decode_metadata(Some(payload)).ok();
     let is_valid = decoded.as_ref().is_some_and(Message::has_known_version);
     for form in [Form::Text, Form::Json, Form::Verdict] {
-        let dumped = CapturedDump::from_bytes(&file, "__cluster_metadata-0/0.log", form);
+        let dumped = CapturedDump::with_secrets(&file, "__cluster_metadata-0/0.log", form);
         assert_eq!(dumped.code == 0, is_valid, "{dumped:?}");
         if let Some(message) = decoded.as_ref().filter(|_| form != Form::Verdict) {
             let end = format!("\"data\":{}}}", json(message));

@@ -17,7 +17,7 @@ const VARIABLES: [&str; 3] = [
 ];
 
 fn properties(home: &KafkaHome, variables: &str) -> ScriptOutput {
-    let command = "kafka-storage properties --from-environment --image bitnami";
+    let command = "kafka-storage properties --from-environment --image bitnami --output -";
     home.bash(&format!("{SASL} {variables} {command}"))
 }
 

@@ -86,9 +86,9 @@ fn redact_hides_secrets(context: &Context) {
     for (name, count) in files.map(|name| (name, 1)).into_iter().chain([("", 3)]) {
         let path = context.path(&format!("d/{name}"));
         for form in [&["dump", &path][..], &["dump", "--json", &path]] {
-            let run = context.run(form);
+            let run = context.run(&[form, &["--no-redact"]].concat());
             run.assert_code(0).assert_stdout_contains("c2FsdA==");
-            let run = context.run(&[form, &["--redact"]].concat());
+            let run = context.run(form);
             run.assert_code(0);
             assert_eq!(run.stdout.matches(secret).count(), count, "{run}");
             assert!(!run.stdout.contains("c2FsdA=="), "{run}");

@@ -79,6 +79,11 @@ fn doctor_names_the_stray_directories(context: &Context) {
 /// `tests/kafka/tests/doctor/used_disks.rs` starts a node after the same commands.
 fn doctor_keeps_the_log_cleaner_alive(context: &Context) {
     UsedDiskCase::named("killed-during-dir-move").unpack(context.dir());
+    // The recorded node had also deleted two records just before the kill.
+    shell(
+        "printf '0\\n1\\nre 0 2\\n' >d1/log-start-offset-checkpoint",
+        context.dir(),
+    );
     apply_remedies(context, &json(context, &["d1", "d2"]));
     doctor(context, &["d1", "d2"]).assert_code(0);
     assert!(!context.dir().join("d2/cleaner-offset-checkpoint").exists());

@@ -65,13 +65,15 @@ fn doctor_finds_a_disk_of_an_earlier_run(context: &Context) {
     for healthy in [
         "true",
         "rm -r d1 d2; cp -a monday/d? .",
-        "rm d2/.kafka_cleanshutdown",
         ": > d2/.kafka_cleanshutdown",
         "sed -i s/109/-1/ d2/.kafka_cleanshutdown",
     ] {
         let answer = diagnose(context, WITH_BACKUP, healthy);
         assert_eq!(answer["verdict"], "starts", "{healthy}");
     }
+    // A copy of the running node looks the same.
+    let answer = diagnose(context, WITH_BACKUP, "rm d2/.kafka_cleanshutdown");
+    assert_eq!(answer["verdict"], "unknown");
     let unregistered = "sed -i s/109/12/ d2/.kafka_cleanshutdown
         sed -i s/^directory.id=.*/directory.id=AQIDBAUGBwgJCgsMDQ4PEA/ d2/meta.properties";
     let answer = diagnose(context, WITH_BACKUP, unregistered);

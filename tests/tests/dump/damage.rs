@@ -238,7 +238,7 @@ fn reads_every_prefix_of_a_log_to_its_last_batch() {
     let ends = batch_ends(&expected);
     assert_eq!(ends.last(), Some(&(bytes.len(), expected.len())));
     for length in 0..=bytes.len() {
-        let output = CapturedDump::from_bytes(&bytes[..length], EVERY_TYPE, Form::Text);
+        let output = CapturedDump::with_secrets(&bytes[..length], EVERY_TYPE, Form::Text);
         let whole = ends.iter().rev().find(|(end, _)| *end <= length);
         let (end, lines) = *whole.expect("the first one ends at 0");
         let mut expected: Vec<String> = expected[..lines].iter().map(ToString::to_string).collect();

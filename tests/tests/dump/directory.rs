@@ -128,7 +128,7 @@ fn dumps_snapshots_before_segments(context: &Context) {
 
 fn dumps_the_directory_of_the_metadata_log(context: &Context) {
     context.write(METADATA_SEGMENT, log(EVERY_TYPE));
-    let run = context.run(&["dump", "d/__cluster_metadata-0/"]);
+    let run = context.run(&["dump", "--no-redact", "d/__cluster_metadata-0/"]);
     run.assert_code(0);
     let expected = kafka_dump(EVERY_TYPE);
     let (_, expected) = expected.split_once('\n').expect("it has lines");

@@ -64,7 +64,7 @@ fn dumps_every_log_like_kafka(context: &Context) {
         write_log(context, name);
     }
     for name in &logs {
-        let run = context.run(&["dump", name]);
+        let run = context.run(&["dump", "--no-redact", name]);
         let expected = kafka_dump(name);
         let ended_early = golden::exists(&format!("{LOGS}/{name}.dump.err.txt"));
         let has_trailing = expected.contains("\nFound ");
@@ -86,7 +86,7 @@ fn dumps_every_snapshot_like_kafka(context: &Context) {
     for name in SNAPSHOTS {
         let file = name.rsplit('/').next().expect("it has a name");
         context.write(file, golden::bytes(name));
-        let run = context.run(&["dump", file]);
+        let run = context.run(&["dump", "--no-redact", file]);
         run.assert_code(0).assert_stderr("");
         let expected = golden::text(&format!("{name}.dump.txt"));
         let (_, expected) = expected.split_once('\n').expect("it has lines");
@@ -100,7 +100,7 @@ fn dumps_the_logs_of_every_release_like_kafka(context: &Context) {
     for name in logs_below(RELEASE_LOGS) {
         let (release, file) = name.split_once('/').expect("it is in a directory");
         context.write(file, golden::bytes(&format!("{RELEASE_LOGS}/{name}")));
-        let run = context.run(&["dump", file]);
+        let run = context.run(&["dump", "--no-redact", file]);
         run.assert_code(0).assert_stderr("");
         let expected = golden::text(&format!("{RELEASE_LOGS}/{name}.dump.txt"));
         assert_eq!(run.stdout, expected, "{name}");
@@ -123,7 +123,7 @@ fn accepts_kafkas_options(context: &Context) {
         (&["--max-bytes", "174"], "max174"),
         (&["--max-bytes", "2385"], "max2385"),
     ] {
-        let run = context.run(&[&["dump", EVERY_TYPE], arguments].concat());
+        let run = context.run(&[&["dump", "--no-redact", EVERY_TYPE], arguments].concat());
         run.assert_code(0);
         let expected = golden::text(&format!(
             "kafka-4.4.0/dump/log-4.4-trunk/{expected}.dump.txt"

@@ -54,7 +54,7 @@ fn prints_one_object_per_record(context: &Context) {
 
 fn has_the_same_data_as_the_text(context: &Context) {
     write_log(context, EVERY_TYPE);
-    let run = context.run(&["dump", "--json", EVERY_TYPE]);
+    let run = context.run(&["dump", "--no-redact", "--json", EVERY_TYPE]);
     let dump = kafka_dump(EVERY_TYPE);
     let records = dump.lines().filter(|line| line.starts_with("| "));
     for (line, text) in run.stdout.lines().zip(records) {

@@ -71,7 +71,8 @@ fn conflicting_records(feature: &str) -> Vec<u8> {
 fn a_record_that_kafka_rejects_is_a_fault(context: &Context) {
     context.write(SEGMENT, conflicting_records("metadata.version"));
     let run = context.run(&["dump", "--state", SEGMENT]);
-    run.assert_code(3).assert_stdout_contains("topic gone: k=v");
+    run.assert_code(3)
+        .assert_stdout_contains("topic gone: k=***");
     assert_eq!(run.stderr.lines().count(), 6, "{}", run.stderr);
     for text in [
         "2: the topic a\\n already exists",

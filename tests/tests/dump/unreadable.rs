@@ -50,7 +50,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
 
 fn dumps_the_other_files_if_one_file_is_missing(context: &Context) {
     write_log(context, EVERY_TYPE);
-    let run = context.run(&["dump", "none.log", EVERY_TYPE]);
+    let run = context.run(&["dump", "--no-redact", "none.log", EVERY_TYPE]);
     run.assert_code(4)
         .assert_stderr_contains("cannot open none.log: no such file or directory\n");
     assert_eq!(run.stdout, kafka_dump(EVERY_TYPE));
@@ -71,7 +71,7 @@ fn never_waits_for_a_pipe(context: &Context) {
     let mkfifo = Command::new("mkfifo").arg(context.path("p.log")).status();
     assert!(mkfifo.expect("mkfifo runs").success());
     write_log(context, EVERY_TYPE);
-    let run = context.run(&["dump", "p.log", EVERY_TYPE]);
+    let run = context.run(&["dump", "--no-redact", "p.log", EVERY_TYPE]);
     run.assert_code(4)
         .assert_stderr_contains("cannot open p.log: not a regular file\n");
     assert_eq!(run.stdout, kafka_dump(EVERY_TYPE));
@@ -100,7 +100,7 @@ fn refuses_a_socket(context: &Context) {
     let _listener = UnixListener::bind(&path).expect("a socket is made");
     fs::rename(&path, context.path("s.log")).expect("it is moved");
     write_log(context, EVERY_TYPE);
-    let run = context.run(&["dump", "s.log", EVERY_TYPE]);
+    let run = context.run(&["dump", "--no-redact", "s.log", EVERY_TYPE]);
     run.assert_code(4)
         .assert_stderr_contains("cannot open s.log: not a regular file\n");
     assert_eq!(run.stdout, kafka_dump(EVERY_TYPE));
@@ -125,7 +125,7 @@ fn dumps_a_log_through_a_link(context: &Context) {
     write_log(context, EVERY_TYPE);
     let link = "00000000000000000000.log";
     symlink(EVERY_TYPE, context.path(link)).expect("a link is made");
-    let run = context.run(&["dump", link]);
+    let run = context.run(&["dump", "--no-redact", link]);
     run.assert_code(0);
     let expected = kafka_dump(EVERY_TYPE);
     let (_, expected) = expected.split_once('\n').expect("it has lines");

@@ -123,7 +123,8 @@ fn names_the_variable_of_a_note() {
 fn prints_a_file_that_java_loads() {
     let home = KafkaHome::with_version("4.3.1");
     home.write("f", "b = PLAINTEXT://:1\n");
-    let printed = home.bash("kafka-storage properties -c f --override $'#a b:= \\\\é\\n😀 '");
+    let printed =
+        home.bash("kafka-storage properties -c f --output - --override $'#a b:= \\\\é\\n😀 '");
     let expected = "\\#a\\ b\\:=\\ \\\\\\u00E9\\n\\uD83D\\uDE00 \nb=PLAINTEXT://:1\n";
     assert_eq!(printed.stdout, expected);
 }

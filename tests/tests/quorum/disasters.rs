@@ -36,7 +36,7 @@ pub(super) fn cases(suite: Suite) -> Suite {
 /// Broker 4 has 10 of the 20 records of each partition.
 fn restore_lets_no_torn_replica_lead(context: &Context) {
     unpack_disaster(context, TORN);
-    reports::assert_equivalent(context, &WITH_BROKERS, 0);
+    reports::assert_equivalent(context, &WITH_BROKERS, 3);
     let done = restore(context, &WITH_BROKERS);
     assert_eq!(done.plan["forecast"]["losses"], json!([]));
     let state = state(context, "new2");

@@ -178,7 +178,11 @@ fn unpack_two_directories(context: &Context) {
 fn plan_refuses_a_part_of_a_broker(context: &Context) {
     unpack_two_directories(context);
     assert_eq!(plan(context, &["n1/d1"])["error"]["code"], "node-unfit");
-    assert_eq!(restore(context, &["n1"]).nodes, [1, 2, 3]);
+    // The recorded cluster had deleted records just before the kill.
+    let refused = plan(context, &["n1"]);
+    let id = refused["forecast"]["oldRecordsId"].as_str().unwrap();
+    let consent = format!("--accept-old-records={id}");
+    assert_eq!(restore(context, &["n1", &consent]).nodes, [1, 2, 3]);
 }
 
 fn plan_refuses_a_broker_that_does_not_start(context: &Context) {

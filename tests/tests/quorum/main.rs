@@ -198,8 +198,9 @@ fn quorum_warns_of_a_broker_without_a_disk(context: &Context) {
             .contains("broker-without-disk")
     );
     shell("rm -r n3/d1/__cluster_metadata-0", context.dir());
-    for given in [&all[..2], &all] {
-        let (answer, codes) = quorum_json(context, given, 0);
+    // Without its metadata log, nothing shows what becomes of the third node's partitions.
+    for (given, exit) in [(&all[..2], 0), (&all, 4)] {
+        let (answer, codes) = quorum_json(context, given, exit);
         assert_eq!(answer["canElect"], true);
         assert!(codes.contains("broker-without-disk"), "{answer:#}");
         assert!(

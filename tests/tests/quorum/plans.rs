@@ -46,7 +46,8 @@ fn assert_refused(context: &Context, arguments: &str, reason: &str) {
 /// Asserts that `quorum` and `restore` agree on the source, and returns the restored nodes.
 #[track_caller]
 fn restore_from(context: &Context, source: i64, survivors: &[&str]) -> Vec<i64> {
-    let (answer, _) = quorum_json(context, survivors, 0);
+    // The output for one node is its report, which needs no majority.
+    let (answer, _) = quorum_json(context, survivors, if survivors.len() == 1 { 0 } else { 3 });
     assert_eq!(answer["recovery"]["survivor"], source, "{answer:#}");
     let done = restore(context, survivors);
     assert_eq!(done.source, source);
@@ -143,18 +144,23 @@ fn plans_nothing_that_is_unsafe(context: &Context) {
 
 /// A real node hangs on an empty last segment after a gap, and stops on a wrong topic id.
 fn restores_no_log_that_does_not_load(context: &Context) {
-    for change in [
-        ": > __cluster_metadata-0/00000000000000000099.log",
-        "echo x > __cluster_metadata-0/partition.metadata",
-    ] {
-        let [_, _, follower] = roles(&unpack_quorum(context, "three-leader-killed"));
-        shell(&format!("cd {follower} && {change}"), context.dir());
-        quorum_json(context, &[follower, "n4"], 3);
-        let refused = plan(context, &[follower, "n4"]);
-        assert_eq!(refused["forecast"]["damagedLogs"][0]["nodeId"], 1);
-        let id = refused["forecast"]["lossId"].as_str().unwrap();
-        let done = restore(context, &[follower, "n4", &format!("--accept-loss={id}")]);
-        assert_eq!(done.source, 4);
-        assert_quorum(context, &RESTORED);
-    }
+    let damage = |change: &str| {
+        unpack_quorum(context, "three-leader-killed");
+        shell(
+            &format!("cd n1/__cluster_metadata-0 && {change}"),
+            context.dir(),
+        );
+        quorum_json(context, &["n1", "n4"], 3);
+    };
+    damage(": > 00000000000000000099.log");
+    let refused = plan(context, &["n1", "n4"]);
+    assert_eq!(refused["forecast"]["damagedLogs"][0]["nodeId"], 1);
+    let id = refused["forecast"]["lossId"].as_str().unwrap();
+    let done = restore(context, &["n1", "n4", &format!("--accept-loss={id}")]);
+    assert_eq!(done.source, 4);
+    assert_quorum(context, &RESTORED);
+    // A restore copies only segments and snapshots.
+    damage("echo x > partition.metadata");
+    assert_eq!(restore(context, &["n1", "n4"]).source, 1);
+    assert_quorum(context, &RESTORED);
 }

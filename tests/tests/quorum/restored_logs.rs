@@ -78,7 +78,7 @@ fn takes_over_the_restores_of_released_versions(context: &Context) {
         shell(&script, context.dir());
         assert_eq!(partitions(&state(context, "restored"), "t").len(), 3);
         assert_eq!(
-            quorum_json(context, &[report], 0).0["recovery"]["survivor"],
+            quorum_json(context, &[report], 3).0["recovery"]["survivor"],
             3
         );
         let doctor = context.invocation(&["doctor", "--codes", "interrupted"]);

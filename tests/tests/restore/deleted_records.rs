@@ -16,7 +16,13 @@ pub(crate) fn orders_at_15(partitions: &[i32]) -> Value {
 
 pub(crate) fn probable_starts(cluster: &Cluster) -> Value {
     let mut answer = cluster.restore_json("plan kit");
-    assert_eq!(answer["exitCode"], 0, "{answer:#}");
+    let has_starts = answer["forecast"]["probableStarts"].is_array();
+    assert_eq!(
+        answer["exitCode"],
+        if has_starts { 3 } else { 0 },
+        "{answer:#}"
+    );
+    cluster.shell("plan_with_old_records");
     answer["forecast"]["probableStarts"].take()
 }
 
@@ -39,7 +45,7 @@ fn a_purge_before_the_checkpoint_is_named_and_nothing_is_deleted() {
         let before = cluster.shell(records);
         cluster.shell(&format!("restore collect kit -c server.properties {flag}"));
         assert_eq!(probable_starts(&cluster), orders_at_15(&[0, 1, 2]));
-        let text = cluster.shell("restore plan kit | tr -s ' \n' ' '");
+        let text = cluster.shell("plan_with_old_records | tr -s ' \n' ' '");
         for words in [
             "probably begin",
             "orders-0 at offset 15, orders-1 at offset 15, orders-2 at offset 15.",

@@ -50,6 +50,9 @@ impl Cluster {
         let output = self.0.bash(&format!(
             r#"set -e; restore() {{ krabka-format restore "$@"; }}
             collect() {{ for n; do restore collect kit n$n; done; }}
+            plan_with_old_records() {{
+                restore plan kit $(restore plan kit 2>&1 | grep -o -e '--accept-old-records=.*' | cut -d' ' -f1) "$@"
+            }}
             apply() {{ for n; do restore apply kit --node-id $n n$n; done; }}
             {script}"#
         ));

@@ -27,7 +27,7 @@ fn a_salvage_changes_the_replica_and_not_the_leftover() {
         purged_survivor().shell(&format!(
             "{LEAVE}; leave {replica} {leftover}; cp -r n3/{leftover} before
             echo corrupt >n3/{replica}/leader-epoch-checkpoint
-            restore collect kit -c server.properties; restore plan kit
+            restore collect kit -c server.properties; plan_with_old_records
             restore apply kit -c server.properties
             test ! -e n3/{replica}/leader-epoch-checkpoint; diff -r before n3/{leftover}"
         ));

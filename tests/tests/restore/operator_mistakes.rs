@@ -202,8 +202,8 @@ fn each_damaged_file_of_a_kit_is_named() {
     }
     cluster.shell("cp -a whole/. kit; truncate -s -3 kit/node-0*/*/*.log");
     cluster.assert_refused("apply kit --node-id 2 n2", "kit-unusable", "0.log");
-    cluster.shell("sed -i s/:1,/:2,/ kit/kit.json");
-    cluster.assert_refused("verify kit", "kit-unusable", "version 2");
+    cluster.shell("sed -i s/:1,/:3,/ kit/kit.json");
+    cluster.assert_refused("verify kit", "kit-unusable", "version 3");
 }
 
 #[test]
@@ -252,7 +252,7 @@ fn a_broker_or_a_directory_that_is_left_out_is_asked_for() {
         "node-unfit",
         "missing from this command",
     );
-    cluster.shell("restore collect kit n1/d2 n1/d1; restore plan kit; restore apply kit --node-id 1 n1/d1 n1/d2");
+    cluster.shell("restore collect kit n1/d2 n1/d1; plan_with_old_records; restore apply kit --node-id 1 n1/d1 n1/d2");
 }
 
 #[test]

@@ -35,7 +35,7 @@ const FAST_CLEANUP: [(&str, &str); 10] = [
 fn claimed_start(report: &Report) -> Option<u64> {
     let mut findings = report.findings.iter();
     let finding =
-        findings.find(|finding| finding.code == "offset-checkpoint" && finding.count == 1)?;
+        findings.find(|finding| finding.code == "deleted-records-return" && finding.count == 1)?;
     let message = finding.message.split_once("/deleted-records-0 ")?.1;
     number_after(message, "begins at offset ")
 }
@@ -67,7 +67,8 @@ fn count_alarms(disk: &Disk, moment: &str) -> usize {
         let report = Report::run(disk, flags);
         let is_alarm = report.verdict() != Some(Verdict::Starts)
             && !report.is_unknown_for("node-running")
-            && !(report.is_unknown_for("offset-checkpoint") && claimed_start(&report).is_some());
+            && !(report.is_unknown_for("deleted-records-return")
+                && claimed_start(&report).is_some());
         let word = if is_alarm { "disagreement" } else { "healthy" };
         println!("{word}: {moment}: doctor {flags:?} says {report}");
         is_alarm

@@ -36,9 +36,9 @@ impl DumpFiles {
         self.context.write(name, bytes);
     }
 
-    /// Runs `krabka-format dump` with `arguments`.
+    /// Runs `krabka-format dump --no-redact` with `arguments`.
     pub(crate) fn dump(&self, form: Form, arguments: &[&str]) -> Run {
-        let arguments = ["dump"].iter().chain(arguments).copied();
+        let arguments = ["dump", "--no-redact"].iter().chain(arguments).copied();
         Invocation::new(form, self.context.dir())
             .arguments(arguments)
             .run()
