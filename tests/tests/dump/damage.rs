@@ -253,7 +253,8 @@ fn reads_every_prefix_of_a_log_to_its_last_batch() {
         // The size of a file that grows is unknown.
         let mut growing = MemoryFile::new(bytes[..length].to_vec()).with_size(u64::MAX);
         let followed = CapturedDump::from_file(&mut growing, EVERY_TYPE, Form::Text);
-        assert_eq!(followed, output, "{length}");
+        let whole = CapturedDump::from_bytes(&bytes[..length], EVERY_TYPE, Form::Text);
+        assert_eq!(followed, whole, "{length}");
     }
 }
 

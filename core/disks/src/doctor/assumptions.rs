@@ -9,7 +9,7 @@ use krabka_format_formatter::internal::layout::Layout;
 use super::Question;
 use super::examination::Assumed;
 use crate::startup::settings::{Acceptors, newest_acceptor};
-use crate::startup::{CheckScope, GivenConfig, Roles, Startup, release};
+use crate::startup::{CheckScope, GivenConfig, LogDir, Roles, Startup, release};
 use krabka_format_config::definitions::Definitions;
 
 /// Converts the user's options into the input of the startup checks.
@@ -72,11 +72,6 @@ pub(super) fn describe(question: &Question, start: &Startup<'_>) -> Assumed {
 pub(super) fn not_read(question: &Question, start: &Startup<'_>) -> Vec<String> {
     let is_krabka = start.node.broker == Layout::Krabka;
     let has_partitions = start.has_partitions();
-    let is_recovered = !is_krabka
-        && start.is_broker
-        && start
-            .log_dirs()
-            .any(|log_dir| log_dir.disk.has_partitions() && start.recovers(log_dir));
     let shows_access = start
         .log_dirs()
         .all(|directory| directory.disk.shows_access);
@@ -115,14 +110,7 @@ pub(super) fn not_read(question: &Question, start: &Startup<'_>) -> Vec<String> 
             has_partitions && is_krabka,
             "records outside the segments of partitions",
         ),
-        (
-            has_partitions && !question.is_deep && is_recovered,
-            "all but the tails of the segments that Kafka does not recover (--deep reads them in full)",
-        ),
-        (
-            has_partitions && !question.is_deep && !is_recovered,
-            "all but the tails of segments and indexes (--deep reads them in full)",
-        ),
+        (has_partitions && !question.is_deep, unread_segments(start)),
         (
             has_partitions,
             "the records within batches, and producer snapshots",
@@ -147,4 +135,14 @@ pub(super) fn not_read(question: &Question, start: &Startup<'_>) -> Vec<String> 
     .map(|(_, text)| text.into())
     .chain(unchecked_settings.cloned())
     .collect()
+}
+
+fn unread_segments(start: &Startup<'_>) -> &'static str {
+    let is_recovered =
+        |log_dir: LogDir<'_>| log_dir.disk.has_partitions() && start.recovers(log_dir);
+    if start.node.broker == Layout::Kafka && start.is_broker && start.log_dirs().any(is_recovered) {
+        "all but the tails of the segments that Kafka does not recover (--deep reads them in full)"
+    } else {
+        "all but the tails of segments and indexes (--deep reads them in full)"
+    }
 }

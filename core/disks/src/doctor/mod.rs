@@ -217,14 +217,35 @@ pub(crate) fn examine_for_repair(
             ..assumptions::given(question)
         },
     );
-    let mut collector = Collector::default();
     let reader = &mut SegmentReader::new(question.is_deep, output);
     let search = &Search::new(&open, files, question.is_deep);
     let findings = match node.facts.broker {
         Layout::Kafka => walk::check_kafka(start, &question.ignored, &open, reader, search),
         Layout::Krabka => walk::check_krabka(start, &open, reader),
     };
-    if broker == Layout::Kafka && start.is_broker {
+    let mut collector = collect_entries(question, start, aliases, findings);
+    let stopped_node =
+        StoppedNode::new(question, start, RepairFlags::new(question, &node, inferred));
+    let offered =
+        stopped_node.map(|stopped_node| collector.add_repair_commands(&stopped_node, filesystem));
+    let assumed = assumptions::describe(question, start);
+    let not_read = assumptions::not_read(question, start);
+    ExaminationWithRepairs {
+        examination: collector.finish(&question.ignored, Some(assumed), not_read),
+        offers: repairs::offers(start, offered.unwrap_or_default()),
+        replicas: ReplicaEvidence::of(start),
+    }
+}
+
+/// Joins the findings about the disks with those about their paths and the configuration.
+fn collect_entries(
+    question: &Question,
+    start: &Startup<'_>,
+    aliases: Vec<Finding>,
+    findings: Vec<Guarded>,
+) -> Collector {
+    let mut collector = Collector::default();
+    if start.node.broker == Layout::Kafka && start.is_broker {
         for finding in aliases {
             collector.add(&Guarded::without_actions(finding));
         }
@@ -243,17 +264,7 @@ pub(crate) fn examine_for_repair(
     if start.is_running && start.is_broker && start.has_partitions() && !is_upgrade_check {
         collector.doubt_running_node(&question.ignored);
     }
-    let stopped_node =
-        StoppedNode::new(question, start, RepairFlags::new(question, &node, inferred));
-    let offered =
-        stopped_node.map(|stopped_node| collector.add_repair_commands(&stopped_node, filesystem));
-    let assumed = assumptions::describe(question, start);
-    let not_read = assumptions::not_read(question, start);
-    ExaminationWithRepairs {
-        examination: collector.finish(&question.ignored, Some(assumed), not_read),
-        offers: repairs::offers(start, offered.unwrap_or_default()),
-        replicas: ReplicaEvidence::of(start),
-    }
+    collector
 }
 
 /// Surveys the log directories. Unless a known Kafka version is given, newer file versions are

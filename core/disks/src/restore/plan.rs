@@ -122,21 +122,11 @@ pub(super) fn run(
         .render(&draft.segment.outlook, &join(path, FORECAST), answer);
     // The operator needs the full list to decide on `--accept-loss`.
     kit.copy(FORECAST, &mut full_text(&id, answer).as_bytes())?;
-    let loss_id = draft.forecast.loss_id.clone();
-    let old_records_id = draft.forecast.old_records_id.clone();
+    let consent = require_consent(&draft.forecast, options);
     let edits = deleted_records::store(&kit, &draft.forecast.probable_starts)?;
     answer.notes.extend(edits);
     answer.forecast = Some(draft.forecast);
-    if let Some(id) = loss_id
-        && options.accepted_loss.as_ref() != Some(&id)
-    {
-        return Err(KitError::LossNotAccepted(id));
-    }
-    if let Some(id) = old_records_id
-        && options.accepted_old_records.as_ref() != Some(&id)
-    {
-        return Err(KitError::OldRecordsNotAccepted(id));
-    }
+    consent?;
     answer.awaited_nodes = kit.nodes_without_receipt(&plan)?;
     kit.copy(SEGMENT, draft.segment.open().as_mut())?;
     kit.copy(SCRIPT, &mut { program.launcher })?;
@@ -146,6 +136,18 @@ pub(super) fn run(
     add_apply_step(path, &id, &plan, answer);
     answer.plan_id = Some(id);
     Ok(())
+}
+
+fn require_consent(forecast: &Forecast, options: &PlanOptions) -> Result<(), KitError> {
+    match (&forecast.loss_id, &forecast.old_records_id) {
+        (Some(id), _) if options.accepted_loss.as_ref() != Some(id) => {
+            Err(KitError::LossNotAccepted(id.clone()))
+        }
+        (_, Some(id)) if options.accepted_old_records.as_ref() != Some(id) => {
+            Err(KitError::OldRecordsNotAccepted(id.clone()))
+        }
+        (Some(_) | None, Some(_) | None) => Ok(()),
+    }
 }
 
 /// Tells the operator where to apply a stored plan.

@@ -220,16 +220,6 @@ impl<'a> KafkaChecker<'a> {
         if state == PartitionState::Future {
             self.inventory.truncate_future(directory, log.end().offset);
         }
-        if is_live {
-            self.start_offsets
-                .add(startup, directory, &folder, facts.end());
-            self.dropped_disks
-                .add(startup, directory, &folder, facts.end());
-            if facts.end() > 0 {
-                self.stale_disks.add(startup, directory, &folder);
-            }
-            findings.extend(self.inventory.check_hard_link(&folder, facts));
-        }
         // A broker also loads the logs that it does not serve, so their fatal errors count too.
         let mut log_findings = log.check();
         let faults = log_findings.iter().filter(|finding| is_fault(finding));
@@ -239,18 +229,8 @@ impl<'a> KafkaChecker<'a> {
             self.inventory.add_unread(directory);
         }
         log_findings.retain(|finding| is_live || finding.consequence() == Fails);
-        // Look for an outdated directory only if the log has no more specific error.
-        if is_live && faults.is_empty() {
-            let name = directory.parsed;
-            self.leader_epochs
-                .add(startup, name.topic, name.partition, &folder);
-            // The checkpoints of a running node lag behind.
-            let search = self.search.filter(|_| !startup.is_running);
-            findings.extend(search.and_then(|search| {
-                start_offsets::check_trimmed_epochs(search, directory, &folder, facts)
-            }));
-        } else if is_live {
-            self.stale_disks.explained.insert(folder.disk);
+        if is_live {
+            findings.extend(self.check_live_log(directory, &folder, facts, faults.is_empty()));
         }
         findings.extend(most_severe(log_findings, self.accepted));
         Some(LoadedReplica {
@@ -258,6 +238,39 @@ impl<'a> KafkaChecker<'a> {
             faults,
             checkpointed: log.checkpointed,
         })
+    }
+
+    /// Runs the rules for a log that Kafka serves. `is_intact` is true if its segments have no error.
+    fn check_live_log(
+        &mut self,
+        directory: PartitionDirectory<'a>,
+        folder: &LogFolder<'_>,
+        facts: &PartitionFacts,
+        is_intact: bool,
+    ) -> Vec<Finding> {
+        let startup = self.startup;
+        let end = facts.end();
+        self.start_offsets.add(startup, directory, folder, end);
+        self.dropped_disks.add(startup, directory, folder, end);
+        if end > 0 {
+            self.stale_disks.add(startup, directory, folder);
+        }
+        let mut findings = Vec::from_iter(self.inventory.check_hard_link(folder, facts));
+        // Look for an outdated directory only if the log has no more specific error.
+        if !is_intact {
+            self.stale_disks.explained.insert(folder.disk);
+            return findings;
+        }
+        let name = directory.parsed;
+        self.leader_epochs
+            .add(startup, name.topic, name.partition, folder);
+        // The checkpoints of a running node lag behind.
+        if let Some(search) = self.search.filter(|_| !startup.is_running) {
+            findings.extend(start_offsets::check_trimmed_epochs(
+                search, directory, folder, facts,
+            ));
+        }
+        findings
     }
 
     /// Returns a log's entries on its own disk, with the end that it had reached on a former one.
