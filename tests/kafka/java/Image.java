@@ -41,12 +41,14 @@ public class Image {
         (text, cause) -> { faults.add(end); return null; },
         (delta, next, manifest) -> image = next, SupportedConfigChecker.TRUE);
 
-    /** Kafka's own rule for DescribeConfigs decides for a broker. */
+    static final String UNKNOWN_KEY = "x";
+
+    /** Kafka's own rule for DescribeConfigs decides for a broker. An unknown key is hidden for any resource. */
     static boolean isHidden(org.apache.kafka.common.config.ConfigResource resource, String name) {
         boolean isOfBroker = resource.type() == org.apache.kafka.common.config.ConfigResource.Type.BROKER;
         return isOfBroker
             ? kafka.server.KafkaConfig.maybeSensitive(kafka.server.KafkaConfig.configType(name))
-            : name.contains("password");
+            : name.contains("password") || name.equals(UNKNOWN_KEY);
     }
 
     public static void main(String[] arguments) throws Exception {
@@ -238,7 +240,7 @@ class History {
         return any(new NoOpRecord(), new ProducerIdsRecord().setNextProducerId(node.end),
             new FeatureLevelRecord().setName(any("group.version", "kraft.version", name())).setFeatureLevel((short) below(3)),
             new ConfigRecord().setResourceType(code(2, 2, 2, 4, 16, 32)).setResourceName(any("", name(), name()))
-                .setName(any("x", "log.retention.ms", "ssl.key.password")).setValue(any(null, "", name())),
+                .setName(any(UNKNOWN_KEY, "log.retention.ms", "ssl.key.password")).setValue(any(null, "", name())),
             new ClientQuotaRecord().setEntity(entity).setKey(any("x", "y")).setValue(below(99) / 4.0).setRemove(below(3) == 0),
             new UserScramCredentialRecord().setName(name()).setMechanism((byte) (1 + below(2))).setIterations(below(9999)),
             new RemoveUserScramCredentialRecord().setName(name()).setMechanism((byte) (1 + below(2))),

@@ -74,7 +74,9 @@ fn copied_partitions_without_log_start_offsets_are_degraded() {
         "{output:?}"
     );
     home.write("d1/log-start-offset-checkpoint", "0\n1\nerased 0 15\n");
-    home.bash(doctor).assert_output(0, "starts");
+    // The copied folders came without the file of the clean shutdown, as a live copy does.
+    let output = home.bash(&format!("{doctor} --ignore partition-short"));
+    output.assert_output(0, "d1 was not shut down cleanly");
 }
 
 #[test]

@@ -60,6 +60,12 @@ impl Report {
         Verdict::parse(&self.verdict)
     }
 
+    /// Returns the verdict without the findings with this code, unless it is `unknown`.
+    pub(crate) fn verdict_without(&self, code: &str) -> Option<Verdict> {
+        let worst = self.alarms().find(|finding| finding.code != code);
+        Verdict::parse(worst.map_or("starts", |finding| &finding.consequence))
+    }
+
     /// Returns whether the verdict is `unknown` only because of findings with this code.
     pub(crate) fn is_unknown_for(&self, code: &str) -> bool {
         self.verdict == "unknown" && self.alarms().all(|finding| finding.code == code)

@@ -211,7 +211,8 @@ impl Fixture {
             self.run_tool(trial.from, command);
         }
         until("doctor to have no objection", || {
-            let output = self.home.bash("kafka-storage doctor -c node-1.properties");
+            let doctor = "kafka-storage doctor -c node-1.properties --kafka-version";
+            let output = self.home.bash(&format!("{doctor} {}", trial.to));
             (output.exit == 0).then_some(())
         });
         node.stop();

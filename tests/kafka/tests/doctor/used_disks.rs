@@ -150,6 +150,10 @@ fn has_lost(baseline: &Served, before: &Served, after: &Served) -> bool {
     })
 }
 
+/// Some disks were recorded just after a deletion of records. These records come back on the
+/// unchanged disk too, so a comparison with it cannot show them. `killed_nodes.rs` tests this code.
+const PURGED: &str = "deleted-records-return";
+
 /// Returns what is wrong with the row, with `doctor`'s answer, or with its remedy.
 fn mismatches(runner: &mut NodeRunner, state: &UsedDiskCase, baseline: &Served) -> Vec<String> {
     let changed = disk(state);
@@ -157,7 +161,7 @@ fn mismatches(runner: &mut NodeRunner, state: &UsedDiskCase, baseline: &Served) 
     let (unrepaired, log) = observe(runner, &state.archive, &changed);
     let node = verdict(unrepaired.as_ref(), baseline);
     let mut mismatches = Vec::new();
-    if node.to_string() != state.node || report.verdict() != Some(node) {
+    if node.to_string() != state.node || report.verdict_without(PURGED) != Some(node) {
         mismatches.push(format!(
             "the table has {}, doctor {report}, the node {node}",
             state.node
@@ -181,7 +185,7 @@ fn mismatches(runner: &mut NodeRunner, state: &UsedDiskCase, baseline: &Served) 
         {
             mismatches.push("the remedy takes records out of service".into());
         }
-        if after > node || report.verdict() != Some(after) {
+        if after > node || report.verdict_without(PURGED) != Some(after) {
             mismatches.push(format!(
                 "after the remedy, doctor says {report}, the node {after}"
             ));
