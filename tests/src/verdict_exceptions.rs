@@ -46,6 +46,11 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
     // A newer Kafka may read these files. `--kafka-version` decides.
     ("more", "checkpoint-other-version", "unknown"),
     ("more", "quorum-state-later-version", "unknown"),
+    // A copy of the running node looks the same.
+    ("more", "producer-snapshot-empty-unclean", "unknown"),
+    ("random", "017-rename", "unknown"),
+    // A deletion just before a kill leaves such epochs too.
+    ("more", "leader-epochs-falling", "unknown"),
     // This is the disk of a new controller, byte for byte.
     ("controller", "metadata-log-removed", "starts"),
     // This is the disk of a node that has lost the records up to the checkpoint.

@@ -240,7 +240,7 @@ class History {
         return any(new NoOpRecord(), new ProducerIdsRecord().setNextProducerId(node.end),
             new FeatureLevelRecord().setName(any("group.version", "kraft.version", name())).setFeatureLevel((short) below(3)),
             new ConfigRecord().setResourceType(code(2, 2, 2, 4, 16, 32)).setResourceName(any("", name(), name()))
-                .setName(any(UNKNOWN_KEY, "log.retention.ms", "ssl.key.password")).setValue(any(null, "", name())),
+                .setName(any(Image.UNKNOWN_KEY, "log.retention.ms", "ssl.key.password")).setValue(any(null, "", name())),
             new ClientQuotaRecord().setEntity(entity).setKey(any("x", "y")).setValue(below(99) / 4.0).setRemove(below(3) == 0),
             new UserScramCredentialRecord().setName(name()).setMechanism((byte) (1 + below(2))).setIterations(below(9999)),
             new RemoveUserScramCredentialRecord().setName(name()).setMechanism((byte) (1 + below(2))),

@@ -12,7 +12,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::diagnostics::Consequence::Note;
 use krabka_format_formatter::internal::diagnostics::{Finding, Remedy, problems};
 
 use super::dropped_disks::predates_displacement;
@@ -132,11 +131,7 @@ impl<'a> LeaderEpochs<'a> {
                 && !self.with_current_partition.contains(&log_dir.number);
             let proven =
                 outdated.filter(|directory| directory.is_proven(startup, has_missed_shutdown));
-            // The user has accepted the age of what a repair has put back.
-            let is_repaired = log_dir.is_repaired();
-            let found: Vec<Finding> = proven
-                .map(|directory| directory.finding(is_repaired))
-                .collect();
+            let found: Vec<Finding> = proven.map(OutdatedDirectory::finding).collect();
             if !found.is_empty() {
                 findings.insert(log_dir.number, found);
             }
@@ -166,11 +161,8 @@ impl OutdatedDirectory<'_> {
         has_missed_shutdown || !may_have_moved && self.replica.peers == Peers::None
     }
 
-    fn finding(&self, is_repaired: bool) -> Finding {
+    fn finding(&self) -> Finding {
         let problem = lacks_latest_epoch(self.found, self.latest);
-        if is_repaired {
-            return Note.at(&self.path, problem);
-        }
         let remedy = if self.is_recreated {
             look_in_replacement()
         } else {

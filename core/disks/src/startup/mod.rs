@@ -54,7 +54,7 @@ use krabka_format_formatter::internal::diagnostics::Consequence::{
 };
 use krabka_format_formatter::internal::diagnostics::{Finding, NodeFacts, Problem, Remedy, Target};
 use krabka_format_formatter::internal::features::KafkaVersion;
-use krabka_format_formatter::internal::layout::{Layout, METADATA_PARTITION, is_aside};
+use krabka_format_formatter::internal::layout::{Layout, METADATA_PARTITION};
 use krabka_format_formatter::internal::partition_name::PartitionName;
 
 use crate::diagnostics::{Effects as _, OfflineRole};
@@ -127,11 +127,6 @@ struct AssignedReplica<'a> {
 }
 
 impl LogDir<'_> {
-    /// Returns whether `repair` has changed this directory.
-    fn is_repaired(&self) -> bool {
-        self.disk.directories().any(|(name, _)| is_aside(name))
-    }
-
     fn target(&self, entry: &str) -> Target {
         Target::new(self.path, entry)
     }

@@ -15,6 +15,7 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Unknown};
 use krabka_format_formatter::internal::diagnostics::{Finding, Remedy, problems};
+use krabka_format_formatter::internal::layout::ASIDE;
 use krabka_format_formatter::internal::shown::Shown;
 
 use super::dropped_disks::{epochs_since_displacement, predates_displacement};
@@ -177,7 +178,7 @@ fn check_missed_shutdown(
     clean: LogDir<'_>,
 ) -> Option<Finding> {
     // One of the repairs moves that file aside.
-    if log_dir.is_repaired() || !log_dir.disk.has_partitions() {
+    if log_dir.disk.listing.has(ASIDE) || !log_dir.disk.has_partitions() {
         return None;
     }
     let replica = DiskReplicas::collect(startup, log_dir, false).least_protected?;
