@@ -115,7 +115,9 @@ fn a_listener_accepts_bare_ipv6_and_refuses_an_invalid_host_or_port() {
 #[test]
 fn a_kafka_version_has_the_same_effect_in_any_order() {
     let version: TargetKafka = "4.3.1".parse().unwrap();
-    let node = || krabka_format::Settings::new(["/data"], NodeId::new(1).unwrap());
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().to_str().unwrap();
+    let node = || krabka_format::Settings::new([path], NodeId::new(1).unwrap());
     let first = node()
         .with_kafka_version(version)
         .with_unstable_features(true);
