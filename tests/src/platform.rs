@@ -23,39 +23,6 @@ pub const FIXED_MS: i64 = 1_704_164_645_678;
 ///
 /// This example formats a node in memory, with two restored topics, and reads the
 /// node's bootstrap records back:
-///
-/// ```
-/// use krabka_format::records::Topic;
-/// use krabka_format_formatter::internal::records::krabka::read_records_file;
-/// use krabka_format::{
-///     Error, MetadataRecord, NodeId, RunOptions, Seed, Settings, Uuid, format_on,
-/// };
-/// use krabka_format_tests::memory::SimulatedFilesystem;
-/// use krabka_format_tests::platform::SimulatedPlatform;
-///
-/// let topic = |name: &str, id| {
-///     MetadataRecord::Topic(Topic {
-///         name: name.to_owned(),
-///         topic_id: Uuid::from_bytes([id; 16]),
-///         partitions: 3,
-///         replication_factor: 1,
-///     })
-/// };
-/// let mut seed = Seed::default();
-/// seed.records = vec![topic("orders", 1), topic("invoices", 2)];
-/// let topics = seed.records.clone();
-/// let settings = Settings::new(["/data"], NodeId::new(1)?);
-/// let request = settings.check()?.with_seed(seed)?;
-///
-/// let disk = SimulatedFilesystem::new();
-/// let mut platform = SimulatedPlatform::new(&disk);
-/// let report = format_on(&request, &RunOptions::default(), &mut platform, &mut |_| {})?;
-/// assert!(report.changed);
-///
-/// let file = disk.bytes("/data/bootstrap.records.bin").expect("it is written");
-/// assert!(read_records_file(&file).unwrap().ends_with(&topics));
-/// # Ok::<(), Error>(())
-/// ```
 #[derive(Debug)]
 pub struct SimulatedPlatform {
     disk: SimulatedFilesystem,

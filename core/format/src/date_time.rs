@@ -44,7 +44,7 @@ pub enum Spelling {
 /// fraction of a second is cut to milliseconds.
 ///
 /// ```
-/// use krabka_format_formatter::date_time::parse_time;
+/// use krabka_format_formatter::internal::date_time::parse_time;
 ///
 /// assert_eq!(parse_time("1764460800000"), Some(1_764_460_800_000));
 /// assert_eq!(parse_time("2025-11-30T00:00:00Z"), Some(1_764_460_800_000));

@@ -9,7 +9,7 @@ use crate::java::number::parse_i32;
 /// (`LocalLog.parseTopicPartitionName`).
 ///
 /// ```
-/// use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
+/// use krabka_format_formatter::internal::partition_name::{PartitionName, PartitionState};
 ///
 /// let name = PartitionName::parse("orders-eu-7").ok_or("not a partition")?;
 /// assert_eq!((name.topic, name.partition), ("orders-eu", 7));

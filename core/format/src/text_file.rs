@@ -13,11 +13,11 @@ const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 /// overwritten when it is dropped.
 ///
 /// ```
-/// use krabka_format_formatter::text_file::TextFile;
+/// use krabka_format_formatter::internal::text_file::TextFile;
 ///
 /// let file = TextFile::decode(b"\xff\xfea\0\r\0b\0")?;
 /// assert!(file.lines().eq([(1, &b"a"[..]), (2, b"b")]));
-/// # Ok::<(), krabka_format_formatter::text_file::EncodingError>(())
+/// # Ok::<(), krabka_format_formatter::internal::text_file::EncodingError>(())
 /// ```
 #[derive(derive_more::Debug)]
 #[debug("TextFile {{ .. }}")]

@@ -99,7 +99,8 @@ impl Boot {
 /// The first [`BootError`].
 ///
 /// ```
-/// use krabka_format_formatter::boot::{self, BootError, BootSettings};
+/// use krabka_format_formatter::boot::BootSettings;
+/// use krabka_format_formatter::internal::boot::{self, BootError};
 /// use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem, Opened, Operation};
 /// use krabka_format_formatter::ids::{Entropy, EntropyError, NodeId};
 ///

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 /// Joins a directory's path and the name of an entry with one slash.
 ///
 /// ```
-/// use krabka_format_formatter::filesystem::join;
+/// use krabka_format_formatter::internal::filesystem::join;
 /// assert_eq!(join("/d/", "meta.properties"), "/d/meta.properties");
 /// assert_eq!(join("/", "d"), "/d");
 /// assert_eq!(join(".", "d"), "d");
@@ -26,7 +26,7 @@ pub fn join(directory: &str, name: &str) -> String {
 /// Joins a directory's path and the components of a path below it.
 ///
 /// ```
-/// use krabka_format_formatter::filesystem::join_all;
+/// use krabka_format_formatter::internal::filesystem::join_all;
 /// assert_eq!(join_all("/", &["d", ".."]), "/d/..");
 /// assert_eq!(join_all(".", &[]), ".");
 /// ```
@@ -90,7 +90,7 @@ fn raw_components(path: &str) -> impl Iterator<Item = &[u8]> {
 /// the component before it. The empty path becomes `.`.
 ///
 /// ```
-/// use krabka_format_formatter::filesystem::clean;
+/// use krabka_format_formatter::internal::filesystem::clean;
 /// assert_eq!(clean("/x//../d/./"), "/d");
 /// assert_eq!(clean("../d"), "../d");
 /// assert_eq!(clean("x/.."), ".");

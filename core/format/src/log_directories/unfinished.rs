@@ -65,7 +65,7 @@ const SIGNATURES: [(&str, &[u8]); 8] = [
 /// [`TELLING_BYTES`] bytes of the file, or the whole file if it is shorter.
 ///
 /// ```
-/// use krabka_format_formatter::log_directories::unfinished::can_be_left;
+/// use krabka_format_formatter::internal::log_directories::unfinished::can_be_left;
 ///
 /// assert!(can_be_left("bootstrap.json", b"{\n  \"version\": 1,\n  \"clu"));
 /// assert!(can_be_left("bootstrap.json", &[0; 35]));

@@ -90,7 +90,8 @@ impl MetaProperties {
     /// [`MetaPropertiesError`], with Kafka's text if Kafka refuses the file too.
     ///
     /// ```
-    /// use krabka_format_formatter::meta_properties::{MetaProperties, MetaPropertiesError};
+    /// use krabka_format_formatter::internal::meta_properties::MetaPropertiesError;
+    /// use krabka_format_formatter::meta_properties::MetaProperties;
     ///
     /// let file = b"version=1\nnode.id=7\ncluster.id=AQIDBAUGBwgJCgsMDQ4PEA\n";
     /// let properties = MetaProperties::parse(file)?;

@@ -125,7 +125,8 @@ impl VoterError {
 /// [`VoterError`] for the first malformed voter, or else for the whole set.
 ///
 /// ```
-/// use krabka_format_formatter::voters::{ListenerName, VoterError, parse_initial_controllers};
+/// use krabka_format_formatter::internal::voters::{VoterError, parse_initial_controllers};
+/// use krabka_format_formatter::voters::ListenerName;
 ///
 /// let listener = ListenerName::default();
 /// let text = "1@one:9093:AQIDBAUGBwgJCgsMDQ4PEA,2@[::1]:9093:ERITFBUWFxgZGhscHR4fIA";

@@ -174,7 +174,7 @@ impl Snapshot {
     /// See [`SnapshotError`].
     ///
     /// ```
-    /// use krabka_format_formatter::records::kafka::{
+    /// use krabka_format_formatter::internal::records::kafka::{
     ///     Snapshot, SnapshotError, Timestamps, zero_checkpoint,
     /// };
     /// use krabka_format_formatter::records::{FeatureLevel, MetadataRecord};
