@@ -20,9 +20,6 @@ use crate::random::Random;
 pub const FIXED_MS: i64 = 1_704_164_645_678;
 
 /// An in-memory file system, a fixed clock, predictable entropy and captured output.
-///
-/// This example formats a node in memory, with two restored topics, and reads the
-/// node's bootstrap records back:
 #[derive(Debug)]
 pub struct SimulatedPlatform {
     disk: SimulatedFilesystem,
