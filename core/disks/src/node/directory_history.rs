@@ -7,8 +7,8 @@
 //! it is back in service, because the controller elects no replica on an unregistered directory
 //! (`ReplicationControlManager.LeaderAcceptor`).
 //!
-//! The rule needs no image, so it also holds for segments that a snapshot covers. Only a report that
-//! precedes the registration is found in the image.
+//! The rule needs no image, so it also holds for segments that a snapshot covers. The image adds the
+//! reports whose segments are gone.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
@@ -65,6 +65,9 @@ pub(crate) struct DirectoryHistory {
     dropped: BTreeMap<i32, DroppedDirectories>,
     /// The displaced replicas, with the number of leader changes since.
     displaced: BTreeMap<ReplicaId, i32>,
+    /// The topic and index of the partitions that were reported on each unregistered directory, in
+    /// segments that a snapshot covers.
+    early_reports: BTreeMap<Uuid, BTreeSet<(Uuid, i32)>>,
 }
 
 impl DirectoryHistory {
@@ -84,15 +87,19 @@ impl DirectoryHistory {
             key::REGISTER_BROKER | key::BROKER_REGISTRATION_CHANGE => {
                 self.add_registration(api_key, value, image);
             }
-            // Most logs have no drop, and then these many records cost nothing.
-            key::PARTITION | key::PARTITION_CHANGE if !self.dropped.is_empty() => {
-                let mut reader = Reader::new(value);
+            key::PARTITION | key::PARTITION_CHANGE => {
                 let is_change = api_key == key::PARTITION_CHANGE;
+                let may_be_early = is_change && image.is_none() && !self.registered.is_empty();
+                // Most logs have no drop, and then most of these many records cost nothing.
+                if self.dropped.is_empty() && !may_be_early {
+                    return;
+                }
+                let mut reader = Reader::new(value);
                 if let Ok(frame) = Frame::read(&mut reader)
                     && let Ok(update) =
                         PartitionUpdate::read(reader.rest(), frame.version, is_change)
                 {
-                    self.add_update(&update);
+                    self.add_update(&update, may_be_early);
                 }
             }
             _ => {}
@@ -137,9 +144,7 @@ impl DirectoryHistory {
                 let added = current
                     .iter()
                     .filter(|id| !earlier.directories.contains(id));
-                if let Some(image) = image {
-                    self.add_early_reports(broker, &added.copied().collect::<Vec<_>>(), image);
-                }
+                self.add_early_reports(broker, &added.copied().collect::<Vec<_>>(), image);
                 let dropped = self.dropped.entry(broker).or_default();
                 dropped.ids.extend(absent);
                 dropped.registrations = 0;
@@ -155,24 +160,30 @@ impl DirectoryHistory {
     /// Finds the replicas that were reported on `added` directories before those were registered.
     /// After a kill, the controller refuses the new registration until the old session has expired,
     /// and the broker meanwhile recreates its replicas.
-    fn add_early_reports(&mut self, broker: i32, added: &[Uuid], image: &ClusterImage) {
-        let topics = &image.metadata.topics;
-        let is_added = |text| Uuid::parse(text).is_ok_and(|id| added.contains(&id));
-        for topic in topics.iter() {
-            for (index, partition) in topic.partitions.iter() {
-                if topics.directories(partition).any(is_added) {
-                    let replica = ReplicaId {
-                        topic: topic.id,
-                        partition: index,
-                        broker,
-                    };
-                    self.displaced.insert(replica, 0);
+    fn add_early_reports(&mut self, broker: i32, added: &[Uuid], image: Option<&ClusterImage>) {
+        let reported = added.iter().filter_map(|id| self.early_reports.remove(id));
+        let mut partitions: Vec<(Uuid, i32)> = reported.flatten().collect();
+        if let Some(topics) = image.map(|image| &image.metadata.topics) {
+            let is_added = |text| Uuid::parse(text).is_ok_and(|id| added.contains(&id));
+            for topic in topics.iter() {
+                for (index, partition) in topic.partitions.iter() {
+                    if topics.directories(partition).any(is_added) {
+                        partitions.push((topic.id, index));
+                    }
                 }
             }
         }
+        for (topic, partition) in partitions {
+            let replica = ReplicaId {
+                topic,
+                partition,
+                broker,
+            };
+            self.displaced.insert(replica, 0);
+        }
     }
 
-    fn add_update(&mut self, update: &PartitionUpdate<'_>) {
+    fn add_update(&mut self, update: &PartitionUpdate<'_>, may_be_early: bool) {
         let replica_on = |broker| ReplicaId {
             topic: update.topic,
             partition: update.index,
@@ -191,6 +202,10 @@ impl DirectoryHistory {
         }
         for directory in update.reported_directories() {
             let Some(replica) = self.owners.get(&directory).copied().map(replica_on) else {
+                if may_be_early {
+                    let partitions = self.early_reports.entry(directory).or_default();
+                    partitions.insert((update.topic, update.index));
+                }
                 continue;
             };
             match self.dropped.get(&replica.broker) {

@@ -17,6 +17,7 @@ use krabka_format_formatter::ids::{DirectoryId, NodeId};
 use krabka_format_formatter::internal::diagnostics::Transfer;
 use krabka_format_formatter::internal::filesystem::join_all;
 use krabka_format_formatter::internal::json::encoded;
+use krabka_format_formatter::internal::layout::ASIDE;
 use krabka_format_formatter::internal::records::kafka::compression::GzipFile;
 use krabka_format_formatter::meta_properties::MetaProperties;
 
@@ -103,6 +104,7 @@ impl Executor<'_> {
                 ..
             } => {
                 if is_pending {
+                    keep_private(disk, &components(from), entry)?;
                     rename(disk, &components(from), entry)?;
                 }
                 sync_parent(disk, entry)?;
@@ -377,4 +379,21 @@ pub(super) fn sync_former_parent(disk: &Folder, entry: &[&str]) -> Result<(), Fs
         return Ok(());
     }
     sync_parent(disk, entry)
+}
+
+/// Closes an entry that is about to leave a private directory, since only that directory has kept
+/// others from reading it. The repair folder is private whatever its entries were.
+fn keep_private(disk: &Folder, from: &[&str], to: &[&str]) -> Result<(), FsError> {
+    let Some((name, folders)) = from.split_last() else {
+        return Ok(());
+    };
+    let becomes_reachable = folders.first() != Some(&ASIDE)
+        && disk.readers_below(folders)? == Readers::Owner
+        && disk.readers_below(parents(to))? == Readers::Everybody;
+    disk.within(folders, |folder| {
+        if becomes_reachable && folder.repairable()?.is_open_to_others(Some(name)) {
+            folder.share(name, Readers::Owner)?;
+        }
+        Ok(())
+    })
 }

@@ -44,11 +44,6 @@ fn served(trial: &mut Trial, partitions: &[&'static str]) -> Records {
         .collect()
 }
 
-fn run_repairs(trial: &Trial) {
-    let rounds = trial.operator().follow_remedies();
-    assert!(rounds.failures.is_empty(), "{:?}", rounds.failures);
-    assert_eq!(rounds.rounds, 1);
-}
 
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
@@ -56,7 +51,7 @@ fn the_records_behind_a_zeroed_page_are_saved() {
     let mut trial = trial("page-lost-after-kill");
     assert!(trial.assert_verdict("degraded").mentions("at offset 18"));
     trial.shell("cp -a d1/big-0 before");
-    run_repairs(&trial);
+    trial.run_repairs();
     let mut partitions = PARTITIONS.to_vec();
     partitions.push("big-0");
     let lost = &ledger(&trial) - &served(&mut trial, &partitions);
@@ -86,7 +81,7 @@ fn a_short_future_log_replaces_the_live_one() {
 #[ignore = "make test-nodes SUITE=doctor runs it"]
 fn the_live_log_is_served_once_the_future_log_is_aside() {
     let mut trial = trial_with_future_log();
-    run_repairs(&trial);
+    trial.run_repairs();
     trial.assert_verdict("starts");
     assert_eq!(served(&mut trial, &["t-0"]), records("t-0", 0..143));
     trial.assert_verdict("starts");
@@ -106,7 +101,7 @@ fn the_source_of_a_short_future_log_comes_back() {
     fs::create_dir(&backup).unwrap();
     golden::unpack("safe-defaults/purged-then-killed.tar.gz", &backup);
     trial.shell("cp -a backup/d2/pay-1 d2");
-    run_repairs(&trial);
+    trial.run_repairs();
     assert_eq!(served(&mut trial, &PARTITIONS), ledger(&trial));
 }
 
@@ -114,7 +109,7 @@ fn the_source_of_a_short_future_log_comes_back() {
 #[ignore = "make test-nodes SUITE=doctor runs it"]
 fn a_disk_that_returns_after_a_kill_keeps_its_records() {
     let mut trial = trial("killed-replaced-remounted");
-    run_repairs(&trial);
+    trial.run_repairs();
     assert!(
         trial
             .assert_verdict("unknown")
@@ -132,6 +127,24 @@ fn a_disk_that_returns_after_a_kill_keeps_its_records() {
         );
         trial.shell(&format!("test $({dump} | grep -c '^| offset') = 10"));
     }
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=doctor runs it"]
+fn a_returned_disk_is_recognised_behind_a_snapshot() {
+    let mut trial = trial("killed-replaced-remounted");
+    trial.shell("mv d2 returned; mv under d2");
+    trial.set("metadata.log.max.record.bytes.between.snapshots", "100");
+    trial.start_and_stop();
+    trial.shell("test $(ls d1/__cluster_metadata-0/*.checkpoint | wc -l) -gt 1");
+    trial.shell("mv d2 under; mv returned d2");
+    trial.run_repairs();
+    assert!(
+        trial
+            .assert_verdict("unknown")
+            .mentions("save that directory first")
+    );
+    assert_eq!(served(&mut trial, &PARTITIONS), ledger(&trial));
 }
 
 #[test]

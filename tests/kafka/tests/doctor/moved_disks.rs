@@ -50,11 +50,6 @@ fn big_1_from(first: u64) -> BTreeSet<String> {
         .collect()
 }
 
-fn run_repairs(trial: &Trial) {
-    let rounds = trial.operator().follow_remedies();
-    assert!(rounds.failures.is_empty(), "{:?}", rounds.failures);
-    assert_eq!(rounds.rounds, 1);
-}
 
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
@@ -103,7 +98,7 @@ fn without_a_backup_the_records_of_the_future_log_are_served() {
 #[ignore = "make test-nodes SUITE=doctor runs it"]
 fn a_remounted_disk_serves_all_records() {
     let mut trial = trial("unmounted-started-remounted");
-    run_repairs(&trial);
+    trial.run_repairs();
     trial.assert_verdict("starts");
     assert_all_are_served(&mut trial);
 }
@@ -126,7 +121,7 @@ fn only_the_replacement_shows_writes_that_a_remounted_disk_has_missed() {
         let archive = golden::path("moved-disks").join("unmounted-written-remounted.tar.gz");
         trial.shell(&format!("tar czf '{}' *", archive.display()));
     }
-    run_repairs(&trial);
+    trial.run_repairs();
     assert!(trial.assert_verdict("unknown").mentions("the .log files"));
     trial.shell("test $(find under -name '*.log' -size +0) = under/pay-1/*0.log");
     assert_all_are_served(&mut trial);

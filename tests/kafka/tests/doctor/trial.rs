@@ -43,6 +43,13 @@ impl Trial {
         }
     }
 
+    /// Runs the printed repairs, which must need only one round.
+    pub(crate) fn run_repairs(&self) {
+        let rounds = self.operator().follow_remedies();
+        assert!(rounds.failures.is_empty(), "{:?}", rounds.failures);
+        assert_eq!(rounds.rounds, 1);
+    }
+
     #[track_caller]
     pub(crate) fn assert_verdict(&self, verdict: &str) -> DoctorOutput {
         let diagnosis = self.operator().run_doctor();
