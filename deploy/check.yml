@@ -11,4 +11,4 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - run: tar -xzf krabka-format-*-x86_64-linux.tar.gz --strip-components=1
-      - run: ./krabka-format check --strict cluster.nodes
+      - run: ./krabka-format check cluster.nodes

@@ -84,7 +84,9 @@ pub use stored::StoredFile;
 
 /// The result of [`check()`].
 pub mod check {
-    pub use krabka_format_check::report::{Checked, ClusterVerdict, Finding, Verdict};
+    pub use krabka_format_check::report::{
+        Checked, ClusterVerdict, Finding, Severity, Unjudged, Verdict,
+    };
 }
 
 /// The input and the result of [`doctor()`].

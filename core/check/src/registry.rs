@@ -13,7 +13,7 @@ use krabka_format_formatter::internal::format::declared_warnings;
 
 use crate::discovery::selector::Selector;
 use crate::properties::Refusal;
-use crate::report::result::Finding;
+use crate::report::finding::Finding;
 use crate::rule::RuleTexts;
 
 /// Collects the rules of each module.
@@ -30,6 +30,7 @@ macro_rules! register {
 // One line for each file that uses `declare_rules!`.
 register! {
     crate::cluster::addresses,
+    crate::cluster::authorizers,
     crate::cluster::initial_controllers,
     crate::cluster::listeners,
     crate::cluster::logins,
@@ -121,7 +122,6 @@ register! {
     crate::properties::format::restart,
     crate::properties::format::settings,
     crate::properties::hidden_keys,
-    crate::properties::fragment,
     crate::properties::identity,
     crate::properties::listeners,
     crate::properties::listeners::parse,
@@ -134,7 +134,6 @@ register! {
     crate::properties::quorum,
     crate::properties::release,
     crate::properties::review,
-    crate::properties::script_edits,
     crate::properties::security::allow_lists,
     crate::properties::security::authorizer,
     crate::properties::security::classes,
@@ -151,7 +150,7 @@ register! {
     crate::properties::values::ignored,
     crate::properties::values::validator,
     crate::properties::values::startup,
-    crate::report::result,
+    crate::report::finding,
     crate::shell::builtins,
     crate::shell::processes,
 }
@@ -164,7 +163,8 @@ These are the rules of `krabka-format check`. To [ignore a finding](../guide/ci.
 `--ignore` its rule name, or its [code](codes.md), which covers a group of rules. Names and codes
 are stable across releases. `krabka-format explain RULE` describes a rule and how to fix its finding.
 
-Notes marked \"strict\" make [`--strict`](check.md) fail.
+Under the code of a note, a rule is marked if it [fails the check](check.md#results): \"error\" and \"needs a version\"
+always do, and \"strict\" does with `--strict`.
 
 | Code | Rules |
 |---|---|
@@ -183,7 +183,7 @@ impl Selector {
 }
 
 impl Finding {
-    /// Returns whether this is a note that something does not work, and is not ignored. `--strict`
+    /// Returns whether this is a note that something may not work, and is not ignored. `--strict`
     /// fails on such a note.
     pub fn is_defect(&self) -> bool {
         // A finding that was read from JSON has only the name of its rule.
@@ -229,10 +229,15 @@ pub fn rule_explanation(name: &str) -> Option<RuleExplanation> {
 impl Refusal {
     /// Returns the rule's advice, unless the message already includes a help text.
     pub fn hint(&self) -> Option<String> {
-        let mut rows = RULE_TEXTS.iter().copied().flatten();
-        let row = rows.find(|row| Some(row.rule.name) == self.rule && row.help.is_empty())?;
-        Some(with_readable_placeholders(row.advice))
+        unprinted_advice(self.rule?)
     }
+}
+
+/// Returns a rule's advice, unless its message includes a help text.
+pub(crate) fn unprinted_advice(name: &str) -> Option<String> {
+    let mut rows = RULE_TEXTS.iter().copied().flatten();
+    let row = rows.find(|row| row.rule.name == name && row.help.is_empty())?;
+    Some(with_readable_placeholders(row.advice))
 }
 
 /// Turns `{host}` in a format string into `<host>`, and a doubled brace into a single one.
@@ -257,9 +262,17 @@ pub fn all_rules() -> impl Iterator<Item = &'static Rule> {
 
 /// Returns the page that lists every rule under its code.
 pub fn rule_list() -> String {
-    let mark = |rule: &Rule| {
-        let is_strict = rule.severity.is_strict_note();
-        if is_strict { " (strict)" } else { "" }
+    let mark = |rule: &Rule| match rule.severity {
+        Severity::Defect | Severity::DeploymentDefect => " (error)",
+        Severity::NeedsVersion => " (needs a version)",
+        Severity::Warning | Severity::StrictNote => " (strict)",
+        Severity::FormatWarning | Severity::Note if rule.refuses == Refuses::NewPath => {
+            " (error in a path)"
+        }
+        Severity::Error
+        | Severity::ErrorAtFirstStart
+        | Severity::FormatWarning
+        | Severity::Note => "",
     };
     [RULES_PAGE_HEADER, &rows_by_code(all_rules(), mark)].concat()
 }
@@ -324,7 +337,10 @@ pub fn warning_list() -> String {
     }
     page.push_str(CONFIG_WARNINGS_HEADER);
     let is_listed = |rule: &&Rule| {
-        let is_warning = matches!(rule.severity, Severity::Warning | Severity::FormatWarning);
+        let is_warning = matches!(
+            rule.severity,
+            Severity::Defect | Severity::Warning | Severity::FormatWarning
+        );
         is_warning || rule.refuses != Refuses::NoFormat
     };
     let mark = |rule: &Rule| match rule.refuses {

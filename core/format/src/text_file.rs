@@ -113,3 +113,12 @@ impl TextFile {
         }))
     }
 }
+
+/// Returns the number of the first line with letters in UTF-16, for the message about a file that
+/// Kafka or Compose cannot read.
+pub fn first_utf16_line(bytes: &[u8]) -> Option<usize> {
+    memchr::memchr(0, bytes)?;
+    let is_utf16 = |window: &[u8]| matches!(window, [one, 0, other, 0] if one.is_ascii_alphabetic() && other.is_ascii_alphabetic());
+    let mut lines = (1..).zip(bytes.split(|byte| *byte == b'\n'));
+    lines.find_map(|(number, line)| line.windows(4).any(is_utf16).then_some(number))
+}

@@ -44,11 +44,11 @@ fn takes_the_kafka_version_from_the_image_tag() {
                   KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://k:9092";
     home.write("old.yaml", broker);
     for (tag, flag, exit, text) in [
-        (":7.9.0", "--kafka-version 4.3.1", 0, "ZooKeeper"),
+        (":7.9.0", "--kafka-version 4.3.1", 4, "ZooKeeper"),
         (":8.0.0@sha256:00", "", 2, "KAFKA_PROCESS_ROLES"),
         (":latest", "", 2, "no ZooKeeper mode"),
         (":latest", "--kafka-version 4.3.1", 2, "KAFKA_PROCESS_ROLES"),
-        ("@sha256:00", "--kafka-version 3.9.1", 0, "ZooKeeper"),
+        ("@sha256:00", "--kafka-version 3.9.1", 4, "ZooKeeper"),
     ] {
         let script = format!("TAG={tag} kafka-storage check {flag} old.yaml");
         home.bash(&script).assert_output(exit, text);

@@ -212,7 +212,7 @@ fn playbooks_and_client_charts_are_not_clusters() {
 }
 
 #[test]
-fn a_missing_key_is_an_error_only_in_a_named_file() {
+fn a_missing_key_is_an_error_in_any_file() {
     let home = KafkaHome::without_jars();
     for key in [
         "node.id",
@@ -223,11 +223,8 @@ fn a_missing_key_is_an_error_only_in_a_named_file() {
     ] {
         let keys = properties(1, 1, "k").replace(&format!("{key}="), "#");
         home.write("a.properties", &keys);
-        assert_eq!(check(&home, ".")["exitCode"], 0, "{key}");
-        assert_eq!(check(&home, "--strict .")["exitCode"], 4, "{key}");
+        assert_eq!(check(&home, ".")["exitCode"], 2, "{key}");
         assert_eq!(check(&home, "a.properties")["exitCode"], 2, "{key}");
-        home.write("a.properties", keys + INVALID_LINE);
-        assert_eq!(errors(&check(&home, ".")).len(), 1, "{key}");
     }
 }
 
@@ -267,12 +264,12 @@ fn a_fragment_stands_only_for_the_voter_with_its_id() {
     for id in 1..=2 {
         home.write(&format!("{id}.properties"), properties(id, 3, "k"));
     }
-    for (id, exit) in [(3, 0), (7, 3)] {
+    for (id, count) in [(3, 1), (7, 2)] {
         home.write(
             "a.properties",
             format!("process.roles=controller\nnode.id={id}\n"),
         );
-        assert_eq!(check(&home, ".")["exitCode"], exit, "{id}");
+        assert_eq!(errors(&check(&home, ".")).len(), count, "{id}");
     }
 }
 
@@ -360,7 +357,7 @@ fn a_patch_fails_strict_only_if_it_may_change_the_cluster() {
 }
 
 #[test]
-fn strict_refuses_a_value_that_only_kafka_3_accepts() {
+fn a_value_that_only_kafka_3_accepts_needs_the_version() {
     let home = KafkaHome::without_jars();
     for line in [
         "log.segment.bytes=4000",
@@ -368,8 +365,7 @@ fn strict_refuses_a_value_that_only_kafka_3_accepts() {
     ] {
         home.write("a.properties", properties(1, 1, "k") + line);
         for (arguments, exit) in [
-            (".", 0),
-            ("--strict .", 4),
+            (".", 4),
             ("--strict --kafka-version 3.9.1 .", 0),
         ] {
             assert_eq!(

@@ -97,7 +97,7 @@ fn a_controller_on_every_interface_is_an_error_only_in_3_9_0() {
 }
 
 #[test]
-fn check_notes_conflict_markers_and_repeated_keys() {
+fn check_finds_conflict_markers_and_repeated_keys() {
     let lines = format!(
         "<<<<<<< HEAD\nnum.partitions=1\n=======\nnum.partitions=2\n>>>>>>> other\n\
          num.io.threads=2\nnum.io.threads = 2\n\
@@ -105,7 +105,7 @@ fn check_notes_conflict_markers_and_repeated_keys() {
     );
     let home = node(&[STATIC, &lines]);
     let output = home.bash("kafka-storage check --json server.properties");
-    output.assert_output(0, "num.partitions has a different value in line 8");
+    output.assert_output(3, "num.partitions has a different value in line 8");
     assert!(!format!("{output:?}").contains(SECRET), "{output:?}");
     let report = output.json();
     let lines_of = |code: &str| -> Vec<u64> {

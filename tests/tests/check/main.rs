@@ -13,6 +13,7 @@ mod compose;
 mod compose_merge;
 mod compose_projects;
 mod dead_ends;
+mod defaults;
 mod deployments;
 mod file_coverage;
 mod first_starts;

@@ -18,7 +18,7 @@ fn assert_expected_output(case: &str) {
     match case {
         "sibling-vanishes" => {
             check("compose-kraft.yaml").assert_output(0, "1 node checked");
-            check(".").assert_output(0, "Cluster compose-kraft.yaml: 1 node checked");
+            check(".").assert_output(4, "Cluster compose-kraft.yaml: 1 node checked");
         }
         "image-withdrawn" => {
             check("--strict .").assert_output(0, "bitnamilegacy/kafka");

@@ -1,6 +1,5 @@
 //! Helpers that run `check` and read its JSON report.
 
-use krabka_format_formatter::Code;
 use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
@@ -11,8 +10,7 @@ pub(crate) fn findings(report: &Value) -> impl Iterator<Item = &Value> {
 }
 
 pub(crate) fn is_error(finding: &Value) -> bool {
-    let code = finding["code"].as_str().unwrap();
-    !Code::from_name(code).unwrap().is_note()
+    finding["severity"] == "error"
 }
 
 /// Returns the number of checked nodes, and the location and code of each finding.

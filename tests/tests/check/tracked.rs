@@ -132,5 +132,39 @@ fn an_unreadable_index_hides_no_file() {
             "cd r; git init -q; git add .; {change}; krabka-format check --tracked"
         ))
         .assert_output(2, "which files Git tracks");
+        home.write("r/compose.yaml", compose(""));
+        home.bash("cd r; GIT_INDEX_FILE=missing kafka-storage check --tracked")
+            .assert_output(4, "Git's index could not be read");
+    }
+}
+
+#[test]
+fn finds_the_index_from_a_subdirectory_and_in_the_sandbox() {
+    if skip_without(&["git"]) {
+        return;
+    }
+    for command in [
+        "cd a/b; krabka-format check --tracked",
+        "cd a/b; krabka-format --sandbox check --tracked",
+        "cd a/c; krabka-format check --tracked ../b",
+        "cd ..; krabka-format check --tracked r/a/b",
+        "cd ..; ln -s r/a/b link; krabka-format check --tracked link",
+        "krabka-format check --tracked \"$PWD/a\"",
+        "krabka-format --sandbox check --tracked .",
+        "krabka-format --sandbox check --tracked a/b",
+    ] {
+        for (tracked, exit, text) in [("good", 0, "1 node checked"), ("bad", 2, "many")] {
+            let home = KafkaHome::without_jars();
+            home.write("r/a/b/good/compose.yaml", compose(""));
+            home.write(
+                "r/a/b/bad/server.properties",
+                properties(1, 1, "k") + INVALID_LINE,
+            );
+            home.write("r/a/c/.keep", "");
+            home.bash(&format!(
+                "cd r; git init -q; git add a/b/{tracked}; echo {tracked} >a/b/.gitignore; {command}"
+            ))
+            .assert_output(exit, text);
+        }
     }
 }

@@ -85,17 +85,13 @@ fn says_so_if_no_node_was_checked() {
         "chart",
         "run",
     ] {
-        for (command, exit) in [
-            ("krabka-format check", 4),
-            ("kafka-storage check", 0),
-            ("kafka-storage check --strict", 4),
-        ] {
+        for command in ["krabka-format check", "kafka-storage check"] {
             let output = home.bash(&format!("{command} {file}"));
-            output.assert_output(exit, "[not-checked]");
+            output.assert_output(4, "[not-checked]");
             assert_eq!(output.stderr.lines().count(), 1, "{output:?}");
-            assert_eq!(output.stdout, "No node was checked.\n");
+            assert!(output.stdout.starts_with("No node was checked"), "{output:?}");
             let json = home.bash(&format!("{command} --json {file}")).json();
-            assert_eq!(json["exitCode"], exit);
+            assert_eq!(json["exitCode"], 4);
         }
     }
 }
@@ -215,10 +211,10 @@ fn a_host_that_may_resolve_elsewhere_is_not_an_error() {
 #[test]
 fn following_the_volume_advice_clears_the_note() {
     let home = KafkaHome::without_jars();
-    for case in ["unused-volume", "volume-of-root"] {
+    for (case, exit) in [("unused-volume", 3), ("volume-of-root", 0)] {
         let setting = "KAFKA_LOG_DIRS=/var/lib/kafka/data";
         home.bash(&check_command(case, ""))
-            .assert_output(0, setting);
+            .assert_output(exit, setting);
         let path = cases_dir().join(case).join("compose.yaml");
         let advised = fs::read_to_string(path).unwrap();
         let advised = advised

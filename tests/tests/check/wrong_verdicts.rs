@@ -234,70 +234,33 @@ fn a_broker_names_the_migration_without_the_lines_of_its_controller() {
 }
 
 #[test]
-fn a_script_withholds_only_the_errors_that_its_edits_can_cure() {
-    const NOTE: &str = "start.sh may change these settings";
-    const ERROR: &str = "1 error";
-    for (commands, exit, text) in [
-        (
-            r#"sed -i "s/^listeners=.*/listeners=$L/" server.properties"#,
-            0,
-            NOTE,
-        ),
-        (
-            "F=/etc/kafka/server.properties\ncat >>\"$F\" <<END\nlisteners=$L\nEND",
-            0,
-            NOTE,
-        ),
-        ("cat extra | tee -a server.properties", 0, NOTE),
-        ("F=server.properties\ncat extra >>\"$F\"", 0, NOTE),
-        (
-            "sed -i -e s/node.id=1/node.id=2/ -e s/9092/$P/ server.properties",
-            0,
-            NOTE,
-        ),
-        ("set -- --override listeners=$L", 0, NOTE),
-        ("", 2, ERROR),
-        ("echo log.dirs=/data >>server.properties", 2, ERROR),
-        ("echo advertised.listeners=$L >>server.properties", 2, ERROR),
-        ("# echo listeners=$L >>server.properties", 2, ERROR),
-        ("grep ^listeners= server.properties >out.txt", 2, ERROR),
-        ("cat extra >>client.properties", 2, ERROR),
+fn an_error_that_a_script_corrects_stands_until_it_is_accepted() {
+    let output = run("appended-keys-a", "", "check .");
+    assert_printed(&output, 2, "skip it with --exclude", "found");
+    let comment = output
+        .stderr
+        .split('"')
+        .find(|part| part.starts_with("# krabka-format"));
+    let line = output.stderr.split(':').nth(1).unwrap();
+    let setup = format!("sed -i '{line}i {}' server.properties;", comment.unwrap());
+    for (setup, arguments, exit) in [
+        (&*setup, "check .", 0),
+        (&*setup, "kafka-storage check .", 0),
+        (&*setup, "check --strict .", 4),
+        ("", "kafka-storage check --exclude server.properties .", 0),
     ] {
-        let start = "kafka-server-start.sh server.properties \"$@\" >kafka.log";
-        let setup = format!("cat >start.sh <<'SCRIPT'\n{commands}\n{start}\nSCRIPT\n");
         assert_printed(
-            &run("appended-keys-a", &setup, "check ."),
+            &run("appended-keys-a", setup, arguments),
             exit,
-            text,
-            commands,
+            "",
+            arguments,
         );
     }
-    for (setup, arguments, exit) in [
-        ("", "--strict .", 4),
-        ("", "server.properties", 2),
-        ("echo num.io.threads=many >>server.properties;", ".", 2),
-        // The script edits the file beside it, and not its namesake.
-        ("mkdir a b; cp server.properties b; mv s* a;", ".", 2),
-    ] {
-        let output = run("appended-keys-a", setup, &format!("check {arguments}"));
-        assert_eq!(output.exit, exit, "{setup}: {output:?}");
-    }
-}
-
-#[test]
-fn a_script_that_sets_the_id_withholds_the_error_for_a_repeated_id() {
-    let setup = |key: &str| {
-        format!(
-            "rm -r alpha beta; cd gamma; sed -i 's/voters=.*/&,2@delta.example:22101/' *;
-             sed s/2210/2310/ server.properties | sed '/voters/s/2310/2210/g' >other.properties
-             echo 'echo {key}=2 >>other.properties; kafka-server-start.sh' >start.sh;"
-        )
-    };
-    let has_error = |key| {
-        let output = run("cluster-misfiled-a", &setup(key), "check .");
-        format!("{output:?}").contains("[node-id-repeated]")
-    };
-    assert!(has_error("num.io.threads") && !has_error("node.id"));
+    let named = run("appended-keys-a", "", "check server.properties");
+    assert!(
+        named.exit == 2 && !named.stderr.contains("--exclude"),
+        "{named:?}"
+    );
 }
 
 #[test]

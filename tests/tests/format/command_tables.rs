@@ -2,7 +2,8 @@
 //!
 //! `tests/data/other-machines` has owners, versions and messages as other users and systems meet
 //! them. `tests/data/safe-defaults` has what a format refuses without `--strict`, and what it must
-//! not refuse. Its `disks.tsv` has the defaults of the commands for an outage.
+//! not refuse. Its `disks.tsv` has the defaults of the commands for an outage, and
+//! `check.tsv` those of `check`.
 
 use std::process::{Command, Output};
 use std::{env, iter};
@@ -13,13 +14,14 @@ use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::tools::require_program;
 use krabka_format_tests::volumes::install_program;
 
-const TABLES: [(&str, &str); 6] = [
+const TABLES: [(&str, &str); 7] = [
     ("other_machines", "other-machines/cases.tsv"),
     ("defaults", "safe-defaults/format.tsv"),
     ("bugs", "safe-defaults/format-bugs.tsv"),
     ("causes", "safe-defaults/causes.tsv"),
     ("callers", "safe-defaults/callers.tsv"),
     ("disks", "safe-defaults/disks.tsv"),
+    ("check", "safe-defaults/check.tsv"),
 ];
 
 /// A row must not count as refused because of a mistake in its command.
@@ -46,8 +48,10 @@ fn add_row(suite: Suite, prefix: &str, row: &str) -> Suite {
     if why.starts_with("Needs root") || why.starts_with("Run as root") {
         requirement = require_root("the row acts as other users");
     }
-    if command.contains("strace ") {
-        requirement = requirement.and(require_program("strace"));
+    for program in ["strace", "git", "iconv"] {
+        if command.contains(&format!("{program} ")) {
+            requirement = requirement.and(require_program(program));
+        }
     }
     let [command, right, why] = [command, right, why].map(str::to_owned);
     suite.case_requiring(
@@ -64,6 +68,13 @@ fn assert_row(context: &Context, command: &str, right: &str, why: &str) {
     let output = run(context, "row", command, "");
     match right.split(' ').collect::<Vec<_>>()[..] {
         ["pass"] => assert!(output.status.success(), "{why}: {output:?}"),
+        ["refuse"] if command.contains(" check ") => {
+            let has_errors = String::from_utf8_lossy(&output.stdout).contains(" error");
+            assert!(
+                has_errors && matches!(output.status.code(), Some(2 | 3)),
+                "{why}: {output:?}"
+            );
+        }
         ["refuse"] => assert_refused(&output, why),
         ["refuse", code] => {
             let codes = codes_to_accept(&output, code, why);

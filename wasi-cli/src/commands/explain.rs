@@ -92,8 +92,11 @@ pub(crate) fn json(subject: &Subject) -> JsonResult {
         }
         Subject::Rule(explained) => {
             let severity = match explained.rule.severity {
-                Severity::Error | Severity::ErrorAtFirstStart => "error",
-                Severity::Warning | Severity::StrictNote => "strictNote",
+                Severity::Error
+                | Severity::ErrorAtFirstStart
+                | Severity::Defect
+                | Severity::DeploymentDefect => "error",
+                Severity::NeedsVersion | Severity::Warning | Severity::StrictNote => "strictNote",
                 Severity::FormatWarning | Severity::Note => "note",
             };
             vec![

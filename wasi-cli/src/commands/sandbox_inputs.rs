@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use krabka_format_check::compose::implied_files;
-use krabka_format_check::discovery::MAX_FILE_BYTES;
+use krabka_format_check::discovery::{MAX_FILE_BYTES, list_tracked_files};
 use krabka_format_check::properties::{
     Entry, JAVA_OPTIONS, Kafka, ParsedConfig, ServerProperties, Sources, parse_version,
 };
@@ -18,6 +18,9 @@ use super::configuration::{HOST_KAFKA_VERSION, NodeOptions, kafka_version, varia
 
 /// The variable that lists the names of the host's variables whose values the guest does not get.
 pub(super) const WITHHELD_VARIABLES: &str = "KRABKA_FORMAT_HOST_VARIABLES";
+
+/// The name under which the guest of `check` reads the list of the tracked files.
+pub(super) const TRACKED_LISTING: &str = "/.krabka-format-tracked-files";
 
 /// The inputs that the sandbox guest may read.
 #[derive(Clone, Default, derive_more::Debug)]
@@ -44,6 +47,7 @@ impl SandboxInputs {
     /// Collects the inputs of `check`. Fails if standard input cannot be read.
     pub(super) fn for_check(
         paths: &[String],
+        is_tracked_only: bool,
         inputs: &Inputs,
         form: &dyn Form,
     ) -> Result<Self, Fault> {
@@ -74,6 +78,17 @@ impl SandboxInputs {
                     shared.implied_compose_files.extend(implied_files(path));
                 }
             }
+        }
+        let listed = if is_tracked_only {
+            paths
+        } else {
+            &shared.directories
+        };
+        let environment = form.variables();
+        let value = |name: &str| variable(&environment, name);
+        let listing = list_tracked_files(listed.iter(), form.filesystem(), &value);
+        if !listing.is_empty() {
+            shared.add_file(TRACKED_LISTING, Ok(listing))?;
         }
         Ok(shared)
     }

@@ -103,7 +103,7 @@ const fn flag_help(command: Option<Command>, flag: Flag) -> &'static str {
         Flag::Tracked => "Read only the files that Git would commit",
         Flag::Each => "Check each server.properties separately, not as part of one cluster",
         Flag::Strict => {
-            "Exit with 4 if there is no node, one was not fully checked, or a note says that something does not work"
+            "Also exit with 4 if a node was checked only in part, or a note says that something may not work"
         }
         Flag::OutsideName => {
             "Assume that this host, or *.DOMAIN, resolves to a node, although no file defines \

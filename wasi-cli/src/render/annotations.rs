@@ -44,7 +44,7 @@ pub(crate) fn annotations(checked: &Checked) -> Vec<Line> {
 fn group_keys(finding: &Finding) -> Vec<GroupKey<'_>> {
     let mut group_keys = vec![GroupKey::Line(finding.file.as_deref(), finding.line)];
     if let Some(other) = &finding.other {
-        let rule = finding.rule.as_deref().unwrap_or(finding.code.name());
+        let rule = finding.selector();
         let file = other.file.as_deref().or(finding.file.as_deref());
         group_keys.push(GroupKey::Contradicted(rule, file, other.line));
     }
@@ -52,9 +52,13 @@ fn group_keys(finding: &Finding) -> Vec<GroupKey<'_>> {
 }
 
 fn annotation(mut findings: Vec<&Finding>) -> Option<String> {
-    findings.sort_by_key(|finding| !finding.counts());
+    findings.sort_by_key(|finding| (!finding.counts(), finding.unjudged.is_none()));
     let (first, related) = findings.split_first()?;
-    let level = if first.counts() { "error" } else { "warning" };
+    let level = if first.counts() || first.unjudged.is_some() {
+        "error"
+    } else {
+        "warning"
+    };
     let file = first.file.as_deref().unwrap_or_default();
     // GitHub finds a file only by its path from the root of the repository.
     let file = escape_data(file.trim_start_matches("./"));

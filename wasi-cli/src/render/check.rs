@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use krabka_format_check::report::{Checked, ClusterVerdict, Finding, Verdict};
+use krabka_format_check::report::{Checked, ClusterVerdict, Finding, Unjudged, Verdict};
 use krabka_format_command::render::Screen;
 use krabka_format_formatter::internal::shown::{Shown, counted};
 use krabka_format_formatter::{Code, ExitCode};
@@ -50,7 +50,7 @@ fn errors(checked: &Checked) -> impl Iterator<Item = &Finding> {
 
 fn notes(checked: &Checked) -> impl Iterator<Item = &Finding> {
     let findings = checked.findings.iter();
-    findings.filter(|finding| !finding.ignored && finding.code.is_note())
+    findings.filter(|finding| !finding.ignored && !finding.counts())
 }
 
 fn printed_notes(checked: &Checked, layout: CheckLayout) -> Vec<NoteGroup<'_>> {
@@ -231,6 +231,13 @@ fn totals(checked: &Checked) -> String {
             "{nodes}: {} and {note_total}.",
             counted(error_count, "error", "errors")
         )
+    } else if let Some(obstacle) = obstacle(checked) {
+        let begin = if checked.has_looked() {
+            format!("{nodes}, but")
+        } else {
+            "No node was checked:".into()
+        };
+        format!("{begin} {obstacle}")
     } else if !checked.has_looked() {
         "No node was checked.".into()
     } else if has_failed && checked.has_gaps() {
@@ -264,7 +271,7 @@ fn totals(checked: &Checked) -> String {
         let more = if others.is_empty() { "" } else { " and more" };
         sentences.push(format!("{files} not checked: {}{more}.", Shown(first)));
     }
-    if error_count == 0 && checked.has_looked() {
+    if error_count == 0 && checked.has_looked() && obstacle(checked).is_none() {
         if note_count > 0 {
             sentences.push(format!("{note_total}."));
         }
@@ -277,6 +284,36 @@ fn totals(checked: &Checked) -> String {
         }
     }
     sentences.join(" ")
+}
+
+/// Says why the check has no verdict, and how to resolve or accept that.
+fn obstacle(checked: &Checked) -> Option<String> {
+    let unjudged = || notes(checked).filter(|note| note.unjudged.is_some());
+    let rules: BTreeSet<&str> = unjudged().map(Finding::selector).collect();
+    let rules = Vec::from_iter(rules).join(",");
+    let causes: BTreeSet<Unjudged> = unjudged().filter_map(|note| note.unjudged).collect();
+    let describe = |cause: &Unjudged| {
+        let notes = unjudged().filter(|note| note.unjudged == Some(*cause));
+        let files: BTreeSet<&str> = notes.filter_map(|note| note.file.as_deref()).collect();
+        let files = Shown(&short_list(&Vec::from_iter(files))).to_string();
+        match cause {
+            Unjudged::KafkaVersion => {
+                format!("the start of a node in {files} depends on the Kafka version")
+            }
+            Unjudged::TrackedFiles => "Git's index could not be read".into(),
+            _ => format!("a node in {files} could not be judged"),
+        }
+    };
+    let cure = match causes.first()? {
+        Unjudged::KafkaVersion if causes.len() == 1 => "Pass --kafka-version, or accept that with",
+        Unjudged::Node => "Follow the notes, or accept that with --exclude PATH or",
+        _ => "Follow the notes, or accept that with",
+    };
+    let causes: Vec<String> = causes.iter().map(describe).collect();
+    Some(format!(
+        "{}. {cure} --ignore {rules}.",
+        causes.join(", and ")
+    ))
 }
 
 /// Lists the rules of the notes that fail `--strict`.
@@ -300,17 +337,18 @@ fn finding(finding: &Finding, repeats: Option<String>, layout: CheckLayout) -> L
         Some(rule) if layout.names_rules => format!("{message}{repeats} [{rule}]"),
         _ => format!("{message}{repeats}"),
     };
-    if let Some(path) = &finding.file {
-        return finding_at_line(path, *line, *code, message);
-    }
     let message = Shown(message);
-    Line::note_or_error(*code, format_args!("line {line}: {message}"))
+    let text = match &finding.file {
+        Some(path) => format!("{}:{line}: {message}", Shown(path)),
+        None => format!("line {line}: {message}"),
+    };
+    if finding.counts() {
+        Line::error(*code, text)
+    } else {
+        Line::note_or_error(*code, text)
+    }
 }
 
-/// Returns the line for an error or a note about a line of a file.
-pub(crate) fn finding_at_line(path: &str, line: usize, code: Code, message: &str) -> Line {
-    finding_at(&format!("{path}:{line}"), code, message)
-}
 
 /// Returns the line for an error or a note about a place, such as a variable.
 pub(crate) fn finding_at(place: &str, code: Code, message: &str) -> Line {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use krabka_format_check::registry::RuleExplanation;
 use krabka_format_check::report::Finding;
 use krabka_format_command::render::Screen;
-use krabka_format_config::finding::Severity;
+use krabka_format_config::finding::{Refuses, Severity};
 use krabka_format_disks::explain::Explanation;
 use krabka_format_formatter::Code;
 
@@ -39,12 +39,19 @@ pub(crate) fn rule_explanation(explanation: &RuleExplanation, screen: Option<Scr
     let name = explanation.rule.name;
     let code = explanation.rule.code;
     let severity = match explanation.rule.severity {
-        Severity::Error | Severity::ErrorAtFirstStart => "an error",
+        Severity::Error | Severity::ErrorAtFirstStart | Severity::DeploymentDefect => "an error",
+        Severity::Defect => "an error, and a warning of a format",
+        Severity::NeedsVersion => "a note that fails the check until the Kafka version is given",
         Severity::Warning => "a note that fails --strict, and a warning of a format",
+        Severity::FormatWarning | Severity::Note
+            if explanation.rule.refuses == Refuses::NewPath =>
+        {
+            "an error if it changes the path of a log directory, and otherwise a note"
+        }
         Severity::FormatWarning => "a note, and a warning of a format",
         Severity::StrictNote => "a note that fails --strict",
         Severity::Note if code == Code::NotChecked => {
-            "a note, which fails --strict if it leaves a node not fully checked"
+            "a note, which fails the check if no part of a node was checked, and otherwise --strict"
         }
         Severity::Note => "a note that passes --strict",
     };

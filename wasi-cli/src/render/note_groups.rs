@@ -51,11 +51,15 @@ impl<'a> NoteGroup<'a> {
 pub(super) fn note_groups<'a>(notes: &[&'a Finding]) -> Vec<NoteGroup<'a>> {
     let mut groups = group_by(notes, Finding::reason);
     if groups.len() > MAX_GROUPS {
-        groups = group_by(notes, |note| {
-            note.rule.as_deref().unwrap_or(note.code.name())
+        groups = group_by(notes, Finding::selector);
+        // The notes that fail the check are the last to be cut.
+        groups.sort_by_cached_key(|NoteGroup { first, .. }| {
+            (
+                first.unjudged.is_none(),
+                !first.is_defect(),
+                !first.is_gap(),
+            )
         });
-        // The notes that fail `--strict` are the last to be cut.
-        groups.sort_by_cached_key(|group| (!group.first.is_defect(), !group.first.is_gap()));
         groups.truncate(MAX_GROUPS);
     }
     groups

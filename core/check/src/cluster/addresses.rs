@@ -47,7 +47,7 @@ declare_rules! {
     fn local_address_twice(name: &str, host: &str, port: i32, other: Detail<'_>) {
         name: "cluster/local-address-twice",
         code: ClientsMissBrokers,
-        severity: StrictNote,
+        severity: DeploymentDefect,
         message: "the listener {name} advertises {host}:{port}, as {other} does. A client of this \
             listener reaches only one of the brokers.",
         advice: "Advertise a different host or port on each broker.",

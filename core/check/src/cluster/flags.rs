@@ -21,7 +21,8 @@ use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::internal::voters::VoterSet;
 use krabka_format_formatter::{Code, Note};
 
-use crate::report::result::{Checked, Finding};
+use crate::report::finding::{Finding, Severity};
+use crate::report::result::Checked;
 
 /// One node's parsed format command, and its line in the input.
 #[derive(Debug)]
@@ -102,6 +103,12 @@ impl CheckedNode {
         };
         let mut finding = self.finding(found.code(), message);
         finding.rule = found.rule().map(|rule| rule.name.into());
+        // The line's own `--ignore` accepts the finding for its format.
+        let mut options = self.options.iter();
+        if found.is_check_error() && !options.any(|options| options.ignored.contains(&found.code()))
+        {
+            finding.severity = Severity::Error;
+        }
         finding
     }
 

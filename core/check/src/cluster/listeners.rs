@@ -40,7 +40,7 @@ declare_rules! {
     fn protocols_for_clients(name: &str, own: StaticText, other: Detail<'_>, others: StaticText) {
         name: "cluster/protocols-for-clients",
         code: ClientsMissBrokers,
-        severity: StrictNote,
+        severity: DeploymentDefect,
         message: "the listener {name} has the protocol {own}, but {other} has {others}. A client \
             of this listener reaches only some of the brokers.",
         advice: "Map this listener to the same protocol on all brokers, in \

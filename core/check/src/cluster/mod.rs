@@ -2,6 +2,7 @@
 //! isolation, so these errors otherwise appear only once the nodes run.
 
 pub(crate) mod addresses;
+pub(crate) mod authorizers;
 pub(crate) mod flags;
 mod for_doctor;
 pub(crate) mod initial_controllers;
@@ -18,18 +19,14 @@ pub(crate) mod servers;
 mod tests;
 pub(crate) mod voters;
 
-use alloc::collections::BTreeMap;
-use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::mem;
 
-use krabka_format_config::finding::{ClusterFacts, ConfigFinding, Place};
+use krabka_format_config::finding::{ClusterFacts, ConfigFinding};
 
 use crate::cluster::outside::OutsideNames;
-use crate::properties::fragment;
 use crate::properties::review::Review;
-use crate::properties::script_edits::{ScriptEdits, curable_by};
 use crate::properties::server_properties::ServerProperties;
 use crate::properties::surroundings::Surroundings;
 use crate::report::result::Checked;
@@ -46,8 +43,6 @@ pub struct Cluster {
     file_count: usize,
     /// The nodes of the files that Kafka accepts.
     nodes: Vec<ClusterNode>,
-    /// The edits of scripts, by the path of the edited file.
-    edits: BTreeMap<String, ScriptEdits>,
     report: ClusterReport,
 }
 
@@ -58,7 +53,7 @@ impl Cluster {
         self.report.register_file(path);
         match file {
             Ok(file) => {
-                let surroundings = Surroundings::default();
+                let surroundings = Surroundings { is_complete: file.is_complete, ..Surroundings::default() };
                 let review = Review::of(file, &surroundings);
                 let node = self.add_review(None, review, surroundings);
                 self.nodes.extend(node);
@@ -67,33 +62,19 @@ impl Cluster {
         }
     }
 
-    /// Adds a file that a directory search found. It may hold only part of its node's
-    /// configuration, and scripts may make `edits` to it.
-    pub(crate) fn add_discovered_file(
-        &mut self,
-        path: &str,
-        mut file: ServerProperties<'_>,
-        edits: Option<ScriptEdits>,
-    ) {
-        self.file_count = self.file_count.saturating_add(1);
-        self.report.register_file(path);
-        let review = fragment::review(&mut file, edits.as_ref());
-        let node = self.add_review(None, review, Surroundings::default());
-        self.nodes.extend(node);
-        self.edits.extend(edits.map(|edits| (path.into(), edits)));
-    }
-
     /// Compares the files. The findings are in the order of the files and their lines.
     pub fn check(self) -> Checked {
-        self.check_with(&OutsideNames::default())
+        self.check_with(&OutsideNames::default(), true)
     }
 
     /// Compares the files. `outside` has the hosts of controllers that are defined elsewhere.
-    pub(crate) fn check_with(mut self, outside: &OutsideNames) -> Checked {
+    /// `may_be_whole` is false if some nodes of the cluster are checked apart from these.
+    pub(crate) fn check_with(mut self, outside: &OutsideNames, may_be_whole: bool) -> Checked {
         let nodes = mem::take(&mut self.nodes);
         // An invalid file may belong to a voter, which must not also be reported as missing.
         let has_all_files = nodes.len() == self.file_count;
-        let is_whole_cluster = has_all_files
+        let is_whole_cluster = may_be_whole
+            && has_all_files
             && nodes.len() > 1
             && !missing_controllers::has_outside_controller(&nodes, outside);
         self.compare(&nodes, is_whole_cluster);
@@ -103,7 +84,7 @@ impl Cluster {
                 missing_controllers::find_unchecked_controller(&nodes, outside, is_whole_cluster);
             let port_findings = servers::compare(&nodes, &|host| outside.has(host));
             for finding in unchecked.into_iter().chain(port_findings) {
-                self.add_comparison(&finding);
+                self.report.add(&finding);
             }
         }
         self.report.finish()
@@ -193,23 +174,10 @@ impl Cluster {
     pub(crate) fn compare(&mut self, nodes: &[ClusterNode], is_whole_cluster: bool) {
         self.report.add_group(nodes);
         for finding in rules::check_all(nodes, is_whole_cluster) {
-            self.add_comparison(&finding);
+            self.report.add(&finding);
         }
-    }
-
-    /// Adds a finding of the cross-node rules. An error is not certain if a script may change one
-    /// of the compared settings.
-    fn add_comparison(&mut self, finding: &ConfigFinding) {
-        let editor = |place: &Place| {
-            let line = place.in_file()?;
-            let edits = self.edits.get(&*line.path)?;
-            let key = line.key.as_deref()?;
-            edits.may_change(key).then_some(&edits.script)
-        };
-        let script = editor(finding.place()).or_else(|| finding.other().and_then(editor));
-        match script.filter(|_| !finding.severity().is_note()) {
-            Some(script) => self.report.add(&curable_by(script, finding)),
-            None => self.report.add(finding),
-        }
+        // One node's file may be enough to show the same fault.
+        self.report
+            .add_new(&authorizers::compare(nodes, is_whole_cluster));
     }
 }

@@ -13,7 +13,8 @@ use krabka_format_formatter::internal::shown::joined;
 
 use super::node::ClusterNode;
 use crate::properties::node::NodeConfig;
-use crate::report::result::{Checked, Finding};
+use crate::report::finding::Finding;
+use crate::report::result::Checked;
 use crate::report::verdict::ClusterVerdict;
 
 /// The maximum number of service names before a message. The rest become "and N more".
@@ -170,7 +171,32 @@ impl ClusterReport {
         }
     }
 
+    /// Keeps one finding for each fault of a node's authorizer: the one that says most.
+    fn drop_repeated_authorizer_findings(&mut self) {
+        const CAUSES: [&str; 3] = [
+            "values/misspelled-guard",
+            "images/authorizer-not-read",
+            "reading/hidden-key",
+        ];
+        let has_rule = |row: &Row, names: &[&str]| {
+            row.finding
+                .rule
+                .as_deref()
+                .is_some_and(|name| names.contains(&name))
+        };
+        for (causes, effect) in [
+            (&CAUSES[..], "cluster/authorizer-missing"),
+            (&["cluster/voters-not-authorized"], "security/no-super-user"),
+        ] {
+            let causes = self.rows.iter().filter(|row| has_rule(row, causes));
+            let files: BTreeSet<usize> = causes.map(|row| row.file).collect();
+            self.rows
+                .retain(|row| !has_rule(row, &[effect]) || !files.contains(&row.file));
+        }
+    }
+
     pub(super) fn finish(mut self) -> Checked {
+        self.drop_repeated_authorizer_findings();
         self.drop_notes_on_refused_keys();
         self.drop_notes_on_copied_settings();
         self.rows.sort_by_key(|row| (row.file, row.finding.line));

@@ -19,6 +19,7 @@ use crate::discovery::NameIndex;
 use crate::discovery::comments::IgnoreComments;
 use crate::discovery::evidence::{configures_node, has_server_image, runs_client_tool};
 use crate::discovery::file_kind::{FileKind, has_compose_name, has_yaml_name};
+use crate::discovery::git::WorkTrees;
 use crate::discovery::input::{Input, InputResult};
 use crate::discovery::keywords::{ShortHash, contains_text, searchable};
 use crate::discovery::patterns::Patterns;
@@ -50,6 +51,8 @@ pub(super) struct Collection {
     pub(super) comments: BTreeMap<String, IgnoreComments>,
     /// False if all inputs are files of command lines.
     pub(super) has_configuration: bool,
+    /// True if the user passed a file, and not only directories.
+    pub(super) has_named_file: bool,
     /// The number of paths that a `.gitignore` excluded.
     pub(super) gitignored_paths: usize,
     /// The cleaned paths of the files in other languages that mention a node.
@@ -59,7 +62,11 @@ pub(super) struct Collection {
 impl Collection {
     /// Reads all inputs. An unreadable path is an error only if it is the single path of
     /// `krabka-format`. Otherwise it becomes a finding.
-    pub(super) fn read(request: &Request, inputs: &dyn Inputs) -> Result<Self, Fault> {
+    pub(super) fn read(
+        request: &Request,
+        inputs: &dyn Inputs,
+        trees: &WorkTrees<'_>,
+    ) -> Result<Self, Fault> {
         let excluded = request.excluded.iter();
         let excluded = excluded.map(|pattern| match pattern.strip_prefix('.') {
             // Shell completion gives `./web`, which matches nothing in Git. Treat it as `/web`.
@@ -69,6 +76,7 @@ impl Collection {
         let mut collector = Collector {
             request,
             inputs,
+            trees,
             excluded: Patterns::parse(excluded),
             index: NameIndex::default(),
             seen: BTreeSet::new(),
@@ -102,6 +110,7 @@ impl Collection {
 struct Collector<'a> {
     request: &'a Request,
     inputs: &'a dyn Inputs,
+    trees: &'a WorkTrees<'a>,
     excluded: Patterns,
     index: NameIndex,
     /// The cleaned paths of the files and directories so far.
@@ -128,7 +137,11 @@ impl Collector<'_> {
                     let kind = FileKind::detect(path, &input.bytes, &|head| {
                         self.inputs.is_server_log(head)
                     });
-                    self.add(kind.unwrap_or(self.request.default_kind()), input);
+                    let is_alone = self.request.has_one_path();
+                    let kind =
+                        kind.unwrap_or_else(|| FileKind::fallback(path, &input.bytes, is_alone));
+                    self.collection.has_named_file = true;
+                    self.add(kind, input);
                 }
             }
             // A commit hook passes every YAML file of a repository, so a large one is not an error.
@@ -154,7 +167,8 @@ impl Collector<'_> {
         }
         let found = DirectoryWalk::search(
             path,
-            self.request,
+            self.trees.containing(path),
+            self.request.is_tracked_only,
             &self.excluded,
             &mut self.index,
             self.inputs,
@@ -181,8 +195,11 @@ impl Collector<'_> {
         }
         self.collection.has_configuration = true;
         for chart in charts {
-            if (chart.path == path && files.is_empty()) || self.may_install_kafka(&chart) {
-                self.add_unchecked(&Unsupported::Chart.note(&chart.path));
+            let note = Unsupported::Chart.note(&chart.path);
+            if self.may_install_kafka(&chart) {
+                self.add_unchecked(&note.omitting_node());
+            } else if chart.path == path && files.is_empty() {
+                self.add_unchecked(&note);
             }
         }
         for note in &unchecked {
@@ -301,7 +318,13 @@ impl Collector<'_> {
             FileKind::Manifest => self.collection.manifests.add(&input),
             FileKind::Unsupported(kind) => {
                 let text = searchable(&input.bytes);
-                self.add_unchecked(&kind.note_for_content(&input.path, &text));
+                let note = kind.note_for_content(&input.path, &text);
+                // A search passes on only the files that have a node.
+                self.add_unchecked(&if input.is_explicit {
+                    note
+                } else {
+                    note.omitting_node()
+                });
             }
             FileKind::Properties if input.bytes.len() > MAX_CONFIG_BYTES => {
                 let limit = MAX_CONFIG_BYTES >> 20;

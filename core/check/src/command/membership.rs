@@ -38,7 +38,7 @@ pub(super) struct Membership<'a> {
     pub(super) voters: BTreeSet<String>,
     /// The bootstrap servers of a dynamic quorum.
     servers: BTreeSet<Address>,
-    /// The addresses of a controller's listeners.
+    /// The addresses of the listeners.
     own_addresses: Vec<Address>,
     pub(super) controller_refs: BTreeSet<ControllerRef>,
 }
@@ -81,13 +81,11 @@ impl<'a> Membership<'a> {
         membership
             .controller_refs
             .extend(servers.map(ControllerRef::Address));
-        if membership.is_controller {
-            let listeners = items(LISTENERS).chain(items(ADVERTISED));
-            let listeners = listeners.filter_map(|listener| listener.split_once("://"));
-            membership.own_addresses = listeners
-                .map(|(_, address)| Address::parse(address))
-                .collect();
-        }
+        let listeners = items(LISTENERS).chain(items(ADVERTISED));
+        let listeners = listeners.filter_map(|listener| listener.split_once("://"));
+        membership.own_addresses = listeners
+            .map(|(_, address)| Address::parse(address))
+            .collect();
         membership
     }
 
@@ -114,7 +112,22 @@ impl<'a> Membership<'a> {
     fn listens_at(&self, server: &Address) -> bool {
         let has_host = |own: &Address| own.host == server.host || is_own_machine(&server.host);
         let mut addresses = self.own_addresses.iter();
-        addresses.any(|own| own.port == server.port && has_host(own))
+        self.is_controller && addresses.any(|own| own.port == server.port && has_host(own))
+    }
+
+    /// Returns whether two files with one id describe the same node. A copy whose id was forgotten
+    /// has other addresses, and the same controllers.
+    pub(super) fn is_same_node(&self, other: &Self) -> bool {
+        let has_host = |address: &&Address| !matches!(&*address.host, "" | "0.0.0.0" | "localhost");
+        let has_hosts = |file: &Self| file.own_addresses.iter().any(|own| has_host(&own));
+        let compares_hosts = has_hosts(self) && has_hosts(other);
+        let mut compared = self
+            .own_addresses
+            .iter()
+            .filter(|own| !compares_hosts || has_host(own));
+        compared.any(|own| other.own_addresses.contains(own))
+            || self.own_addresses == other.own_addresses
+            || self.controller_refs != other.controller_refs
     }
 }
 

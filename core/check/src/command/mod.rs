@@ -13,6 +13,6 @@ pub(crate) mod manifests;
 mod membership;
 mod properties;
 mod run;
-mod scripts;
+mod versions;
 
 pub use run::{Answer, run};

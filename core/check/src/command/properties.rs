@@ -14,10 +14,10 @@ use alloc::vec::Vec;
 
 use super::disjoint_sets::DisjointSets;
 use super::membership::{ControllerRef, Membership};
+use super::versions::{FileCluster, separate_versions};
 use crate::discovery::input::{Input, common_depth};
 
-/// Returns the indexes of the files of each cluster.
-pub(super) fn group_into_clusters(files: &[&Input]) -> Vec<Vec<usize>> {
+pub(super) fn group_into_clusters(files: &[&Input]) -> Vec<FileCluster> {
     let memberships: Vec<Membership<'_>> =
         files.iter().map(|file| Membership::parse(file)).collect();
     let mut groups = Groups::of_single_files(&memberships);
@@ -28,7 +28,10 @@ pub(super) fn group_into_clusters(files: &[&Input]) -> Vec<Vec<usize>> {
         groups.extend_complete_groups(depth);
     }
     groups.attach_lone_files();
-    groups.partition.sets().into_values().collect()
+    let sets = groups.partition.sets().into_values();
+    let is_complete = |files: &[usize]| files.iter().all(|file| groups.complete.contains(file));
+    sets.flat_map(|files| separate_versions(&files, is_complete(&files), &memberships))
+        .collect()
 }
 
 /// A reference to a controller, as far as it reaches in one round: two files match only if they

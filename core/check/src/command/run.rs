@@ -1,6 +1,7 @@
 //! The entry point of `check`: collects the files, checks each kind, and merges the results.
 
 use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem;
@@ -11,19 +12,23 @@ use krabka_format_formatter::internal::filesystem::clean;
 use zeroize::Zeroizing;
 
 use super::collection::{Collection, PropertiesFile};
-use super::{compose, properties, scripts};
+use super::versions::FileCluster;
+use super::{compose, properties};
 use crate::cluster::Cluster;
 use crate::compose::ComposeOptions;
+use crate::container::files::split_path;
 use crate::discovery::comments::IgnoreComments;
-use crate::discovery::git::TrackedInputs;
+use crate::discovery::git::{TrackedInputs, WorkTrees};
 use crate::discovery::input::{Input, InputResult};
 use crate::discovery::request::{Inputs, Program, Request};
 use crate::discovery::unsupported::single_finding_result;
-use crate::discovery::walk::{no_configuration, nothing_found, version_unknown};
+use crate::discovery::walk::{index_not_read, no_configuration, nothing_found, version_unknown};
 use crate::properties::dialect::Dialect;
 use crate::properties::release::Kafka;
 use crate::properties::server_properties::ServerProperties;
-use crate::report::result::{Checked, Finding};
+use crate::registry::unprinted_advice;
+use crate::report::finding::{Finding, Unjudged};
+use crate::report::result::Checked;
 
 /// The result of [`run`].
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -39,15 +44,26 @@ pub struct Answer {
 /// # Errors
 /// The only path of [`Program::KrabkaFormat`] cannot be read. Other I/O errors become findings.
 pub fn run(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result<Answer, Fault> {
+    let trees = &WorkTrees::new(inputs);
     if request.is_tracked_only {
-        check_inputs(request, kafka, &TrackedInputs::new(request, inputs))
+        check_inputs(
+            request,
+            kafka,
+            &TrackedInputs::new(request, inputs, trees),
+            trees,
+        )
     } else {
-        check_inputs(request, kafka, inputs)
+        check_inputs(request, kafka, inputs, trees)
     }
 }
 
-fn check_inputs(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result<Answer, Fault> {
-    let mut files = Collection::read(request, inputs)?;
+fn check_inputs(
+    request: &Request,
+    kafka: &Kafka,
+    inputs: &dyn Inputs,
+    trees: &WorkTrees<'_>,
+) -> Result<Answer, Fault> {
+    let mut files = Collection::read(request, inputs, trees)?;
     let dialect = kafka.dialect;
     let outside = &request.outside;
     let options = ComposeOptions {
@@ -68,8 +84,7 @@ fn check_inputs(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result
     files
         .properties
         .retain(|file| file.input.is_explicit || !is_mounted(&file.input));
-    let sources = &files.in_other_languages;
-    let mut results = check_properties(files.properties, sources, request, dialect, inputs);
+    let mut results = check_properties(files.properties, &projects.mounts_of_unchecked, request, dialect, inputs);
     results.extend(files.results.into_iter().chain(projects.results));
     results.sort_by_key(|result| result.position);
     let mut results: Vec<Checked> = results.into_iter().map(|result| result.checked).collect();
@@ -93,6 +108,7 @@ fn check_inputs(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result
             result.add_to_each_cluster(Finding::from_config_finding(&note));
         }
     }
+    results.extend(check_index(request, trees));
     let mut checked = Checked::joined(results);
     checked.gitignored_paths = files.gitignored_paths;
     // A mounted script or a Dockerfile has been checked with its container.
@@ -101,18 +117,57 @@ fn check_inputs(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result
         .filter(|path| !projects.read.contains(path))
         .collect();
     apply_ignores(&mut checked, request, files.comments, inputs);
-    let needs_a_node = request.is_strict || request.program == Program::KrabkaFormat;
-    let passes_strict = !checked.has_gaps() && !checked.findings.iter().any(Finding::is_defect);
-    if has_wrong_directory(&checked)
-        || (needs_a_node && !checked.has_looked())
-        || (request.is_strict && !passes_strict)
-    {
+    add_cures(&mut checked);
+    if is_refused(&checked, request, files.has_named_file) {
         checked.refuse_success();
     }
     Ok(Answer {
         checked,
         has_configuration: files.has_configuration,
     })
+}
+
+/// Returns the note that `--tracked` could not be applied to some path.
+fn check_index(request: &Request, trees: &WorkTrees<'_>) -> Option<Checked> {
+    let paths = request.paths.iter().chain(&request.compose_files);
+    let mut paths = paths.filter(|path| request.is_tracked_only && *path != "-");
+    let path = paths.find(|path| trees.containing(path).is_none())?;
+    let mut note =
+        Finding::from_config_finding(&ConfigFinding::new(&Place::file(&**path), index_not_read()));
+    note.unjudged = Some(Unjudged::TrackedFiles);
+    Some(Checked::with(0, Vec::from([note])))
+}
+
+/// A note that fails the check must say what to do, even if its rule leaves that to `explain`.
+fn add_cures(checked: &mut Checked) {
+    for finding in checked
+        .findings
+        .iter_mut()
+        .filter(|finding| finding.prevents_verdict())
+    {
+        if let Some(advice) = finding.rule.as_deref().and_then(unprinted_advice) {
+            finding.add_help(&advice);
+        }
+    }
+}
+
+/// Returns whether the check fails for another reason than an error, or a node without a verdict.
+fn is_refused(checked: &Checked, request: &Request, has_named_file: bool) -> bool {
+    if has_wrong_directory(checked) {
+        return true;
+    }
+    if request.is_strict {
+        let fails = |finding: &Finding| finding.is_gap() || finding.is_defect();
+        return !checked.has_looked() || checked.findings.iter().any(fails);
+    }
+    // A commit hook searches a repository, or passes any changed file with `--each`.
+    let may_lack_node = request.program == Program::KafkaStorage
+        && request.compose_files.is_empty()
+        && (!has_named_file || request.is_each_alone);
+    let accepts_node = |finding: &Finding| {
+        finding.ignored && (finding.blocks_other_rules || finding.unjudged == Some(Unjudged::Node))
+    };
+    !checked.has_looked() && !may_lack_node && !checked.findings.iter().any(accepts_node)
 }
 
 /// Returns whether a directory has nothing that could be a configuration. That is a mistyped path or
@@ -123,46 +178,74 @@ fn has_wrong_directory(checked: &Checked) -> bool {
     findings.any(|finding| !finding.ignored && finding.rule.as_deref() == rule)
 }
 
-/// `sources` are the files in other languages, which may edit the files.
+/// A container may add keys to the files in `mounted`.
 fn check_properties(
     mut files: Vec<PropertiesFile>,
-    sources: &BTreeSet<String>,
+    mounted: &BTreeSet<String>,
     request: &Request,
     dialect: Dialect,
     inputs: &dyn Inputs,
 ) -> Vec<InputResult> {
     let all: Vec<&Input> = files.iter().map(|file| &file.input).collect();
-    let mut edits = scripts::find_edits(sources, &all, inputs);
     let clusters = if request.is_each_alone {
-        (0..files.len()).map(|file| Vec::from([file])).collect()
+        let alone = |file| FileCluster {
+            files: Vec::from([file]),
+            may_be_whole: false,
+        };
+        (0..files.len()).map(alone).collect()
     } else {
         properties::group_into_clusters(&all)
     };
-    let check = |members: Vec<usize>| {
+    let check = |members: FileCluster| {
         let mut cluster = Cluster::default();
         let mut position = usize::MAX;
-        for member in members {
+        let mut discovered = BTreeSet::new();
+        for member in members.files {
             let Some(PropertiesFile { input, unreadable }) = files.get_mut(member) else {
                 continue;
             };
             let bytes = mem::take(&mut *input.bytes);
             let read = || ServerProperties::of_file(&input.path, bytes, dialect, inputs);
-            match unreadable.take().map_or_else(read, Err) {
-                Ok(file) if !input.is_explicit => {
-                    cluster.add_discovered_file(&input.path, file, edits.remove(&input.path));
-                }
-                file => cluster.add_file(&input.path, file),
+            let mut file = unreadable.take().map_or_else(read, Err);
+            let is_mounted = |path: &&str| mounted.contains(&clean(path));
+            if let Ok(file) = &mut file {
+                let paths = [&*input.path, split_path(&input.path).0];
+                file.is_complete = input.is_explicit || !paths.iter().any(is_mounted);
             }
+            cluster.add_file(&input.path, file);
+            discovered.extend((!input.is_explicit).then(|| input.path.clone()));
             position = position.min(input.position);
         }
-        let checked = if request.is_each_alone {
+        let mut checked = if request.is_each_alone {
             cluster.check_alone()
         } else {
-            cluster.check_with(&request.outside)
+            cluster.check_with(&request.outside, members.may_be_whole)
         };
+        offer_to_accept(&mut checked, &discovered);
         InputResult { position, checked }
     };
     clusters.into_iter().map(check).collect()
+}
+
+/// A search also finds files that Kafka never reads as they are, and no script is analysed to tell.
+fn offer_to_accept(checked: &mut Checked, discovered: &BTreeSet<String>) {
+    for error in checked
+        .findings
+        .iter_mut()
+        .filter(|finding| finding.counts())
+    {
+        if error
+            .file
+            .as_ref()
+            .is_some_and(|file| discovered.contains(file))
+        {
+            error.add_help(&format!(
+                "If a script corrects this file before the start, skip it with --exclude, or put \
+                 \"# krabka-format: ignore {}\" above this line.",
+                error.selector()
+            ));
+        }
+    }
 }
 
 /// Marks the findings that `--ignore` or an ignore comment selects.

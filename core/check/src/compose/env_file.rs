@@ -24,8 +24,8 @@ declare_rules! {
         name: "compose/variables-in-utf16",
         code: ComposeFile,
         severity: Error,
-        message: "Compose refuses an env file in UTF-16.",
-        help: "Save it as UTF-8.",
+        message: "Compose refuses an env file in UTF-16, as PowerShell's > and >> write it.",
+        help: "Save the whole file as UTF-8.",
     }
 
     fn quote_not_closed() {
@@ -60,8 +60,11 @@ impl EnvFileParser<'_> {
     /// Adds the variables of the file. A later line overrides an earlier one.
     pub(super) fn read(&self, variables: &mut Variables) -> Result<(), ConfigFinding> {
         match self.file.encoding_quirk {
-            Some(EncodingQuirk::Utf16) => {
-                return Err(ConfigFinding::new(&self.file.whole(), variables_in_utf16()));
+            Some(EncodingQuirk::Utf16(line)) => {
+                return Err(ConfigFinding::new(
+                    &self.file.line(line),
+                    variables_in_utf16(),
+                ));
             }
             Some(EncodingQuirk::CarriageReturn(line)) => {
                 return Err(ConfigFinding::new(&self.file.line(line), carriage_return()));

@@ -197,3 +197,14 @@ fn source_and_target(
 const fn is_mode_char(character: char) -> bool {
     character.is_ascii_alphabetic() || character == ','
 }
+
+/// Returns the paths of a service's bind mounts, as far as they can be read.
+pub(super) fn host_paths(service: &Service, files: &mut FileCache<'_>) -> Vec<String> {
+    let mut mounts = Mounts::default();
+    add_all(service, files, &mut mounts, &mut Vec::new()).ok();
+    let path = |(_, mount): (_, &Mount)| match &mount.source {
+        MountSource::Path(path) => Some(path.clone()),
+        MountSource::Unknown | MountSource::Embedded(_) => None,
+    };
+    mounts.all().filter_map(path).collect()
+}

@@ -70,6 +70,7 @@ pub(crate) struct ComposeOptions<'a> {
 pub(crate) struct ComposeResult {
     pub(crate) checked: Checked,
     pub(crate) outline: Outline,
+    pub(crate) mounts_of_unchecked: Vec<String>,
 }
 
 /// Checks the project that results from merging `layers` in order.
@@ -87,7 +88,7 @@ pub(crate) fn check_compose(
             cluster.add_finding(&finding);
             into_result(cluster)
         });
-    ComposeResult { checked, outline }
+    ComposeResult { checked, outline, mounts_of_unchecked: core::mem::take(&mut files.mounts_of_unchecked) }
 }
 
 /// Sets `outline` if the files can be merged, even if Compose refuses the result.
@@ -350,6 +351,10 @@ impl ServiceReader<'_> {
             let Some(mut reviewed) = reviewed.transpose() else {
                 return;
             };
+            if reviewed.is_err() {
+                let paths = mounts::host_paths(service, files);
+                files.mounts_of_unchecked.extend(paths);
+            }
             if network.replicas.is_none() {
                 let not_checked = ConfigFinding::new(&service.place, replicas_not_known());
                 self.deployment

@@ -4,6 +4,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 
 use krabka_format_config::finding::Place;
+use krabka_format_formatter::internal::text_file::first_utf16_line;
 use zeroize::Zeroizing;
 
 /// The text of a file, with line endings normalised to LF.
@@ -19,7 +20,8 @@ pub(crate) struct File {
 /// An encoding that YAML parsers accept, but that Compose does not support in an env file.
 #[derive(Clone, Copy)]
 pub(crate) enum EncodingQuirk {
-    Utf16,
+    /// The file is in UTF-16 from the line with this number on.
+    Utf16(usize),
     /// The line with this number ends with CR alone.
     CarriageReturn(usize),
 }
@@ -30,7 +32,10 @@ impl EncodingQuirk {
             bytes,
             [0xfe | 0xff, 0xfe | 0xff, ..] | [0, _, ..] | [_, 0, ..]
         ) {
-            return Some(Self::Utf16);
+            return Some(Self::Utf16(1));
+        }
+        if let Some(number) = first_utf16_line(bytes) {
+            return Some(Self::Utf16(number));
         }
         memchr::memchr(b'\r', bytes)?;
         let mut lines = (1..).zip(bytes.split(|byte| *byte == b'\n'));

@@ -59,6 +59,8 @@ declare_rules! {
 pub(crate) struct FileCache<'a> {
     pub(crate) sources: &'a dyn Sources,
     pub(crate) budget: ExpansionBudget,
+    /// The files and directories that are mounted into a node that could not be checked.
+    pub(crate) mounts_of_unchecked: Vec<String>,
     texts: BTreeMap<String, Rc<File>>,
     parsed: BTreeMap<Arc<str>, Rc<[Yaml]>>,
 }
@@ -68,6 +70,7 @@ impl<'a> FileCache<'a> {
         Self {
             sources,
             budget: ExpansionBudget::default(),
+            mounts_of_unchecked: Vec::new(),
             texts: BTreeMap::new(),
             parsed: BTreeMap::new(),
         }

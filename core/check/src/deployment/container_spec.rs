@@ -36,17 +36,18 @@ use crate::image_table::Image;
 use crate::images::configure::is_format_failure;
 use crate::images::{Container, Translation, Variable, run_script};
 use crate::properties::dialect::Dialect;
+use crate::properties::dialect::spares_latest_kafka;
 use crate::properties::edit_mistakes;
 use crate::properties::entry::Entry;
 use crate::properties::identity::is_legacy;
 use crate::properties::keys::{ROLES, ZOOKEEPER};
 use crate::properties::providers::Sources;
 use crate::properties::review::{Review, UNCHECKED_INITIAL_CONTROLLERS};
-use crate::properties::script_edits::curable_by;
 use crate::properties::server_properties::ServerProperties;
 use crate::properties::surroundings::{ContainerDetails, JAVA_OPTIONS, Surroundings};
 use crate::rule::{StaticText, declare_rules};
 use crate::shell::{HostNames, ShellContext};
+use krabka_format_formatter::internal::diagnostics::Detail;
 
 declare_rules! {
     pub(crate) fn image_unknown(image: &str) {
@@ -79,7 +80,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: this node needs ZooKeeper, which Kafka supports only before 4.0.",
-        advice: "Only KRaft nodes are checked. Leave the file out with --exclude, or accept the note.",
+        advice: "Only KRaft nodes can be checked.",
     }
 
     fn may_have_more_keys() {
@@ -88,6 +89,15 @@ declare_rules! {
         severity: Note,
         message: "not checked: a mounted file, or this build of the image, may set more keys.",
         advice: "Check the final server.properties of the running container.",
+    }
+
+    fn may_be_changed(error: Detail<'_>) {
+        name: "inputs/may-be-changed",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: a variable that was not read may change these settings. As they are \
+                  written: {error}.",
+        help: "Check the file that Kafka finally reads.",
     }
 
     fn zookeeper_removed() {
@@ -401,6 +411,9 @@ impl ContainerSpec {
         let mut review = Review::of(file, &surroundings);
         skip_overridable_errors(&mut review, &keys.overridable);
         review
+            .findings
+            .retain(|finding| !self.has_latest_kafka() || !spares_latest_kafka(finding));
+        review
             .partial_config
             .take_if(|_| self.may_override_values());
         if let Some((chart, config)) = self.chart.as_ref().zip(review.config.as_ref()) {
@@ -448,12 +461,16 @@ impl ContainerSpec {
         })
     }
 
+    /// Returns whether the image tag stands for the latest known Kafka, or a later one.
+    fn has_latest_kafka(&self) -> bool {
+        self.reference.is_some_and(|image| {
+            matches!(image.release, ImageVersion::Latest | ImageVersion::Newer)
+        })
+    }
+
     /// Returns the finding for a node in `ZooKeeper` mode, which the `latest` images lack.
     fn zookeeper_finding(&self, file: &ServerProperties<'_>, is_complete: bool) -> ConfigFinding {
-        let is_latest = self.reference.is_some_and(|image| {
-            matches!(image.release, ImageVersion::Latest | ImageVersion::Newer)
-        });
-        if is_latest && !file.dialect.is_known && is_complete {
+        if self.has_latest_kafka() && !file.dialect.is_known && is_complete {
             return file.finding(ZOOKEEPER, zookeeper_removed());
         }
         ConfigFinding::new(&self.place, needs_zookeeper())
@@ -786,8 +803,9 @@ impl ContainerSpec {
 fn skip_overridable_errors(review: &mut Review, overridable: &[Place]) {
     for finding in &mut review.findings {
         let is_overridable = overridable.contains(&finding.place().without_key());
-        if is_overridable && !finding.severity().is_note() {
-            *finding = curable_by("a variable that was not read", finding);
+        if is_overridable && finding.is_check_error() {
+            let problem = may_be_changed(&finding.text().trim_end_matches('.'));
+            *finding = ConfigFinding::new(finding.place(), problem);
         }
     }
 }

@@ -108,7 +108,7 @@ impl Deployment {
         let name = Some(candidate.name);
         let reviewed = match candidate.reviewed {
             Ok(reviewed) => reviewed,
-            Err(found) => return self.add_unread(&found.in_service(name.as_ref())),
+            Err(found) => return self.add_unread(&found.omitting_node().in_service(name.as_ref())),
         };
         let mut review = reviewed.review;
         let surroundings = reviewed.surroundings;

@@ -32,7 +32,8 @@ use crate::properties::address::Address;
 use crate::properties::dialect::Dialect;
 use crate::properties::node::NodeConfig;
 use crate::properties::review::UNCHECKED_INITIAL_CONTROLLERS;
-use crate::report::result::{Checked, Finding};
+use crate::report::finding::Finding;
+use crate::report::result::Checked;
 use crate::rule::declare_rules;
 use crate::source_mask::HiddenWords;
 

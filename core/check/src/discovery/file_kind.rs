@@ -206,6 +206,27 @@ impl FileKind {
         any_line(|line| sets_a_key(line.trim_ascii())).then_some(Self::Properties)
     }
 
+    /// Returns the kind of a named file that [`Self::detect`] does not recognise. `is_alone` is true for
+    /// the only path of `krabka-format`, which may be a file of flags with a mistake in its first line.
+    pub(crate) fn fallback(path: &str, bytes: &[u8], is_alone: bool) -> Self {
+        let text = searchable(bytes);
+        let mut lines = text.split(|byte| *byte == b'\n').map(<[u8]>::trim_ascii);
+        match lines.find(|line| !matches!(line.first(), None | Some(b'#'))) {
+            // A section of an INI file, such as a systemd unit.
+            Some([b'[', .., b']']) => Self::Unsupported(Unsupported::Unknown),
+            _ if !is_alone => Self::Properties,
+            _ if has_extension(path, &["properties"]) => Self::Properties,
+            Some(first)
+                if !contains_text(first, " -")
+                    && !has_extension(path, &["nodes"])
+                    && path != "-" =>
+            {
+                Self::Unsupported(Unsupported::Unknown)
+            }
+            Some(_) | None => Self::Flags,
+        }
+    }
+
     fn detect_yaml(path: &str, lines: &[&[u8]]) -> Option<Self> {
         let any_line = |predicate: fn(&[u8]) -> bool| lines.iter().copied().any(predicate);
         // All keys of a document may be indented.

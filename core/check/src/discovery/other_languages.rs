@@ -1,5 +1,5 @@
-//! Recognises files that may define a node in a language that `check` does not read. They are
-//! listed in the result, and the scripts among them are searched for edits of a configuration.
+//! Recognises files that may define a node in a language that `check` does not read. The result
+//! only lists them.
 
 use krabka_format_formatter::filesystem::Directory;
 use zeroize::Zeroizing;
@@ -41,8 +41,7 @@ pub(super) fn has_source_name(name: &str) -> bool {
 }
 
 /// Returns whether a file consists of shell commands.
-pub(crate) fn has_script_name(path: &str) -> bool {
-    let name = path.rsplit('/').next().unwrap_or(path);
+fn has_script_name(name: &str) -> bool {
     has_extension(name, &["bash", "bat", "cmd", "ps1", "sh"])
         || matches!(name, "Dockerfile" | "Containerfile" | "Makefile")
 }

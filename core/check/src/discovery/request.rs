@@ -5,7 +5,6 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::{Fault, Filesystem};
 
-use super::file_kind::FileKind;
 use super::selector::Selector;
 use crate::cluster::outside::OutsideNames;
 use crate::deployment::format::FormatParser;
@@ -27,7 +26,7 @@ pub struct Request {
     pub compose_files: Vec<String>,
     /// True if each `server.properties` is checked by itself.
     pub is_each_alone: bool,
-    /// True if "not checked" notes, and notes that something does not work, fail the check.
+    /// True if "not checked" notes, and notes that something may not work, fail the check.
     pub is_strict: bool,
     /// The values of `--ignore`.
     pub ignored: Vec<Selector>,
@@ -41,13 +40,14 @@ pub struct Request {
     pub program: Program,
 }
 
-/// The program that runs the check. Their defaults differ.
+/// The program that runs the check.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Program {
     /// A check without a node fails. A single unrecognised file is read as command lines.
     #[default]
     KrabkaFormat,
-    /// A check without a node succeeds. An unrecognised file is read as properties.
+    /// A search that finds no node succeeds, since this is the command of the commit hooks. An
+    /// unrecognised file is read as properties.
     KafkaStorage,
 }
 
@@ -58,15 +58,6 @@ impl Request {
         self.program == Program::KrabkaFormat
             && self.paths.len() == 1
             && self.compose_files.is_empty()
-    }
-
-    /// Returns the kind to assume for an explicitly passed file that is not recognised.
-    pub(crate) fn default_kind(&self) -> FileKind {
-        if self.has_one_path() {
-            FileKind::Flags
-        } else {
-            FileKind::Properties
-        }
     }
 }
 
@@ -87,6 +78,12 @@ pub trait Inputs: Sources + FormatParser {
 
     /// Returns the file system for directory searches.
     fn filesystem(&self) -> &dyn Filesystem;
+
+    /// Returns the [listing](super::list_tracked_files) that the host of a sandbox has made, since its
+    /// guest may not read `.git`.
+    fn tracked_listing(&self) -> Option<Vec<u8>> {
+        None
+    }
 
     /// Returns whether the first bytes of a file are those of a server log.
     fn is_server_log(&self, head: &[u8]) -> bool;

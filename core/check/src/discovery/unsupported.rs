@@ -2,7 +2,7 @@
 
 use krabka_format_config::finding::{ConfigFinding, Place};
 
-use super::evidence::Producer;
+use super::evidence::{Producer, defines_node};
 use crate::cluster::Cluster;
 use crate::container::yaml::template;
 use crate::deployment::container_spec::needs_zookeeper;
@@ -36,6 +36,14 @@ declare_rules! {
         help: "{next_step}",
         advice: "Check the server.properties or the manifests that the file produces. For a Helm \
                  values file, run: helm template CHART -f FILE | krabka-format check -",
+    }
+
+    fn kind_unknown() {
+        name: "inputs/kind-unknown",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: check does not read this kind of file.",
+        help: "Pass a server.properties, a compose file, manifests, or a file of format flags.",
     }
 
     fn too_large() {
@@ -72,6 +80,8 @@ pub enum Unsupported {
     ZooKeeper,
     /// A server log.
     Log,
+    /// Any other file, such as a systemd unit.
+    Unknown,
 }
 
 impl Unsupported {
@@ -94,9 +104,16 @@ impl Unsupported {
             Self::OtherYaml => other_yaml(StaticText(next_step(Producer::guess(path, text)))),
             Self::TooLarge => too_large(),
             Self::Log => log(),
+            Self::Unknown => kind_unknown(),
             Self::ZooKeeper => needs_zookeeper(),
         };
-        ConfigFinding::new(&Place::file(path), problem)
+        let has_node = match self {
+            Self::ZooKeeper => true,
+            Self::Template | Self::Script | Self::OtherYaml => defines_node(path, text),
+            Self::Chart | Self::TooLarge | Self::Log | Self::Unknown => false,
+        };
+        let note = ConfigFinding::new(&Place::file(path), problem);
+        if has_node { note.omitting_node() } else { note }
     }
 }
 

@@ -3,6 +3,7 @@
 //! Files are filtered first by name, and then by a keyword [`Scanner`]. No candidate is parsed or
 //! kept in memory here. An unrelated file costs at most its path and a few hashes.
 
+use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -22,7 +23,7 @@ use super::git::{MAX_TEXT_BYTES, WorkTree};
 use super::index::NameIndex;
 use super::other_languages;
 use super::patterns::Patterns;
-use super::request::{Inputs, Request};
+use super::request::Inputs;
 use super::scanner::{ScanResult, Scanner};
 use crate::container::files::unreadable;
 use krabka_format_formatter::internal::diagnostics::Detail;
@@ -66,12 +67,13 @@ declare_rules! {
         help: "Pass its target, or skip it with --exclude.",
     }
 
-    fn index_not_read() {
+    pub(crate) fn index_not_read() {
         name: "inputs/index-not-read",
         code: NotChecked,
         severity: Note,
         message: "not checked: which files Git tracks. The search has followed .gitignore instead.",
-        help: "Run --tracked in the top directory of a repository that has no split index.",
+        help: "--tracked needs a repository whose top directory can be read, and no split index: \
+               run git update-index --no-split-index.",
     }
 
     fn too_deep(most: usize) {
@@ -147,7 +149,7 @@ pub(crate) struct DirectoryWalk<'a> {
     gitignores: Vec<Gitignore>,
     /// The length of the prefix to strip to make a path relative to the root.
     root_prefix_len: usize,
-    work_tree: Option<WorkTree>,
+    work_tree: Option<Rc<WorkTree>>,
     /// The reason to leave out every untracked path in the current directory.
     untracked: Option<Exclusion>,
     is_in_chart: bool,
@@ -173,7 +175,8 @@ impl<'a> DirectoryWalk<'a> {
     /// Searches a directory. Follows symlinks to files, but not to directories.
     pub(crate) fn search(
         path: &'a str,
-        request: &Request,
+        work_tree: Option<Rc<WorkTree>>,
+        is_tracked_only: bool,
         excluded: &'a Patterns,
         index: &'a mut NameIndex,
         inputs: &'a dyn Inputs,
@@ -185,20 +188,18 @@ impl<'a> DirectoryWalk<'a> {
             index,
             gitignores: Vec::new(),
             root_prefix_len: join(path, "").len(),
-            work_tree: WorkTree::containing(path, inputs),
+            work_tree,
             untracked: None,
             is_in_chart: false,
             scanner: Scanner::new(),
             found: DiscoveredFiles::default(),
         };
-        match (&walk.work_tree, request.is_tracked_only) {
-            (Some(_), true) => walk.untracked = Some(Exclusion::Untracked),
-            (Some(tree), false) => walk.add_ignore_file(tree.local_excludes(path, inputs), path),
-            (None, true) => {
-                let note = ConfigFinding::new(&Place::file(path), index_not_read());
-                walk.found.unchecked.push(note);
+        match &walk.work_tree {
+            Some(_) if is_tracked_only => walk.untracked = Some(Exclusion::Untracked),
+            Some(tree) => {
+                walk.add_ignore_file(tree.local_excludes(path, inputs.filesystem()), path)
             }
-            (None, false) => {}
+            None => {}
         }
         walk.add_directory(&*inputs.filesystem().open(path)?.directory, path, 0)?;
         Ok(walk.found)

@@ -39,6 +39,14 @@ declare_rules! {
         help: "Rename it to {meant}, or remove it.",
     }
 
+    fn authorizer_not_read(name: &str, meant: &str) {
+        name: "images/authorizer-not-read",
+        code: VariableNotRead,
+        severity: DeploymentDefect,
+        message: "this image does not read {name}, so the node allows every request.",
+        help: "Rename it to {meant}.",
+    }
+
     fn not_read_for_disks(name: &str, meant: &str, harm: StaticText) {
         name: "images/not-read-for-disks",
         code: VariableNotRead,
@@ -98,7 +106,10 @@ pub(super) fn report(shell: &mut ScriptState<'_>, mut misnamed: Vec<Misnamed>) {
     for Misnamed { given, intended } in misnamed {
         let name = intended.trim_start_matches(PREFIX);
         let key = name.trim_start_matches("KAFKA_").replace('_', ".");
-        let problem = match keys::consequence_of_change(&key.to_ascii_lowercase()) {
+        let key = key.to_ascii_lowercase();
+        let is_unset = shell.result.is_complete && shell.property(&key) == Some("");
+        let problem = match keys::consequence_of_change(&key) {
+            None if key == keys::AUTHORIZER && is_unset => authorizer_not_read(&given, &intended),
             Some(consequence) => not_read_for_disks(&given, &intended, StaticText(consequence)),
             None => not_read(&given, &intended),
         };

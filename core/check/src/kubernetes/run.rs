@@ -241,10 +241,10 @@ impl Manifests {
                 }
             }
             None if OPERATOR_KINDS.contains(&kind) => {
-                self.add_unread(&note(managed_by_operator(kind, name)));
+                self.add_unread(&note(managed_by_operator(kind, name)).omitting_node());
             }
             None if CHART_INSTALLER_KINDS.contains(&kind) && installs_server(document, name) => {
-                self.add_unread(&note(installed_by_chart(kind, name)));
+                self.add_unread(&note(installed_by_chart(kind, name)).omitting_node());
             }
             None if is_kustomization(document) => {
                 for chart in document.items_at(&["helmCharts"]) {
@@ -418,7 +418,7 @@ impl<'a> PodReader<'_, 'a> {
             let kind = object.yaml.get("kind").unwrap_or(&object.yaml);
             let problem = kind_unknown(kind.text().unwrap_or_default(), &object.name);
             self.manifests
-                .add_unread(&ConfigFinding::new(&kind.place, problem));
+                .add_unread(&ConfigFinding::new(&kind.place, problem).omitting_node());
         }
         Ok(())
     }

@@ -16,7 +16,8 @@ use zeroize::Zeroizing;
 use super::objects::{KubernetesObject, ObjectKind};
 use super::variables::DataEntry;
 use crate::container::yaml::Yaml;
-use crate::report::result::{Checked, Finding};
+use crate::report::finding::Finding;
+use crate::report::result::Checked;
 
 /// Returns the objects with decoy values in their Secrets, or `None` if there is no Secret.
 pub(super) fn with_decoys(objects: &[KubernetesObject]) -> Option<Vec<KubernetesObject>> {

@@ -3,9 +3,10 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use krabka_format_config::definitions::{Definitions, Scope};
-use krabka_format_config::finding::ConfigProblem;
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
 use krabka_format_formatter::features::MetadataVersion;
 use krabka_format_formatter::internal::features::{
     Build, ConfigBehavior, KafkaRelease, KafkaVersion, Patches, ToolBehavior,
@@ -17,18 +18,36 @@ declare_rules! {
     pub(crate) fn refused_by_kafka_4(fault: &ConfigProblem) {
         name: "values/refused-by-kafka-4",
         code: ValueRefused,
-        severity: StrictNote,
+        severity: NeedsVersion,
         message: "every Apache Kafka 4.x would refuse this value: {fault}",
         help: "(For Kafka 3.x, pass --kafka-version.)",
     }
 
-    pub(crate) fn refused_by_some(releases: &str, fault: &ConfigProblem) {
+    pub(super) fn refused_by_some(releases: &str, fault: &ConfigProblem) {
         name: "values/refused-by-some",
         code: ValueRefused,
-        severity: Note,
+        severity: NeedsVersion,
         message: "Apache Kafka {releases} would refuse this value: {fault}",
         advice: "Pass --kafka-version, or choose a value that all versions accept.",
     }
+
+    pub(crate) fn refused_by_some_builds(releases: &str, fault: &ConfigProblem) {
+        name: "values/refused-by-some-builds",
+        code: ValueRefused,
+        severity: Note,
+        message: "Apache Kafka {releases} would refuse this value: {fault}",
+        advice: "Verify that your build of Kafka accepts the value, or choose one that all accept.",
+    }
+}
+
+/// The oldest version whose rules are tried for an unknown version or a vendor's build, unless that
+/// build is older still.
+pub(super) const OLDEST_ASSUMED_RELEASE: (u16, u16) = (3, 9);
+
+/// Returns whether a finding concerns only Kafka versions before the latest.
+pub(crate) fn spares_latest_kafka(finding: &ConfigFinding) -> bool {
+    let rule = finding.for_kafka_since(Some(KafkaRelease::LATEST)).rule();
+    rule.is_some_and(|rule| rule.name == "values/refused-by-some")
 }
 
 /// The Kafka version whose rules apply to a configuration and to `kafka-storage`.
@@ -84,6 +103,24 @@ impl Dialect {
     /// Returns the version's configuration key definitions, if this program has them.
     pub fn definitions(self) -> Option<Definitions> {
         Some(Definitions::of(self.release)?.with_patch(self.patch))
+    }
+
+    /// Restates a refusal that only `releases` make.
+    pub(super) fn uncertain_refusal(
+        self,
+        releases: &[KafkaRelease],
+        fault: &ConfigProblem,
+    ) -> ConfigProblem {
+        let names: Vec<&str> = releases.iter().map(|release| release.name()).collect();
+        let mut since_kafka_4 =
+            KafkaRelease::all().filter(|release| !release.config().has_zookeeper_mode);
+        if self.is_known {
+            refused_by_some_builds(&names.join(", "), fault)
+        } else if since_kafka_4.all(|release| releases.contains(&release)) {
+            refused_by_kafka_4(fault)
+        } else {
+            refused_by_some(&names.join(", "), fault)
+        }
     }
 
     /// Returns the version as the summary of a check shows it.
@@ -166,4 +203,12 @@ impl Dialect {
     pub(crate) fn default_version(self, is_unstable: bool) -> MetadataVersion {
         self.assumed_version().default_version(is_unstable)
     }
+}
+
+/// Returns the release from which on all are among `releases`.
+pub(super) fn refusing_since(releases: &[KafkaRelease]) -> Option<KafkaRelease> {
+    let newest_first = KafkaRelease::all().rev();
+    newest_first
+        .take_while(|release| releases.contains(release))
+        .last()
 }

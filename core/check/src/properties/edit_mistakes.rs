@@ -33,7 +33,7 @@ declare_rules! {
     fn conflict_markers() {
         name: "reading/conflict-markers",
         code: ConflictMarkers,
-        severity: Warning,
+        severity: Defect,
         refuses: AnyFormat,
         message: "the file has merge conflict markers, and Kafka reads the lines of both sides.",
         help: "Resolve the conflict.",

@@ -7,6 +7,7 @@ use krabka_format_config::definitions::{Key, Scope};
 use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_formatter::internal::diagnostics::Detail;
 use krabka_format_formatter::internal::pasted;
+use krabka_format_formatter::internal::text_file::first_utf16_line;
 
 use super::entry::Entry;
 use super::keys;
@@ -16,7 +17,7 @@ declare_rules! {
     fn hidden_key(key: &str, character: Detail<'_>) {
         name: "reading/hidden-key",
         code: ValueAsTyped,
-        severity: Warning,
+        severity: Defect,
         refuses: NewPath,
         message: "Kafka does not see {key}, since its name includes {character}.",
         help: "Remove that character.",
@@ -58,9 +59,7 @@ pub(super) fn check_mixed_encodings(
     bytes: &[u8],
     place_of_line: impl Fn(usize) -> Place,
 ) -> Option<ConfigFinding> {
-    let is_utf16 = |window: &[u8]| matches!(window, [b'a'..=b'z', 0, b'a'..=b'z', 0]);
-    let mut lines = (1..).zip(bytes.split(|byte| *byte == b'\n'));
-    let (number, _) = lines.find(|(_, line)| line.contains(&0) && line.windows(4).any(is_utf16))?;
+    let number = first_utf16_line(bytes)?;
     Some(ConfigFinding::non_fatal(
         &place_of_line(number),
         mixed_encodings(),

@@ -2,6 +2,8 @@
 
 pub(crate) const ROLES: &str = "process.roles";
 pub(crate) const NODE_ID: &str = "node.id";
+pub(crate) const AUTHORIZER: &str = "authorizer.class.name";
+pub(crate) const SUPER_USERS: &str = "super.users";
 pub(crate) const BROKER_ID: &str = "broker.id";
 pub(crate) const ZOOKEEPER: &str = "zookeeper.connect";
 pub(crate) const MIGRATION: &str = "zookeeper.metadata.migration.enable";

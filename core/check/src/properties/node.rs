@@ -13,9 +13,11 @@ use krabka_format_formatter::internal::voters::reachability::Destination;
 use super::dialect::Dialect;
 use super::identity::{self, Roles};
 use super::internal_topics::ReplicaRequirement;
+use super::keys::AUTHORIZER;
 use super::keys::{ADVERTISED, LISTENERS, PROTOCOL_VERSION, ROLES, UNSTABLE_VERSIONS};
 use super::listeners::{self, Listeners};
 use super::quorum::QuorumConfig;
+use super::security::authorizer::VoterAccess;
 use super::security::plain::PlainLogin;
 use super::server_properties::{Places, ServerProperties};
 use super::storage::{self, Storage};
@@ -51,6 +53,10 @@ pub struct NodeConfig {
     pub(crate) protocol_version: Option<String>,
     /// The SASL/PLAIN logins between nodes. Only a `Review` fills them in.
     pub(crate) plain_logins: Vec<PlainLogin>,
+    /// Only a `Review` fills this in.
+    pub(crate) voter_access: Option<VoterAccess>,
+    /// False if the node certainly has no authorizer.
+    pub(crate) has_authorizer: bool,
     /// True if any listener enables SCRAM, or the node logs in with it.
     pub(crate) uses_scram: bool,
     pub(crate) places: Places,
@@ -114,6 +120,8 @@ impl NodeConfig {
             is_unstable,
             protocol_version,
             plain_logins: Vec::new(),
+            voter_access: None,
+            has_authorizer: !file.is_blank(AUTHORIZER),
             uses_scram: uses_scram(file),
             places: file.places.clone(),
         })

@@ -14,7 +14,7 @@ declare_rules! {
     fn address_of_other_voter(other: i32, id: i32) {
         name: "node/address-of-other-voter",
         code: AddressOfOtherVoter,
-        severity: Warning,
+        severity: Defect,
         message: "voter {other} of controller.quorum.voters has the address of this node, which is \
                   node {id}.",
         help: "Give each voter the node id of the controller at its address.",

@@ -99,6 +99,8 @@ impl PartialConfig {
             is_unstable: false,
             protocol_version: None,
             plain_logins: Vec::new(),
+            voter_access: None,
+            has_authorizer: !file.is_blank(super::keys::AUTHORIZER),
             uses_scram: false,
             places: file.places.clone(),
         };

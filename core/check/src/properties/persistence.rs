@@ -40,7 +40,7 @@ declare_rules! {
     fn volume_unused(volume: &str, path: &str, setting: &str) {
         name: "deployment/volume-unused",
         code: NoVolume,
-        severity: StrictNote,
+        severity: DeploymentDefect,
         message: "the volume at {volume} stays empty: Kafka writes to {path}, whose data is lost \
                   with the container.",
         help: "Set {setting}. If the node has data, stop it and copy {path} there first.",
@@ -49,7 +49,7 @@ declare_rules! {
     fn volume_elsewhere(volume: &str, path: &str, data: &str, setting: &str) {
         name: "deployment/volume-elsewhere",
         code: NoVolume,
-        severity: StrictNote,
+        severity: DeploymentDefect,
         message: "the volume at {volume} stays empty: Kafka writes to {path}, whose data is lost \
                   with the container.",
         help: "Mount a new volume at {data}, and set {setting}. If the node has data, stop it and \
@@ -59,7 +59,7 @@ declare_rules! {
     fn directory_unused(volume: &str, path: &str, setting: &str) {
         name: "deployment/directory-unused",
         code: NoVolume,
-        severity: StrictNote,
+        severity: DeploymentDefect,
         message: "the volume at {volume} stays empty: Kafka writes to {path}, whose data is lost \
                   with the container.",
         help: "Make the mounted directory writable by the image's user, and set {setting}. If \
@@ -95,7 +95,7 @@ declare_rules! {
     fn persistent_volume_unused(volume: &str, path: &str, setting: &str) {
         name: "deployment/persistent-volume-unused",
         code: NoVolume,
-        severity: StrictNote,
+        severity: DeploymentDefect,
         message: "the volume at {volume} stays empty: Kafka writes to {path}, whose data is lost \
                   with the pod.",
         help: "For a new node, set {setting}. The pod needs an fsGroup to write there.",

@@ -9,11 +9,13 @@ use core::mem;
 use krabka_format_config::finding::{ConfigFinding, Place, PlannedBootstrap, Suspicion};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::RunOptions;
+use krabka_format_formatter::internal::features::KafkaRelease;
 
-use super::dialect::Dialect;
+use super::dialect::{Dialect, OLDEST_ASSUMED_RELEASE, refusing_since};
 use super::findings::{NeededFiles, NodeFindings};
 use super::node::NodeConfig;
 use super::partial::{ComparableConfig, NodeView, PartialConfig};
+use super::security::authorizer::VoterAccess;
 use super::server_properties::ServerProperties;
 use super::storage::Storage;
 use super::surroundings::Surroundings;
@@ -80,7 +82,10 @@ impl Review {
         file.is_complete = surroundings.is_complete;
         let mut config = None;
         let mut partial = None;
-        match file.is_complete.then(|| NodeConfig::read(file)) {
+        match file
+            .is_complete
+            .then(|| read_for_any_version(file, &mut findings))
+        {
             Some(Ok(complete)) => config = Some(complete),
             Some(Err(error)) if error.code() != Code::NotChecked => {
                 findings.add(error);
@@ -108,6 +113,7 @@ impl Review {
             check_runtime_requirements(file, node, surroundings, &mut findings);
         }
         if let Some(config) = &mut config {
+            config.voter_access = VoterAccess::read(file, config.view());
             config.plain_logins = security::sasl::plain_logins(file, config.view());
             findings.suspicions.extend(config.voter_expectations());
             // The rules about a deployment know which ports of a container are forwarded.
@@ -191,6 +197,41 @@ impl Review {
             self.findings.push(ConfigFinding::new(command, problem));
         }
     }
+}
+
+/// Reads the node as the latest Kafka does. If that refuses it and no version is given, an older
+/// Kafka may accept it, and then the refusal is only a note.
+fn read_for_any_version(
+    file: &mut ServerProperties<'_>,
+    findings: &mut NodeFindings,
+) -> Result<NodeConfig, ConfigFinding> {
+    let dialect = file.dialect;
+    let error = match NodeConfig::read(file) {
+        Err(error) if !dialect.is_known && !error.is_not_checked() => error,
+        read => return read,
+    };
+    let mut refusing = Vec::new();
+    let mut lenient = None;
+    for release in KafkaRelease::all().filter(|release| release.numbers() >= OLDEST_ASSUMED_RELEASE)
+    {
+        file.dialect.release = release;
+        match NodeConfig::read(file) {
+            // Versions may word the same refusal differently.
+            Err(other) if other.place() == error.place() => refusing.push(release),
+            read => lenient = lenient.filter(Result::is_ok).or(Some(read)),
+        }
+    }
+    file.dialect = dialect;
+    let Some(read) = lenient else {
+        return Err(error);
+    };
+    let problem = dialect.uncertain_refusal(&refusing, error.original_problem());
+    let note = ConfigFinding::new(error.place(), problem);
+    findings.add(match refusing_since(&refusing) {
+        Some(release) => note.with_error_since(release, error),
+        None => note,
+    });
+    read
 }
 
 /// Returns whether a finding refuses the first format of a node.

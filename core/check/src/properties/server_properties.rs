@@ -187,6 +187,10 @@ pub(crate) struct Places {
 }
 
 impl Places {
+    pub(crate) fn has(&self, key: &str) -> bool {
+        self.by_key.contains_key(key)
+    }
+
     pub(crate) fn for_key(&self, key: &str) -> Place {
         match self.by_key.get(key) {
             Some(place) => place.clone().with_key(key),
@@ -330,10 +334,13 @@ impl<'a> ServerProperties<'a> {
         self.is_complete || self.has(key)
     }
 
-    /// Marks the values of the selected keys as unknown.
-    pub(super) fn forget_values(&mut self, is_selected: impl Fn(&str) -> bool) {
-        for (key, value) in &mut self.values {
-            value.take_if(|_| is_selected(key));
+    /// Returns whether the key is certainly absent or empty.
+    pub(crate) fn is_blank(&self, key: &str) -> bool {
+        match self.values.get(key) {
+            Some(value) => value
+                .as_ref()
+                .is_some_and(|value| trim(value.reveal()).is_empty()),
+            None => self.is_complete,
         }
     }
 

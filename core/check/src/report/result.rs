@@ -2,32 +2,17 @@
 //!
 //! A *gap* is a note that a node was not fully checked. It makes a verdict incomplete.
 
-use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, BTreeSet};
-use alloc::format;
-use alloc::string::{String, ToString as _};
+use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_config::mask::MarkedMessage;
-use krabka_format_formatter::internal::format::{FormatError, SCHEMA};
+use krabka_format_formatter::internal::format::SCHEMA;
 use krabka_format_formatter::internal::json::encoded;
 use krabka_format_formatter::{Code, ExitCode};
 use serde::{Deserialize, Serialize};
 
+use super::finding::{Finding, Unjudged};
 use super::verdict::{ClusterVerdict, Verdict};
-use crate::rule::declare_rules;
-
-declare_rules! {
-    fn behind_ignored_fault() {
-        name: "inputs/behind-ignored-fault",
-        code: NotChecked,
-        severity: Note,
-        message: "not checked: the rest of a node, because the ignored error in this line stops \
-                  its check.",
-        advice: "Fix the ignored error, so that the rest of the node can be checked.",
-    }
-}
 
 /// The result of a check.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -74,187 +59,6 @@ pub struct Checked {
 )]
 const fn is_zero(number: &usize) -> bool {
     *number == 0
-}
-
-/// An error or a note about one line, or about lines that contradict each other.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub struct Finding {
-    /// The line number, from 1. If several lines contradict each other, this is one of them.
-    pub line: usize,
-    /// The code of the cause.
-    pub code: Code,
-    /// The name of the rule that produced the finding, if any.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub rule: Option<String>,
-    /// The message, including advice.
-    pub message: String,
-    /// The file, if several files are checked.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub file: Option<String>,
-    /// True if the user has ignored the finding, so that it does not affect the exit code.
-    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
-    pub ignored: bool,
-    /// The key or variable that the finding is about. It may be absent from the line if the value
-    /// is an image's default.
-    #[serde(skip)]
-    pub key: Option<String>,
-    /// The line of another node that contradicts this one.
-    #[serde(skip)]
-    pub other: Option<Box<OtherLine>>,
-    /// True for a note that a file has no node to check. Such a note is not a gap.
-    #[serde(skip)]
-    hides_no_node: bool,
-    /// The message without its prefix of service names, with the quoted values marked for
-    /// redaction.
-    #[serde(skip)]
-    quoting: Option<MarkedMessage>,
-    /// The length of the prefix of service names in the message, in bytes.
-    #[serde(skip)]
-    prefix_length: usize,
-    /// True for an error that prevented the remaining rules from running on a node.
-    #[serde(skip)]
-    pub(crate) blocks_other_rules: bool,
-}
-
-/// The second line of a [`Finding`] about two nodes.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct OtherLine {
-    /// The file, or `None` if both lines are in the same file of command lines.
-    pub file: Option<String>,
-    /// The number of the line, from 1.
-    pub line: usize,
-    /// The key or variable that the finding is about.
-    pub key: Option<String>,
-}
-
-impl Finding {
-    /// Creates a finding about a line.
-    pub fn new(line: usize, code: Code, message: impl Into<String>) -> Self {
-        let message = message.into();
-        Self {
-            line,
-            code,
-            message,
-            file: None,
-            ignored: false,
-            key: None,
-            other: None,
-            hides_no_node: false,
-            quoting: None,
-            prefix_length: 0,
-            blocks_other_rules: false,
-            rule: None,
-        }
-    }
-
-    /// Converts a finding about a configuration. If its place is not in a file, such as a variable,
-    /// the name of the place serves as the file name.
-    pub(crate) fn from_config_finding(found: &ConfigFinding) -> Self {
-        let Some(line) = found.place().in_file() else {
-            return Self::new(1, found.code(), found.text()).in_file(&found.place().to_string());
-        };
-        let other = found
-            .other()
-            .and_then(Place::in_file)
-            .map(|other| OtherLine {
-                file: Some(other.path.as_ref().into()),
-                line: other.number,
-                key: other.key.as_deref().map(String::from),
-            });
-        Self {
-            key: line.key.as_deref().map(String::from),
-            other: other.map(Box::new),
-            hides_no_node: found.is_about_nodeless_file(),
-            quoting: Some(found.quoting()),
-            rule: found.rule().map(|rule| rule.name.into()),
-            ..Self::new(line.number, found.code(), found.text()).in_file(&line.path)
-        }
-    }
-
-    /// Puts the names of the affected services before the message.
-    pub(crate) fn add_prefix(&mut self, prefix: &str) {
-        self.message.insert_str(0, prefix);
-        self.prefix_length = self.prefix_length.saturating_add(prefix.len());
-    }
-
-    /// Redacts every quoted value, for a finding that depends on a Kubernetes Secret.
-    pub(crate) fn hide_values(&mut self) {
-        const EXPLANATION: &str = "The values depend on a Secret, and are not shown.";
-        // Redacted messages may hide different values, so their services stay part of the reason.
-        let prefix_length = core::mem::take(&mut self.prefix_length);
-        let Some(quoting) = self.quoting.take() else {
-            self.message = EXPLANATION.into();
-            return;
-        };
-        let other = self.other.as_ref().map(|other| {
-            let file = other.file.as_deref().unwrap_or_default();
-            format!("{file}:{}", other.line)
-        });
-        let is_other_location =
-            |part: &str| other.as_ref().is_some_and(|other| part.starts_with(other));
-        let redacted = quoting.without_values(is_other_location);
-        if redacted != quoting.text() {
-            let services = self.message.get(..prefix_length).unwrap_or_default();
-            self.message = format!(
-                "{services}{}. {EXPLANATION}",
-                redacted.trim_end_matches('.')
-            );
-        }
-    }
-
-    /// Returns the message without its prefix of service names.
-    pub fn reason(&self) -> &str {
-        self.message
-            .get(self.prefix_length..)
-            .unwrap_or(&self.message)
-    }
-
-    /// Records the line of the same file that contradicts this one.
-    pub(crate) fn against(mut self, line: usize) -> Self {
-        self.other = Some(Box::new(OtherLine {
-            file: None,
-            line,
-            key: None,
-        }));
-        self
-    }
-
-    /// Returns whether this is an error that is not ignored, and so fails the check.
-    pub const fn counts(&self) -> bool {
-        !self.ignored && !self.code.is_note()
-    }
-
-    /// Returns whether this is a note that a node was not fully checked, and is not ignored.
-    pub const fn is_gap(&self) -> bool {
-        matches!(self.code, Code::NotChecked) && !self.ignored && !self.hides_no_node
-    }
-
-    /// Returns whether this is a note that a file has no node to check.
-    pub(crate) const fn hides_no_node(&self) -> bool {
-        self.hides_no_node
-    }
-
-    /// Returns the note that the rest of the node is unchecked, for when this error is ignored.
-    fn gap_if_ignored(&self) -> Self {
-        let place = Place::line(self.file.as_deref().unwrap_or_default(), self.line);
-        Self {
-            file: self.file.clone(),
-            ..Self::from_config_finding(&ConfigFinding::new(&place, behind_ignored_fault()))
-        }
-    }
-
-    /// Sets the file of the finding.
-    #[must_use]
-    pub fn in_file(mut self, path: &str) -> Self {
-        self.file = Some(path.into());
-        self
-    }
-
-    /// Creates a finding about a line that a run of the formatter would refuse.
-    pub fn refused(line: usize, error: &FormatError) -> Self {
-        Self::new(line, error.code(), error.to_string())
-    }
 }
 
 impl Checked {
@@ -368,7 +172,9 @@ impl Checked {
             let has_nodes = cluster.nodes > 0 || cluster.nodes_in_part > 0;
             cluster.verdict = if findings().any(Finding::counts) {
                 Verdict::Faulty
-            } else if findings().any(Finding::is_gap) || !has_nodes {
+            } else if !has_nodes
+                || findings().any(|finding| finding.is_gap() || finding.prevents_verdict())
+            {
                 Verdict::Incomplete
             } else {
                 Verdict::Sound
@@ -405,6 +211,17 @@ impl Checked {
         !self.has_looked() && self.findings.iter().all(Finding::hides_no_node)
     }
 
+    /// Takes into account that the input has a node. If none was checked, the gaps are the reason.
+    pub(crate) fn expect_node(&mut self) {
+        if self.has_looked() || self.findings.iter().any(Finding::prevents_verdict) {
+            return;
+        }
+        for gap in self.findings.iter_mut().filter(|finding| finding.is_gap()) {
+            gap.unjudged = Some(Unjudged::Node);
+        }
+        self.update_verdicts();
+    }
+
     /// Returns whether any rule was applied to any node.
     pub const fn has_looked(&self) -> bool {
         self.nodes > 0 || self.nodes_in_part > 0
@@ -430,5 +247,9 @@ impl Checked {
 
 fn exit_code(findings: &[Finding]) -> ExitCode {
     let first_error = findings.iter().find(|finding| finding.counts());
-    first_error.map_or(ExitCode::Success, |finding| finding.code.exit_code())
+    match first_error {
+        Some(error) => error.exit_code(),
+        None if findings.iter().any(Finding::prevents_verdict) => ExitCode::Write,
+        None => ExitCode::Success,
+    }
 }

@@ -29,12 +29,21 @@ struct Inner {
     other: Option<Place>,
     /// False if only this program rejects the input, and Kafka's tool may accept it.
     is_rejected_by_kafka: bool,
-    /// True for the note that a file defines no node, so that no node is left unchecked.
-    is_about_nodeless_file: bool,
+    omission: Omission,
     /// True if the mistake changes the path of a log directory.
     changes_path: bool,
     /// The error that this note becomes if the node runs that Kafka version, or any later one.
     error_since: Option<(KafkaRelease, ConfigFinding)>,
+}
+
+/// What a "not checked" note leaves out.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Omission {
+    /// The file defines no node.
+    NoNode,
+    /// Some settings of a node, or a file without a sign of one.
+    PartOfNode,
+    WholeNode,
 }
 
 impl ConfigFinding {
@@ -53,9 +62,13 @@ impl ConfigFinding {
         let consequence = match problem.severity() {
             Severity::Error => Consequence::Fails,
             Severity::ErrorAtFirstStart => from_history,
-            Severity::Warning | Severity::FormatWarning | Severity::StrictNote | Severity::Note => {
-                Consequence::Note
-            }
+            Severity::Defect
+            | Severity::DeploymentDefect
+            | Severity::NeedsVersion
+            | Severity::Warning
+            | Severity::FormatWarning
+            | Severity::StrictNote
+            | Severity::Note => Consequence::Note,
         };
         Self::with_consequence(place, problem, consequence)
     }
@@ -71,7 +84,7 @@ impl ConfigFinding {
             place: place.clone(),
             other: None,
             is_rejected_by_kafka: true,
-            is_about_nodeless_file: false,
+            omission: Omission::PartOfNode,
             changes_path: false,
             error_since: None,
         }))
@@ -119,9 +132,29 @@ impl ConfigFinding {
     /// Returns whether a format that has this configuration warns about the finding (INV-14).
     pub fn is_format_warning(&self) -> bool {
         match self.severity() {
-            Severity::Error | Severity::Warning | Severity::FormatWarning => true,
+            Severity::Error | Severity::Defect | Severity::Warning | Severity::FormatWarning => {
+                true
+            }
             Severity::ErrorAtFirstStart => self.0.consequence >= Consequence::Degraded,
-            Severity::StrictNote | Severity::Note => false,
+            Severity::DeploymentDefect
+            | Severity::NeedsVersion
+            | Severity::StrictNote
+            | Severity::Note => false,
+        }
+    }
+
+    /// Returns whether `check` reports the finding as an error. That includes whatever would refuse
+    /// the node's first format as unsafe.
+    pub fn is_check_error(&self) -> bool {
+        match self.severity() {
+            Severity::Error
+            | Severity::ErrorAtFirstStart
+            | Severity::Defect
+            | Severity::DeploymentDefect => true,
+            Severity::NeedsVersion => false,
+            Severity::Warning | Severity::FormatWarning | Severity::StrictNote | Severity::Note => {
+                self.format_severity(true) == NoteSeverity::Refusal
+            }
         }
     }
 
@@ -169,12 +202,20 @@ impl ConfigFinding {
     /// Marks the finding as the note that a file defines no node, which `--strict` accepts.
     #[must_use]
     pub fn without_node(mut self) -> Self {
-        self.0.is_about_nodeless_file = true;
+        self.0.omission = Omission::NoNode;
         self
     }
 
-    pub fn is_about_nodeless_file(&self) -> bool {
-        self.0.is_about_nodeless_file
+    /// Marks the finding as the reason why no part of a node was checked.
+    #[must_use]
+    pub fn omitting_node(mut self) -> Self {
+        self.0.omission = Omission::WholeNode;
+        self
+    }
+
+    /// Returns what a "not checked" note leaves out.
+    pub fn omission(&self) -> Omission {
+        self.0.omission
     }
 
     /// Sets the Compose service to which the finding's line applies.

@@ -10,7 +10,7 @@ mod rule;
 mod suspicion;
 
 pub use bootstrap::{Expectation, Expected};
-pub use config_finding::ConfigFinding;
+pub use config_finding::{ConfigFinding, Omission};
 pub use history::{ClusterFacts, LoggedUsers, MigrationState, PlannedBootstrap, ScramUsers};
 pub use place::{FileLine, Place};
 pub use problem::ConfigProblem;

@@ -9,21 +9,29 @@ pub enum Severity {
     Error,
     /// An error for `check`, which assumes a new cluster. For `doctor`, the node's disks decide.
     ErrorAtFirstStart,
-    /// Predicts a failed start, lost records or a failed login. It fails `check --strict`, and is a
-    /// warning in a format.
+    /// The node may start, but something certainly does not work, or is left open. It is an error for
+    /// `check`, and a warning in a format.
+    Defect,
+    /// Like [`Self::Defect`], for a fault in the container or between nodes. It does not concern a
+    /// format.
+    DeploymentDefect,
+    /// Only some Kafka versions start, and none was given. `check` cannot judge the node.
+    NeedsVersion,
+    /// Predicts a failure that something outside the files may prevent. It fails `check --strict`, and
+    /// is a warning in a format.
     Warning,
     /// Flags a value that is plainly unintended. It is a warning in a format, but passes
     /// `check --strict`, since a node that has already run may have to keep the value.
     FormatWarning,
-    /// The nodes may start, but something certainly does not work, or data is stored outside its
-    /// volume. It fails `check --strict`.
+    /// Like [`Self::Warning`], but it does not concern a format.
     StrictNote,
-    /// The check passes. With the code `NotChecked`, the note marks its node as not fully checked,
-    /// and `--strict` fails on such a node.
+    /// The check passes. With the code `NotChecked`, the note marks its node as not fully checked:
+    /// that fails `--strict`, and any check if no part of the node was checked.
     Note,
 }
 
 impl Severity {
+    /// Returns whether the node may start, so that the other rules still apply.
     pub const fn is_note(self) -> bool {
         !matches!(self, Self::Error | Self::ErrorAtFirstStart)
     }
@@ -59,8 +67,8 @@ impl Rule {
     /// Creates a rule.
     ///
     /// # Panics
-    /// If the code and the severity disagree on whether this is a note. The exit code and consumers
-    /// of the JSON rely on the code. Rules are constants, so the panic fails the build.
+    /// If the code and the severity disagree on whether this is a note. The exit code relies on
+    /// the code. Rules are constants, so the panic fails the build.
     pub const fn new(name: &'static str, code: Code, severity: Severity, refuses: Refuses) -> Self {
         assert!(
             severity.is_note() == code.is_note(),

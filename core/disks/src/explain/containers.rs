@@ -112,7 +112,7 @@ pub(super) const CONTAINERS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::NeverHealthy],
-            meaning: "A note: a health check runs a tool that the image lacks, but nothing waits for it.",
+            meaning: "A health check runs a tool that the image lacks, but nothing waits for it.",
             help: "Use the tool's [name in that image](check.md#images).",
         },
         ExplainedCodes {

@@ -8,8 +8,7 @@ pub(super) const NOTES: Section = Section {
     title: "Notes",
     introduction: "By default, a note changes neither the exit code nor the files written. With \
                    `--strict`, a format fails\non notes that are \
-                   [warnings](format.md#warnings-and---strict), and `check` fails on notes that \
-                   something\ndoes not work or was not checked. `info` treats \
+                   [warnings](format.md#warnings-and---strict). `check` has [its own rules](check.md#results),\nand reports some findings with these codes as errors. `info` treats \
                    `metadata-log-elsewhere` and `not-migrated` as errors,\nand exits with 3. \
                    With `--ignore-formatted`, `bootstrap-records` and `files-disagree` are notes \
                    too.",

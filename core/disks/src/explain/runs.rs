@@ -310,7 +310,8 @@ pub(super) const KAFKA_STORAGE: Section = Section {
         ExplainedCodes {
             codes: &[Code::NotChecked],
             meaning: "A value, a node or a file cannot be resolved before the node runs, so the \
-                      rules that need it were skipped. This fails `--strict`.",
+                      rules that need it were skipped. This fails `check` if no part of a node was checked, and \
+                      otherwise only with `--strict`.",
             help: "Set the variable that the note names, or run `doctor -c` on the node.",
         },
         ExplainedCodes {

@@ -55,7 +55,7 @@ pub(super) const SECURITY_AND_CLUSTER: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::ListenerUnusable],
-            meaning: "A note: the node starts, but a login or a handshake on this listener \
+            meaning: "The node starts, but a login or a handshake on this listener \
                       fails.",
             help: "Add what the message names, or remove the listener.",
         },
@@ -70,6 +70,12 @@ pub(super) const SECURITY_AND_CLUSTER: Section = Section {
             meaning: "The authorizer denies requests from the cluster's own nodes. \
                       `super-user-missing` is a note: ACLs or other principals may grant access.",
             help: "Add the nodes' principals to `super.users`, separated by semicolons.",
+        },
+        ExplainedCodes {
+            codes: &[Code::AuthorizerMissing],
+            meaning: "`check`: a node has no authorizer, although another node of its cluster has \
+                      one. It allows every request.",
+            help: "Set the same `authorizer.class.name` on all brokers and controllers.",
         },
         ExplainedCodes {
             codes: &[Code::ClassRemoved],
@@ -95,7 +101,7 @@ pub(super) const SECURITY_AND_CLUSTER: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::ClientsMissBrokers],
-            meaning: "A note from `check`: clients cannot reach every broker through a listener, \
+            meaning: "`check`: clients cannot reach every broker through a listener, \
                       because of its addresses or protocols.",
             help: "Advertise a unique address for each broker, and use the same protocol on all \
                    brokers.",
@@ -107,7 +113,7 @@ pub(super) const SECURITY_AND_CLUSTER: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::NoVolume],
-            meaning: "A note from `check`: a log directory is not on a persistent volume, so it \
+            meaning: "`check`: a log directory is not on a persistent volume, so it \
                       is lost with its container or pod.",
             help: "Follow the note. Do not mount a volume at a path that the image lacks.",
         },

@@ -453,6 +453,7 @@ codes! {
     NamedFileUnreadable "named-file-unreadable" USAGE;
     NodeLockedOut "node-locked-out" USAGE;
     SuperUserMissing "super-user-missing" Note;
+    AuthorizerMissing "authorizer-missing" Directory;
     ClassRemoved "class-removed" USAGE;
     ClassNotKnown "class-not-known" Note;
     ListenerProtocolsDiffer "listener-protocols-differ" Directory;

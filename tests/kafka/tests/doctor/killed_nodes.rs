@@ -44,7 +44,6 @@ fn served(trial: &mut Trial, partitions: &[&'static str]) -> Records {
         .collect()
 }
 
-
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
 fn the_records_behind_a_zeroed_page_are_saved() {

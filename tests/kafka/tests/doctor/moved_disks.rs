@@ -50,7 +50,6 @@ fn big_1_from(first: u64) -> BTreeSet<String> {
         .collect()
 }
 
-
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
 fn a_start_without_the_source_of_a_move_erases_the_future_log() {

@@ -99,6 +99,14 @@ impl Line {
         }
     }
 
+    /// Creates an error, even if other findings with its code are notes.
+    pub fn error(code: Code, text: impl Display) -> Self {
+        Self {
+            is_error: true,
+            ..Self::with_code(code, text)
+        }
+    }
+
     /// Creates a note that is part of a command's result.
     pub fn stdout_note(code: Code, text: &str) -> Self {
         Self {

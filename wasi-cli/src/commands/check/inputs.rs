@@ -21,7 +21,7 @@ use super::drop_in_command::{LineContext, ReadConfig, check_line};
 use super::flag_file;
 use super::format_command;
 use crate::commands::configuration::CommandContext;
-use crate::commands::sandbox_inputs::WITHHELD_VARIABLES;
+use crate::commands::sandbox_inputs::{TRACKED_LISTING, WITHHELD_VARIABLES};
 use crate::kafka_arguments::Command;
 use crate::render::SourceFiles;
 
@@ -101,6 +101,16 @@ impl Inputs for CheckInputs<'_, '_> {
 
     fn filesystem(&self) -> &dyn Filesystem {
         self.context.form.filesystem()
+    }
+
+    fn tracked_listing(&self) -> Option<Vec<u8>> {
+        self.context.variable(WITHHELD_VARIABLES)?;
+        let listing = self
+            .context
+            .form
+            .read_checked_file(TRACKED_LISTING, MAX_FILE_BYTES);
+        // Without a list, no path has a readable index.
+        Some(listing.unwrap_or_default())
     }
 
     fn is_server_log(&self, head: &[u8]) -> bool {

@@ -69,7 +69,7 @@ pub struct CheckInvocation {
     #[arg(long)]
     each: bool,
 
-    /// Exit with 4 if a node was not fully checked, or a note says that something does not work
+    /// Also exit with 4 if a node was checked only in part, or a note says that something may not work
     #[arg(long)]
     strict: bool,
 
@@ -123,9 +123,9 @@ To accept a finding, put a comment on or above its line. --codes shows the rule:
 
 Examples:
   krabka-format check --kafka-version 4.3.1 node-*.properties
-  krabka-format check --strict .
+  krabka-format check .
   krabka-format check -f compose.yaml -f compose.prod.yaml
-  helm template CHART | krabka-format check --strict -
+  helm template CHART | krabka-format check -
 
 A flag file has the format flags of one node per line, in shell syntax:
   --kafka-version 4.3.1 --node-id 1 --log-dir /data -t 5L6g3nShT-eMCtK--X86sw \\
@@ -136,11 +136,11 @@ A line may also be a kafka-storage format command. Its --config is relative to
 the flag file.
 
 Exit codes:
-  0  no errors found
+  0  each node was checked, and no errors were found
   2  syntax error, or a value that Kafka rejects
-  3  the nodes do not form one cluster, or log directories are nested
-  4  no node was checked, a file cannot be read, the initial controllers are
-     invalid, or --strict failed
+  3  the nodes do not form a working cluster, or one is left open
+  4  a node could not be judged, there is none, a file cannot be read, the
+     initial controllers are invalid, or --strict failed
   5  invalid metadata.version, feature level or quorum mode";
 
 impl CheckInvocation {
@@ -178,7 +178,7 @@ impl CheckInvocation {
         console: &mut dyn Console,
     ) -> Result<SandboxInputs, ExitCode> {
         let paths = [self.paths(), self.compose_files.clone()].concat();
-        let shared = SandboxInputs::for_check(&paths, &self.program, form);
+        let shared = SandboxInputs::for_check(&paths, self.tracked, &self.program, form);
         shared.map_err(|fault| report_unreadable("-", fault, self.json, console))
     }
 }

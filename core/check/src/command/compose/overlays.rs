@@ -13,7 +13,7 @@ use krabka_format_formatter::internal::shown::Shown;
 use super::project::{CheckedProject, Checker, add_finding};
 use crate::compose::{Layer, Selection};
 use crate::discovery::unsupported::single_finding_result;
-use crate::report::result::Finding;
+use crate::report::finding::Finding;
 use crate::rule::declare_rules;
 
 declare_rules! {

@@ -12,10 +12,12 @@ use krabka_format_formatter::internal::filesystem::clean;
 
 use crate::compose::{ComposeOptions, Layer, Outline, Selection, check_compose, is_default_name};
 use crate::container::files::split_path;
+use crate::discovery::evidence::defines_node;
 use crate::discovery::input::InputResult;
 use crate::discovery::keywords::{mentions_kafka, searchable};
 use crate::properties::providers::Sources;
-use crate::report::result::{Checked, Finding};
+use crate::report::finding::Finding;
+use crate::report::result::Checked;
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -44,6 +46,7 @@ pub(super) struct CheckedProject<'a> {
     pub(super) outline: Outline,
     /// The paths of the other files that the check has read, such as env files and mounted files.
     pub(super) read: BTreeSet<String>,
+    pub(super) mounts_of_unchecked: Vec<String>,
     /// True if one of those files mentions Kafka.
     has_read_kafka_file: bool,
 }
@@ -68,6 +71,7 @@ impl Checker<'_> {
             position,
             checked: result.checked,
             outline: result.outline,
+            mounts_of_unchecked: result.mounts_of_unchecked,
             read: recorder.read.into_inner(),
             has_read_kafka_file: recorder.has_read_kafka_file.get(),
         };
@@ -135,6 +139,14 @@ impl CheckedProject<'_> {
         let paths: Vec<&str> = self.layers.iter().map(|layer| &*layer.path).collect();
         let mut checked = self.checked.clone();
         checked.name_clusters(&paths.join(" + "));
+        let has_node = |layer: &Layer<'_>| {
+            layer
+                .bytes
+                .is_some_and(|bytes| defines_node(&layer.path, &searchable(bytes)))
+        };
+        if !checked.has_looked() && self.layers.iter().any(has_node) {
+            checked.expect_node();
+        }
         InputResult {
             position: self.position,
             checked,

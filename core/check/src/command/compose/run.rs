@@ -22,11 +22,14 @@ pub(crate) struct Projects {
     pub(crate) results: Vec<InputResult>,
     /// The files that a project with nodes has read, such as a mounted `server.properties`.
     pub(crate) read: BTreeSet<String>,
+    /// The files and directories that are mounted into a node that could not be checked.
+    pub(crate) mounts_of_unchecked: BTreeSet<String>,
 }
 
 impl Projects {
     fn add(&mut self, project: &CheckedProject<'_>) {
         self.results.push(project.result());
+        self.mounts_of_unchecked.extend(project.mounts_of_unchecked.iter().cloned());
         if !project.checked.is_without_node() {
             self.read.extend(project.read.iter().cloned());
         }

@@ -126,15 +126,16 @@ impl ManifestFiles {
             if let Some(kustomized) = &kustomized {
                 kustomized.apply_to(&self.objects_of(&set), &mut manifests);
             }
-            let checked = manifests.check(dialect, formatter, outside);
+            let mut checked = manifests.check(dialect, formatter, outside);
+            let node_file = self.find_file_with_node_keywords(&set);
             if !checked.is_without_node() {
+                if node_file.is_some() {
+                    checked.expect_node();
+                }
                 results.push(checked);
-            } else if let Some(file) = self.find_file_with_node_keywords(&set) {
-                let place = Place::file(&*file.path);
-                results.push(single_finding_result(&ConfigFinding::new(
-                    &place,
-                    keys_without_node(),
-                )));
+            } else if let Some(file) = node_file {
+                let note = ConfigFinding::new(&Place::file(&*file.path), keys_without_node());
+                results.push(single_finding_result(&note.omitting_node()));
             } else if set.is_explicit {
                 without_node.get_or_insert(checked);
             }

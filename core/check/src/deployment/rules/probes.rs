@@ -23,7 +23,7 @@ declare_rules! {
     fn healthcheck_lacks_program(program: &str, right: &str) {
         name: "container/healthcheck-lacks-program",
         code: NeverHealthy,
-        severity: StrictNote,
+        severity: DeploymentDefect,
         message: "the image lacks {program}, so the container never becomes healthy.",
         help: "Write {right}.",
         advice: "Use a program that the image has, with its full path. The finding suggests one.",

@@ -22,18 +22,22 @@ const INTENT_TO_ADD: u16 = 0x2000;
 pub(super) struct TrackedPaths(Vec<Box<str>>);
 
 impl TrackedPaths {
+    pub(super) fn new(mut paths: Vec<Box<str>>) -> Self {
+        // Replacing bytes that are not UTF-8 can change Git's order.
+        paths.sort_unstable();
+        Self(paths)
+    }
+
     /// Returns `None` for a damaged file, an unknown version and a split index.
     pub(super) fn parse(bytes: &[u8]) -> Option<Self> {
-        let mut paths = HASH_LENGTHS.into_iter().find_map(|hash_length| {
+        let paths = HASH_LENGTHS.into_iter().find_map(|hash_length| {
             Reader {
                 rest: bytes,
                 hash_length,
             }
             .paths()
         })?;
-        // Replacing bytes that are not UTF-8 can change Git's order.
-        paths.sort_unstable();
-        Some(Self(paths))
+        Some(Self::new(paths))
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = &str> {

@@ -2,6 +2,7 @@
 //! `.env` must neither block a commit nor cure a fault in it.
 
 use alloc::collections::BTreeSet;
+use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -9,33 +10,31 @@ use krabka_format_formatter::filesystem::{Fault, Filesystem};
 use krabka_format_formatter::internal::filesystem::clean;
 use zeroize::Zeroize as _;
 
-use super::{WorkTree, not_found};
+use super::{WorkTree, WorkTrees, not_found};
 use crate::cluster::CheckedNode;
 use crate::deployment::format::FormatParser;
 use crate::discovery::request::{Inputs, Request};
 use crate::properties::providers::Sources;
-use crate::report::result::{Checked, Finding};
+use crate::report::finding::Finding;
+use crate::report::result::Checked;
 
 /// The inputs of a check, as a clone of the next commit would have them.
 pub(crate) struct TrackedInputs<'a> {
     all: &'a dyn Inputs,
-    trees: Vec<WorkTree>,
+    trees: Vec<Rc<WorkTree>>,
     /// The cleaned paths on the command line, which are never hidden.
     named: BTreeSet<String>,
 }
 
 impl<'a> TrackedInputs<'a> {
-    pub(crate) fn new(request: &Request, all: &'a dyn Inputs) -> Self {
+    pub(crate) fn new(request: &Request, all: &'a dyn Inputs, found: &WorkTrees<'_>) -> Self {
         let paths = request.paths.iter().chain(&request.compose_files);
         let named: BTreeSet<String> = paths.map(|path| clean(path)).collect();
-        let tops: BTreeSet<String> = named
-            .iter()
-            .filter_map(|path| WorkTree::top_for(path, all))
-            .collect();
-        let trees = tops
-            .into_iter()
-            .filter_map(|top| WorkTree::open(top, all))
-            .collect();
+        let files = named.iter().filter(|path| *path != "-");
+        let mut trees: Vec<Rc<WorkTree>> =
+            files.filter_map(|path| found.containing(path)).collect();
+        // The paths are sorted, so those of one tree are neighbours.
+        trees.dedup_by(|one, other| Rc::ptr_eq(one, other));
         Self { all, trees, named }
     }
 
@@ -55,8 +54,8 @@ impl<'a> TrackedInputs<'a> {
         let mut bytes = read(path)?;
         // Git commits a symlink without its target. The sandbox reveals no target's path, so the
         // content identifies the target.
-        let is_link = |tree: &WorkTree| tree.is_behind_link(path, self.all);
-        let has_target = |tree: &WorkTree| tree.has_content(&bytes, self.all);
+        let is_link = |tree: &Rc<WorkTree>| tree.is_behind_link(path, self.all.filesystem());
+        let has_target = |tree: &Rc<WorkTree>| tree.has_content(&bytes, self.all.filesystem());
         if self.trees.iter().any(is_link) && !self.trees.iter().any(has_target) {
             bytes.zeroize();
             return Err(not_found());

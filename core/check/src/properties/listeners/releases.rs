@@ -5,7 +5,7 @@ use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
 use krabka_format_formatter::internal::features::Build;
 
 use super::{Listener, Listeners, WILDCARD_HOST, not_routable};
-use crate::properties::dialect::refused_by_some;
+use crate::properties::dialect::refused_by_some_builds;
 use crate::properties::identity::Roles;
 use crate::properties::keys::{ADVERTISED, LISTENERS};
 use crate::properties::server_properties::ServerProperties;
@@ -78,7 +78,7 @@ impl Listeners {
         if dialect.is_apache_build() && has_current_rules.is_some() {
             return Some(file.finding(key, refusal));
         }
-        Some(file.finding(key, refused_by_some(version, &refusal)))
+        Some(file.finding(key, refused_by_some_builds(version, &refusal)))
     }
 
     /// Returns a controller listener that is bound to 0.0.0.0, and has no advertised address.

@@ -1,6 +1,7 @@
 //! Checks that `StandardAuthorizer` lets the nodes talk to a controller, which usually requires
 //! their principals in `super.users`.
 
+use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -11,6 +12,7 @@ use zeroize::Zeroizing;
 use super::sasl::outbound_user;
 use super::settings::{ListenerSettings, UnknownValue, text};
 use crate::properties::findings::NodeFindings;
+use crate::properties::keys::{AUTHORIZER, SUPER_USERS};
 use crate::properties::partial::NodeView;
 use crate::properties::server_properties::ServerProperties;
 use crate::rule::{StaticText, declare_rules};
@@ -27,7 +29,7 @@ declare_rules! {
     fn no_super_user(listener: &str, who: StaticText, effect: StaticText) {
         name: "security/no-super-user",
         code: SuperUserMissing,
-        severity: Note,
+        severity: StrictNote,
         message: "on the listener {listener} this node is {who}, which is not in super.users. \
                   {effect}.",
         help: "Make the nodes authenticate on that listener, and list them in super.users, \
@@ -52,9 +54,8 @@ const NO_ELECTION: StaticText =
 const NO_BROKER: StaticText =
     StaticText("Unless an ACL allows it, a broker with this principal cannot register");
 
-const AUTHORIZER: &str = "authorizer.class.name";
-const STANDARD_AUTHORIZER: &str = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
-const SUPER_USERS: &str = "super.users";
+pub(crate) const STANDARD_AUTHORIZER: &str =
+    "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 const ALLOW_EVERYONE: &str = "allow.everyone.if.no.acl.found";
 const PRINCIPAL_BUILDER: &str = "principal.builder.class";
 const ANONYMOUS: &str = "User:ANONYMOUS";
@@ -66,6 +67,38 @@ enum Principal {
     User(Zeroizing<String>),
     /// The principal comes from a certificate, a JAAS file or a custom class.
     Unknown,
+}
+
+/// Whom a controller with `StandardAuthorizer` answers before an election, and who it is itself.
+#[derive(derive_more::Debug, Clone)]
+#[debug("VoterAccess {{ .. }}")]
+pub(crate) struct VoterAccess {
+    /// `None` if the configuration does not show it.
+    pub(crate) principal: Option<Zeroizing<String>>,
+    pub(crate) super_users: BTreeSet<String>,
+}
+
+impl VoterAccess {
+    /// Returns `None` for another authorizer, and if a value is not known.
+    pub(crate) fn read(file: &ServerProperties<'_>, node: NodeView<'_>) -> Option<Self> {
+        if !node.roles.is_controller || text(file, AUTHORIZER).ok()?? != STANDARD_AUTHORIZER {
+            return None;
+        }
+        let mut listeners = ListenerSettings::all(file, node).into_iter();
+        let listener = listeners.find(|listener| listener.connects_to_quorum)?;
+        let principal = match principal(&listener).ok()? {
+            Principal::Anonymous => Some(ANONYMOUS.into()),
+            Principal::User(name) => Some(["User:", &name].concat()),
+            Principal::Unknown => None,
+        };
+        let list = text(file, SUPER_USERS).ok()?.unwrap_or_default();
+        let users = list.split(';').map(trim);
+        let users = users.filter(|user| !user.is_empty() && !is_joined_by_comma(user));
+        (!is_malformed(&list)).then(|| Self {
+            principal: principal.map(Zeroizing::new),
+            super_users: users.map(String::from).collect(),
+        })
+    }
 }
 
 /// Checks the syntax of `super.users`. This is safe even if other keys are unknown.

@@ -25,7 +25,7 @@ declare_rules! {
     fn own_password_differs(listener: &str, mechanism: &str, remedy: StaticText) {
         name: "formatter/own-password-differs",
         code: ListenerUnusable,
-        severity: Warning,
+        severity: Defect,
         message: "the {mechanism} login entry of the listener {listener} has another password than \
                   the format has for that user, so this node's own login fails.",
         help: "{remedy}",

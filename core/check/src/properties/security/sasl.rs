@@ -34,7 +34,7 @@ declare_rules! {
     fn no_mechanism(listener: &str) {
         name: "security/no-mechanism",
         code: ListenerUnusable,
-        severity: Warning,
+        severity: Defect,
         message: "the listener {listener} has no SASL mechanism, so nobody can log in.",
         help: "List one in sasl.enabled.mechanisms.",
     }
@@ -59,19 +59,29 @@ declare_rules! {
         advice: "Give the broker a mechanism and credentials that the controller listener accepts.",
     }
 
-    fn listener_lacks_own_mechanism(listener: &str, own: &str, enabled: &str) {
+    fn listener_lacks_own_mechanism(listener: &str, own: &str, key: &str, list: &str) {
         name: "security/own-mechanism-not-enabled",
         code: ListenerUnusable,
-        severity: Warning,
+        severity: Defect,
         message: "the listener {listener} lacks the mechanism {own}, which this node uses to log \
                   in to the controllers.",
-        help: "Set sasl.mechanism.controller.protocol to one of {enabled}.",
+        help: "Set {key}={list}, and add a login entry for {own}.",
+    }
+
+    fn own_mechanism_not_set(listener: &str) {
+        name: "security/own-mechanism-not-set",
+        code: ListenerUnusable,
+        severity: Defect,
+        message: "the listener {listener} lacks the mechanism GSSAPI, which this node uses to log \
+                  in to the controllers by default.",
+        help: "Set sasl.mechanism.controller.protocol, and enable that mechanism on the listener. \
+               Between several voters, PLAIN works, and SCRAM does not.",
     }
 
     fn own_login_incomplete(listener: &str) {
         name: "security/own-login-incomplete",
         code: ListenerUnusable,
-        severity: Warning,
+        severity: Defect,
         message: "the listener {listener} is used between nodes, but its login entry lacks \
             username or password.",
         help: "Set both username and password.",
@@ -80,7 +90,7 @@ declare_rules! {
     fn own_login_not_accepted(listener: &str) {
         name: "security/own-login-not-accepted",
         code: ListenerUnusable,
-        severity: Warning,
+        severity: Defect,
         message: "the listener {listener} refuses this node's own login.",
         help: "Add user_NAME=\"PASSWORD\" to the login entry, with the values of its username and \
             password.",
@@ -98,14 +108,15 @@ declare_rules! {
     }
 
     /// Once the cluster has run, the other voters may have a leader that knows the users.
-    fn scram_between_voters(listener: &str, mechanism: &str) {
+    fn scram_between_voters(listener: &str, mechanism: &str, key: &str) {
         name: "security/scram-between-voters",
         code: ScramBetweenVoters,
         severity: ErrorAtFirstStart,
         message: "the voters log in to each other with {mechanism} on the listener {listener}, \
                   but a controller loads SCRAM users only after an election, even those from \
                   --add-scram. Voters that start together therefore elect no leader.",
-        help: "Use PLAIN in sasl.mechanism.controller.protocol, or certificates.",
+        help: "Use certificates, or set sasl.mechanism.controller.protocol=PLAIN and \
+               {key}=PLAIN, with a login entry for PLAIN.",
     }
 
     fn once_voters_are_added(fault: &ConfigProblem) {
@@ -302,7 +313,11 @@ pub(super) fn check_controller_scram(
     let outbound = outbound_mechanism(listener)?;
     let mut mechanisms = [ScramMechanism::Sha256, ScramMechanism::Sha512].into_iter();
     if let Some(mechanism) = mechanisms.find(|scram| Some(scram.name()) == outbound.as_deref()) {
-        let between_voters = scram_between_voters(&listener.name, mechanism.name());
+        let between_voters = scram_between_voters(
+            &listener.name,
+            mechanism.name(),
+            &own_mechanisms_key(listener),
+        );
         let refusal = scram_user_missing(&listener.name, mechanism.name());
         // A controller-only node still starts, and other nodes may log in as other users.
         let user_missing = if node.roles.is_broker {
@@ -480,8 +495,7 @@ pub(super) fn has_custom_classes(listener: &ListenerSettings<'_>) -> bool {
 }
 
 /// Reports an outbound login that cannot succeed. This is an error for a broker's login to the
-/// quorum, whose leader may be this very node. Otherwise it is a warning: the node starts, and its
-/// peers may be configured differently.
+/// quorum, whose leader may be this very node. Otherwise the node starts.
 fn outbound_login_failure(
     listener: &ListenerSettings<'_>,
     key: &str,
@@ -493,6 +507,11 @@ fn outbound_login_failure(
     listener.finding(key, refusal)
 }
 
+/// Returns the key that enables mechanisms on this listener alone.
+fn own_mechanisms_key(listener: &ListenerSettings<'_>) -> String {
+    format!("{}{ENABLED_MECHANISMS}", listener.prefix)
+}
+
 /// A controller refuses the handshake for a mechanism that it has not enabled.
 fn check_outbound_mechanism(
     listener: &ListenerSettings<'_>,
@@ -502,11 +521,19 @@ fn check_outbound_mechanism(
     if enabled.iter().any(|mechanism| mechanism == outbound) {
         return None;
     }
-    let refusal = listener_lacks_own_mechanism(
-        &listener.name,
-        outbound,
-        &listener.effective_key(ENABLED_MECHANISMS),
-    );
+    let key = own_mechanisms_key(listener);
+    // Each enabled mechanism needs a login entry, so an inherited one is not repeated.
+    let kept = if listener.file.has(&key) {
+        enabled
+    } else {
+        &[]
+    };
+    let list: Vec<&str> = kept.iter().map(String::as_str).chain([outbound]).collect();
+    let refusal = if listener.file.has(CONTROLLER_MECHANISM) {
+        listener_lacks_own_mechanism(&listener.name, outbound, &key, &list.join(","))
+    } else {
+        own_mechanism_not_set(&listener.name)
+    };
     Some(outbound_login_failure(
         listener,
         CONTROLLER_MECHANISM,

@@ -67,7 +67,7 @@ declare_rules! {
     fn no_key_for_clients(listener: &str) {
         name: "security/no-key-for-clients",
         code: ListenerUnusable,
-        severity: Warning,
+        severity: Defect,
         message: "the listener {listener} uses TLS but has no private key, so no client can \
                   connect to it.",
         help: "Set ssl.keystore.location and ssl.keystore.password, or ssl.keystore.key for PEM.",

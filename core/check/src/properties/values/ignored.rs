@@ -10,7 +10,8 @@ use super::explicit::LISTENER_PREFIX;
 use crate::properties::dialect::Dialect;
 use crate::properties::findings::NodeFindings;
 use crate::properties::keys::consequence_of_change;
-use crate::properties::keys::{LOG_DIR, LOG_DIRS, METADATA_LOG_DIR};
+use crate::properties::keys::{AUTHORIZER, LOG_DIR, LOG_DIRS, METADATA_LOG_DIR};
+use crate::properties::security::authorizer::STANDARD_AUTHORIZER;
 use crate::properties::server_properties::ServerProperties;
 use crate::rule::{StaticText, declare_rules};
 
@@ -65,6 +66,15 @@ declare_rules! {
                such a node.",
     }
 
+    fn misspelled_guard(key: &str, meant: &str) {
+        name: "values/misspelled-guard",
+        code: UnknownKey,
+        severity: Defect,
+        message: "Kafka ignores the unknown key {key}, so the node lets in clients that it should \
+                  refuse.",
+        help: "Did you mean {meant}?",
+    }
+
     fn misspelled(key: &str, meant: &str) {
         name: "values/misspelled",
         code: UnknownKey,
@@ -85,6 +95,8 @@ const EXTERNAL_PREFIXES: [&str; 7] = [
     "rlmm.config.",
 ];
 
+const CLIENT_AUTH: &str = "ssl.client.auth";
+
 /// Keys that old examples still use. Kafka 3.0 removed them, so the key definitions lack them.
 const LEGACY_ADVERTISED_KEYS: [&str; 2] = ["advertised.host.name", "advertised.port"];
 
@@ -102,7 +114,10 @@ pub(super) fn review(
         }
         let note = match Key::find(Scope::Broker, name) {
             Some(key) => check_key_exists_in_version(name, &key, definitions, file.dialect),
-            None => check_unknown_key(name, definitions),
+            None => match dropped_guard(file, name, definitions) {
+                Some(guard) => Some(misspelled_guard(name, guard)),
+                None => check_unknown_key(name, definitions),
+            },
         };
         if let Some(note) = note {
             let finding = file.finding(name, note);
@@ -111,12 +126,33 @@ pub(super) fn review(
     }
 }
 
+/// Returns the key for the authorizer or for client certificates, if `name` was meant to set it, and
+/// nothing else does. The default of both is to let everybody in.
+fn dropped_guard(
+    file: &ServerProperties<'_>,
+    name: &str,
+    definitions: Definitions,
+) -> Option<&'static str> {
+    let value = file.secret(name).map(|value| value.reveal().trim());
+    let guard = match definitions.nearest(Scope::Broker, name) {
+        _ if value == Some(STANDARD_AUTHORIZER) => AUTHORIZER,
+        Some(AUTHORIZER) if value != Some("") => AUTHORIZER,
+        Some(CLIENT_AUTH) if value == Some("required") => CLIENT_AUTH,
+        Some(_) | None => return None,
+    };
+    let is_set_for_listener = file
+        .keys()
+        .any(|key| key.starts_with(LISTENER_PREFIX) && key.ends_with(guard));
+    (file.is_blank(guard) && !is_set_for_listener).then_some(guard)
+}
+
 /// Returns whether `name` misspells a key for the log directories, so that Kafka uses a default instead
 /// of the typed path. Beside the real key, the name may belong to another program.
 fn drops_typed_path(file: &ServerProperties<'_>, name: &str, definitions: Definitions) -> bool {
     let value = |key| file.secret(key).map(|value| value.reveal().trim());
     let log_dirs = value(LOG_DIRS).or_else(|| value(LOG_DIR));
     match definitions.nearest(Scope::Broker, name) {
+        _ if !file.is_complete => false,
         Some(LOG_DIRS | LOG_DIR) => !file.has(LOG_DIRS) && !file.has(LOG_DIR),
         Some(METADATA_LOG_DIR) if !file.has(METADATA_LOG_DIR) => {
             let default = log_dirs.and_then(|list| list.split(',').next());

@@ -18,7 +18,7 @@ use krabka_format_config::definitions::Definitions;
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_formatter::internal::features::KafkaRelease;
 
-use super::dialect::{Dialect, refused_by_kafka_4, refused_by_some};
+use super::dialect::{Dialect, OLDEST_ASSUMED_RELEASE, refusing_since};
 use super::findings::NodeFindings;
 use super::node::NodeConfig;
 use super::partial::NodeView;
@@ -46,10 +46,6 @@ declare_rules! {
         advice: "Choose a value that the later version accepts too.",
     }
 }
-
-/// The oldest version whose rules are tried for an unknown version or a vendor's build, unless that
-/// build is older still.
-const OLDEST_ASSUMED_RELEASE: (u16, u16) = (3, 9);
 
 /// Applies the rules. A line that already has a finding gets no second error.
 pub(crate) fn review(
@@ -105,7 +101,7 @@ pub(crate) fn notes(file: &ServerProperties<'_>, config: &NodeConfig) -> Vec<Con
     );
     let refusals = find_refusals(&settings, definitions).into_iter();
     refusals
-        .map(|refusal| file.finding(&refusal.key, refusal.note()))
+        .map(|refusal| file.finding(&refusal.key, refusal.note(file.dialect)))
         .collect()
 }
 
@@ -115,7 +111,7 @@ struct KeyRefusal {
     key: String,
     /// The error of the latest version in `releases`.
     problem: ConfigProblem,
-    releases: Vec<&'static str>,
+    releases: Vec<KafkaRelease>,
     /// True if every version that the node may run refuses the key.
     is_certain: bool,
 }
@@ -125,29 +121,19 @@ impl KeyRefusal {
         if self.is_certain {
             return self.problem.clone();
         }
-        // Without a version, `--strict` must not pass what only Kafka 3.x accepts.
-        let releases = Definitions::of_all_releases().map(Definitions::release);
-        let mut since_kafka_4 = releases.filter(|release| !release.config().has_zookeeper_mode);
-        if !dialect.is_known && since_kafka_4.all(|release| self.releases.contains(&release.name()))
-        {
-            return refused_by_kafka_4(&self.problem);
-        }
-        self.note()
+        dialect.uncertain_refusal(&self.releases, &self.problem)
     }
 
     /// Returns the release from which on all refuse the key, if an earlier one accepts it.
     fn refused_since(&self) -> Option<KafkaRelease> {
-        let refusing = KafkaRelease::all()
-            .rev()
-            .take_while(|release| self.releases.contains(&release.name()));
-        refusing.last().filter(|_| !self.is_certain)
+        refusing_since(&self.releases).filter(|_| !self.is_certain)
     }
 
-    fn note(&self) -> ConfigProblem {
+    fn note(&self, dialect: Dialect) -> ConfigProblem {
         if self.is_certain {
             return self.problem.restated(refused_at_start);
         }
-        refused_by_some(&self.releases.join(", "), &self.problem)
+        dialect.uncertain_refusal(&self.releases, &self.problem)
     }
 }
 
@@ -175,13 +161,12 @@ fn find_refusals(settings: &ExplicitSettings<'_>, target: Definitions) -> Vec<Ke
                 is_certain: false,
             });
             refusal.problem = problem;
-            refusal.releases.push(definitions.release().name());
+            refusal.releases.push(definitions.release());
             refusal.is_certain = refusal.releases.len() == releases.len();
         }
     }
-    let concerns_node = |refusal: &KeyRefusal| {
-        !dialect.is_known || refusal.releases.contains(&target.release().name())
-    };
+    let concerns_node =
+        |refusal: &KeyRefusal| !dialect.is_known || refusal.releases.contains(&target.release());
     refusals.into_values().filter(concerns_node).collect()
 }
 
