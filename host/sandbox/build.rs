@@ -94,11 +94,7 @@ fn guest(out: &Path) -> Result<Option<PathBuf>> {
 
 /// Returns the SHA-256 of a guest, as `sha256sum` prints it.
 fn sha256(bytes: &[u8]) -> String {
-    let hexadecimal: Vec<String> = Sha256::digest(bytes)
-        .iter()
-        .map(|byte| format!("{byte:02x}"))
-        .collect();
-    hexadecimal.concat()
+    hex::encode(Sha256::digest(bytes))
 }
 
 fn compile_hostile_guests(engine: &Engine, out: &Path) -> Result<()> {

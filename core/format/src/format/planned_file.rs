@@ -1,7 +1,6 @@
 //! The report's description of a file that a run writes.
 
 use alloc::string::String;
-use core::fmt::Write as _;
 
 use serde::{Deserialize, Serialize};
 
@@ -27,11 +26,7 @@ pub struct PlannedFile {
 impl PlannedFile {
     /// Describes a file with this SHA-256 digest.
     pub fn new(name: String, size_bytes: usize, readers: Readers, digest: &[u8]) -> Self {
-        let mut sha256 = String::new();
-        for byte in digest {
-            // Writing to memory doesn't fail.
-            write!(sha256, "{byte:02x}").ok();
-        }
+        let sha256 = hex::encode(digest);
         Self {
             name,
             size_bytes,
