@@ -38,3 +38,4 @@ pub mod definitions;
 pub mod finding;
 pub mod mask;
 pub mod node;
+pub mod text;

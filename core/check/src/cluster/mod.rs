@@ -53,7 +53,10 @@ impl Cluster {
         self.report.register_file(path);
         match file {
             Ok(file) => {
-                let surroundings = Surroundings { is_complete: file.is_complete, ..Surroundings::default() };
+                let surroundings = Surroundings {
+                    is_complete: file.is_complete,
+                    ..Surroundings::default()
+                };
                 let review = Review::of(file, &surroundings);
                 let node = self.add_review(None, review, surroundings);
                 self.nodes.extend(node);

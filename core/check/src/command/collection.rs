@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use core::mem;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::text::TextFile;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, Fault};
 use krabka_format_formatter::internal::filesystem::clean;
@@ -21,7 +22,7 @@ use crate::discovery::evidence::{configures_node, has_server_image, runs_client_
 use crate::discovery::file_kind::{FileKind, has_compose_name, has_yaml_name};
 use crate::discovery::git::WorkTrees;
 use crate::discovery::input::{Input, InputResult};
-use crate::discovery::keywords::{ShortHash, contains_text, searchable};
+use crate::discovery::keywords::{ShortHash, contains_text};
 use crate::discovery::patterns::Patterns;
 use crate::discovery::request::{Inputs, MAX_CONFIG_BYTES, MAX_FILE_BYTES, Request};
 use crate::discovery::unsupported::{Unsupported, single_finding_result};
@@ -226,7 +227,7 @@ impl Collector<'_> {
             let Ok(bytes) = self.inputs.found_file(path).map(Zeroizing::new) else {
                 return true;
             };
-            let text = searchable(&bytes);
+            let text = TextFile::lossy(&bytes);
             if configures_node(path, &text) {
                 return true;
             }
@@ -249,7 +250,7 @@ impl Collector<'_> {
         for path in paths {
             let refers_elsewhere = |bytes: Vec<u8>| {
                 let bytes = Zeroizing::new(bytes);
-                let text = searchable(&bytes);
+                let text = TextFile::lossy(&bytes);
                 EXTERNAL_REFERENCE_KEYWORDS
                     .iter()
                     .any(|word| contains_text(&text, word))
@@ -317,7 +318,7 @@ impl Collector<'_> {
             FileKind::Compose => self.collection.compose.push(input),
             FileKind::Manifest => self.collection.manifests.add(&input),
             FileKind::Unsupported(kind) => {
-                let text = searchable(&input.bytes);
+                let text = TextFile::lossy(&input.bytes);
                 let note = kind.note_for_content(&input.path, &text);
                 // A search passes on only the files that have a node.
                 self.add_unchecked(&if input.is_explicit {

@@ -84,7 +84,13 @@ fn check_inputs(
     files
         .properties
         .retain(|file| file.input.is_explicit || !is_mounted(&file.input));
-    let mut results = check_properties(files.properties, &projects.mounts_of_unchecked, request, dialect, inputs);
+    let mut results = check_properties(
+        files.properties,
+        &projects.mounts_of_unchecked,
+        request,
+        dialect,
+        inputs,
+    );
     results.extend(files.results.into_iter().chain(projects.results));
     results.sort_by_key(|result| result.position);
     let mut results: Vec<Checked> = results.into_iter().map(|result| result.checked).collect();

@@ -88,7 +88,11 @@ pub(crate) fn check_compose(
             cluster.add_finding(&finding);
             into_result(cluster)
         });
-    ComposeResult { checked, outline, mounts_of_unchecked: core::mem::take(&mut files.mounts_of_unchecked) }
+    ComposeResult {
+        checked,
+        outline,
+        mounts_of_unchecked: core::mem::take(&mut files.mounts_of_unchecked),
+    }
 }
 
 /// Sets `outline` if the files can be merged, even if Compose refuses the result.

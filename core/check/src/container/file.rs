@@ -4,7 +4,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 
 use krabka_format_config::finding::Place;
-use krabka_format_formatter::internal::text_file::first_utf16_line;
+use krabka_format_config::text::first_wide_line;
 use zeroize::Zeroizing;
 
 /// The text of a file, with line endings normalised to LF.
@@ -28,13 +28,7 @@ pub(crate) enum EncodingQuirk {
 
 impl EncodingQuirk {
     pub(super) fn detect(bytes: &[u8]) -> Option<Self> {
-        if matches!(
-            bytes,
-            [0xfe | 0xff, 0xfe | 0xff, ..] | [0, _, ..] | [_, 0, ..]
-        ) {
-            return Some(Self::Utf16(1));
-        }
-        if let Some(number) = first_utf16_line(bytes) {
+        if let Some(number) = first_wide_line(bytes) {
             return Some(Self::Utf16(number));
         }
         memchr::memchr(b'\r', bytes)?;

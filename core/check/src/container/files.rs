@@ -7,10 +7,10 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::text::TextFile;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault};
 use krabka_format_formatter::internal::diagnostics::Detail;
 use krabka_format_formatter::internal::filesystem::{clean, is_absolute, join};
-use krabka_format_formatter::internal::text_file::TextFile;
 use zeroize::Zeroizing;
 
 use super::file::{EncodingQuirk, File};
@@ -83,11 +83,7 @@ impl<'a> FileCache<'a> {
         })?;
         let mut text = Zeroizing::new(String::with_capacity(bytes.len().saturating_add(1)));
         for (_, line) in decoded.lines() {
-            // `from_utf8_lossy` is slow even on valid UTF-8.
-            match str::from_utf8(line) {
-                Ok(line) => text.push_str(line),
-                Err(_) => text.push_str(&String::from_utf8_lossy(line)),
-            }
+            text.push_str(str::from_utf8(line).unwrap_or_default());
             text.push('\n');
         }
         let file = Rc::new(File {

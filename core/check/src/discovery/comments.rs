@@ -3,11 +3,11 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::text_file::TextFile;
+use krabka_format_config::text::TextFile;
 use memchr::memmem;
 
 use super::file_kind::has_extension;
-use super::keywords::{contains_text, searchable};
+use super::keywords::contains_text;
 use super::selector::Selector;
 
 const DIRECTIVE: &str = "krabka-format: ignore ";
@@ -19,7 +19,7 @@ pub(crate) struct IgnoreComments(BTreeMap<usize, Vec<Selector>>);
 impl IgnoreComments {
     pub(crate) fn parse(path: &str, bytes: &[u8]) -> Self {
         let mut comments = Self::default();
-        if !contains_text(&searchable(bytes), DIRECTIVE) {
+        if !contains_text(&TextFile::lossy(bytes), DIRECTIVE) {
             return comments;
         }
         let Ok(file) = TextFile::decode(bytes) else {

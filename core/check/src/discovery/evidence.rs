@@ -31,12 +31,7 @@ struct Field<'a> {
 /// Returns the lines that are not empty, without comments.
 fn lines(text: &[u8]) -> impl Iterator<Item = &str> {
     text.split(|byte| matches!(byte, b'\r' | b'\n'))
-        .filter_map(|line| {
-            line.utf8_chunks()
-                .map(|chunk| chunk.valid())
-                .find(|valid| !valid.is_empty())
-        })
-        .filter_map(|line| line.trim_start_matches('\u{feff}').split(" #").next())
+        .filter_map(|line| str::from_utf8(line).ok()?.split(" #").next())
         .filter(|line| !line.trim().is_empty() && !line.starts_with('#'))
 }
 

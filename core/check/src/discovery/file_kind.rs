@@ -3,10 +3,10 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::text_file::TextFile;
+use krabka_format_config::text::TextFile;
 
 use super::evidence::{defines_node, describes_container, has_server_image, is_playbook};
-use super::keywords::{contains_text, has_node_keywords, searchable};
+use super::keywords::{contains_text, has_node_keywords};
 use super::unsupported::Unsupported;
 use crate::container::limits::MAX_COMPOSE_BYTES;
 
@@ -94,7 +94,7 @@ impl FileKind {
         is_server_log: IsServerLog<'_>,
     ) -> Option<Self> {
         let kind = Self::detect(path, bytes, is_server_log);
-        let text = &*searchable(bytes);
+        let text = &*TextFile::lossy(bytes);
         if has_extension(path, &["properties"]) {
             return Self::detect_discovered_properties(kind, text);
         }
@@ -209,7 +209,7 @@ impl FileKind {
     /// Returns the kind of a named file that [`Self::detect`] does not recognise. `is_alone` is true for
     /// the only path of `krabka-format`, which may be a file of flags with a mistake in its first line.
     pub(crate) fn fallback(path: &str, bytes: &[u8], is_alone: bool) -> Self {
-        let text = searchable(bytes);
+        let text = TextFile::lossy(bytes);
         let mut lines = text.split(|byte| *byte == b'\n').map(<[u8]>::trim_ascii);
         match lines.find(|line| !matches!(line.first(), None | Some(b'#'))) {
             // A section of an INI file, such as a systemd unit.
@@ -374,7 +374,6 @@ mod tests {
                 Some(FileKind::Compose),
             ),
             ("compose.yml", "x-a.b: 1", Some(FileKind::Compose)),
-            ("-", "s\0e\0r\0v\0i\0c\0e\0s\0:\0", Some(FileKind::Compose)),
             ("-", "{\"services\": {}}", Some(FileKind::Compose)),
             ("-", "kind: Pod\napiVersion: v1", Some(FileKind::Manifest)),
             (

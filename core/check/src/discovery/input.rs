@@ -3,10 +3,11 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_config::text::TextFile;
 use krabka_format_formatter::internal::filesystem::components;
 use zeroize::Zeroizing;
 
-use super::keywords::{has_node_keywords, mentions_kafka, searchable};
+use super::keywords::{has_node_keywords, mentions_kafka};
 use crate::container::files::split_path;
 use crate::report::result::Checked;
 
@@ -27,11 +28,11 @@ pub(crate) struct InputResult {
 
 impl Input {
     pub(crate) fn mentions_kafka(&self) -> bool {
-        mentions_kafka(&searchable(&self.bytes))
+        mentions_kafka(&TextFile::lossy(&self.bytes))
     }
 
     pub(crate) fn has_node_keywords(&self) -> bool {
-        has_node_keywords(&searchable(&self.bytes))
+        has_node_keywords(&TextFile::lossy(&self.bytes))
     }
 }
 

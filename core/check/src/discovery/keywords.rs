@@ -1,7 +1,5 @@
-//! Fast keyword searches in raw bytes. They let a check skip a repository's unrelated files without
-//! decoding or parsing them.
+//! Fast keyword searches that let a check skip a repository's unrelated files without parsing them.
 
-use alloc::borrow::Cow;
 use alloc::vec::Vec;
 use core::hash::Hasher as _;
 
@@ -46,15 +44,6 @@ pub(crate) fn mentions_kafka(bytes: &[u8]) -> bool {
 
 pub(crate) fn has_node_keywords(bytes: &[u8]) -> bool {
     NODE_KEYWORDS.iter().any(|word| contains_text(bytes, word))
-}
-
-/// Makes ASCII keywords searchable in UTF-16 and UTF-32 text, by dropping its zero bytes.
-pub(crate) fn searchable(bytes: &[u8]) -> Cow<'_, [u8]> {
-    if bytes.iter().take(8).any(|byte| *byte == 0) {
-        Cow::Owned(bytes.iter().copied().filter(|byte| *byte != 0).collect())
-    } else {
-        Cow::Borrowed(bytes)
-    }
 }
 
 /// A 32-bit hash of a name or of a file's content. A collision only costs an unnecessary read.

@@ -1,11 +1,12 @@
 //! Recognises files that may define a node in a language that `check` does not read. The result
 //! only lists them.
 
+use krabka_format_config::text::TextFile;
 use krabka_format_formatter::filesystem::Directory;
 use zeroize::Zeroizing;
 
 use super::file_kind::has_extension;
-use super::keywords::{has_node_keywords, searchable};
+use super::keywords::has_node_keywords;
 
 const EXTENSIONS: [&str; 23] = [
     "bicep",
@@ -48,5 +49,5 @@ fn has_script_name(name: &str) -> bool {
 
 pub(super) fn mentions_node(directory: &dyn Directory, name: &str) -> bool {
     let bytes = directory.read(name, MAX_BYTES).map(Zeroizing::new);
-    bytes.is_ok_and(|bytes| has_node_keywords(&searchable(&bytes)))
+    bytes.is_ok_and(|bytes| has_node_keywords(&TextFile::lossy(&bytes)))
 }

@@ -5,12 +5,13 @@ use alloc::collections::BTreeSet;
 use alloc::vec;
 use alloc::vec::Vec;
 
+use krabka_format_config::text::BlockDecoder;
 use krabka_format_formatter::filesystem::{Fault, ReadFile};
 use krabka_format_formatter::internal::filesystem::fill;
 use memchr::memmem::Finder;
 use zeroize::Zeroizing;
 
-use super::keywords::{KAFKA_KEYWORDS, ShortHash, names, searchable};
+use super::keywords::{KAFKA_KEYWORDS, ShortHash, names};
 
 /// The size of a block. Most files fit into one.
 const BUFFER_BYTES: usize = 32 << 10;
@@ -31,7 +32,9 @@ pub(super) struct ScanResult {
 
 /// The buffer and the substring searchers, which are reused for all files.
 pub(super) struct Scanner {
-    buffer: Zeroizing<Vec<u8>>,
+    block: Zeroizing<Vec<u8>>,
+    /// The end of the previous block and the current one, decoded.
+    text: Zeroizing<Vec<u8>>,
     mentions: [Finder<'static>; KAFKA_KEYWORDS.len()],
     objects: Finder<'static>,
     services: Finder<'static>,
@@ -40,7 +43,8 @@ pub(super) struct Scanner {
 impl Scanner {
     pub(super) fn new() -> Self {
         Self {
-            buffer: Zeroizing::new(vec![0; BUFFER_BYTES]),
+            block: Zeroizing::new(vec![0; BUFFER_BYTES]),
+            text: Zeroizing::default(),
             mentions: KAFKA_KEYWORDS.map(Finder::new),
             objects: Finder::new("apiVersion"),
             services: Finder::new("services"),
@@ -50,24 +54,25 @@ impl Scanner {
     pub(super) fn scan_file(&mut self, file: &mut dyn ReadFile) -> Result<ScanResult, Fault> {
         let mut remaining = usize::try_from(file.size()).unwrap_or(usize::MAX);
         let mut result = ScanResult::default();
+        let mut decoder = BlockDecoder::default();
         let mut overlap = 0_usize;
         loop {
-            let end = overlap.saturating_add(remaining).min(BUFFER_BYTES);
-            let read = fill(file, self.buffer.get_mut(overlap..end).unwrap_or_default())?;
-            let filled = overlap.saturating_add(read);
-            self.scan(self.buffer.get(..filled).unwrap_or_default(), &mut result);
+            let free = self.block.get_mut(..remaining.min(BUFFER_BYTES));
+            let read = fill(file, free.unwrap_or_default())?;
+            let block = self.block.get(..read).unwrap_or_default();
+            let end = decoder.decode(block, &mut self.text, overlap).len();
+            self.scan(self.text.get(..end).unwrap_or_default(), &mut result);
             remaining = remaining.saturating_sub(read);
-            if remaining == 0 || filled < BUFFER_BYTES {
+            if remaining == 0 || read < BUFFER_BYTES {
                 return Ok(result);
             }
-            self.buffer.copy_within(BUFFER_BYTES - OVERLAP_BYTES.., 0);
-            overlap = OVERLAP_BYTES;
+            overlap = OVERLAP_BYTES.min(end);
+            self.text.copy_within(end.saturating_sub(overlap)..end, 0);
         }
     }
 
-    /// Scans a file, or one block of it, and updates `result`.
+    /// Scans a decoded file, or one block of it, and updates `result`.
     pub(super) fn scan(&self, block: &[u8], result: &mut ScanResult) {
-        let block = &*searchable(block);
         let has = |word: &Finder<'_>| word.find(block).is_some();
         result.mentions_kafka = result.mentions_kafka || self.mentions.iter().any(has);
         result.has_objects = result.has_objects || has(&self.objects);

@@ -8,11 +8,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::text::TextFile;
 use krabka_format_formatter::filesystem::{
     Directory, Entry, EntryKind, ErrorKind, Fault, Operation,
 };
 use krabka_format_formatter::internal::filesystem::join;
-use krabka_format_formatter::internal::text_file::TextFile;
 use zeroize::Zeroizing;
 
 use super::file_kind::{
@@ -248,7 +248,8 @@ impl<'a> DirectoryWalk<'a> {
 
     /// As in Git, a file that cannot be read excludes nothing.
     fn add_ignore_file(&mut self, bytes: Option<Vec<u8>>, path: &str) {
-        if let Some(file) = bytes.and_then(|bytes| TextFile::decode(&bytes).ok()) {
+        if let Some(bytes) = bytes {
+            let file = TextFile::lossy(&bytes);
             self.gitignores.push(Gitignore {
                 prefix_len: join(path, "").len(),
                 patterns: Patterns::parse(file.lines().map(|(_, line)| line)),
@@ -392,7 +393,7 @@ impl<'a> DirectoryWalk<'a> {
         } else {
             let mut scan = ScanResult::default();
             let bytes = Zeroizing::new(self.inputs.found_file(path)?);
-            self.scanner.scan(&bytes, &mut scan);
+            self.scanner.scan(&TextFile::lossy(&bytes), &mut scan);
             scan
         };
         // Skip plain JSON data, which often mentions Kafka and can be large.

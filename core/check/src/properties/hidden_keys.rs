@@ -5,9 +5,9 @@ use alloc::string::String;
 
 use krabka_format_config::definitions::{Key, Scope};
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::text::first_wide_line;
 use krabka_format_formatter::internal::diagnostics::Detail;
 use krabka_format_formatter::internal::pasted;
-use krabka_format_formatter::internal::text_file::first_utf16_line;
 
 use super::entry::Entry;
 use super::keys;
@@ -59,7 +59,7 @@ pub(super) fn check_mixed_encodings(
     bytes: &[u8],
     place_of_line: impl Fn(usize) -> Place,
 ) -> Option<ConfigFinding> {
-    let number = first_utf16_line(bytes)?;
+    let number = first_wide_line(bytes)?;
     Some(ConfigFinding::non_fatal(
         &place_of_line(number),
         mixed_encodings(),

@@ -11,6 +11,7 @@ use core::cell::RefCell;
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_config::mask::has_secret;
 use krabka_format_config::mask::known::ValueSyntax;
+use krabka_format_config::text::first_wide_line;
 use krabka_format_formatter::internal::diagnostics::Detail;
 use krabka_format_formatter::internal::java::properties::{load_with_lines, store_ascii};
 use krabka_format_formatter::internal::java::text::trim;
@@ -232,7 +233,7 @@ impl<'a> ServerProperties<'a> {
         let path = Arc::<str>::from(path);
         let place_of_line = |number| Place::line(Arc::clone(&path), number);
         let whole = Place::file(Arc::clone(&path));
-        if has_wide_characters(&bytes) {
+        if first_wide_line(&bytes) == Some(1) {
             return Err(ConfigFinding::new(&whole, wide_characters(&path)));
         }
         let pairs = load_with_lines(&bytes).map_err(|(line, error)| {
@@ -559,13 +560,6 @@ impl<'a> ServerProperties<'a> {
         let value = provider.get(reference, self.sources);
         value.map_err(|problem| self.finding(key, problem))
     }
-}
-
-/// Returns whether a file begins as UTF-16 and UTF-32 do, with or without a byte order mark.
-fn has_wide_characters(bytes: &[u8]) -> bool {
-    bytes.starts_with(b"\xff\xfe")
-        || bytes.starts_with(b"\xfe\xff")
-        || bytes.iter().take(4).any(|byte| *byte == 0)
 }
 
 #[cfg(test)]

@@ -9,8 +9,8 @@ use alloc::vec::Vec;
 
 use krabka_format_config::mask::known::{ValueSyntax, is_harmless, is_known, is_setting_name_char};
 use krabka_format_config::mask::value;
+use krabka_format_config::text::TextFile;
 use krabka_format_formatter::internal::mask::HIDDEN;
-use krabka_format_formatter::internal::text_file::TextFile;
 use zeroize::Zeroizing;
 
 use super::arguments::CommandMasker;

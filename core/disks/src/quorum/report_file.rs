@@ -7,12 +7,13 @@
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use krabka_format_config::text::TextFile;
 use krabka_format_formatter::filesystem::{FsError, ReadFile};
 use krabka_format_formatter::internal::filesystem::fill;
 use krabka_format_formatter::internal::json::encoded;
 use krabka_format_formatter::internal::records::crc32c;
 use krabka_format_formatter::internal::shown::Shown;
-use krabka_format_formatter::internal::text_file::{EncodingError, TextFile};
+use krabka_format_formatter::internal::text_file::EncodingError;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Serialize};
 use serde_json::error::Category;
@@ -151,17 +152,12 @@ fn read_as_one_line(file: &mut dyn ReadFile, path: &str) -> Result<Vec<u8>, Repo
     let mut bytes = alloc::vec![0; length.ok_or(ReportFileError::TooLarge(size))?];
     let length = fill(file, &mut bytes).map_err(|fault| fault.at(path))?;
     bytes.truncate(length);
-    let line = bytes.trim_ascii_end();
-    if line.starts_with(b"{\"") && !line.contains(&b'\n') && !line.contains(&b'\r') {
-        bytes.truncate(line.len());
-        return Ok(bytes);
-    }
     let text = TextFile::decode(&bytes)?;
-    bytes.clear();
-    for (_, line) in text.lines() {
-        bytes.extend(line);
-    }
-    Ok(bytes)
+    Ok(text
+        .lines()
+        .map(|(_, line)| line)
+        .collect::<Vec<_>>()
+        .concat())
 }
 
 fn parse(json: &[u8]) -> Result<Sealed, ReportFileError> {

@@ -7,7 +7,7 @@ use super::scram::{ScramError, ScramSpecification};
 use crate::Code;
 use crate::java::text as java_text;
 use crate::pasted::{self, NamedCharacter};
-use crate::text_file::{EncodingError, EncodingFault, TextFile};
+use crate::text_file::{EncodingError, EncodingFault, decode_secrets, lines};
 
 /// The reason why a file of SCRAM specifications is refused. The error names the line, but
 /// repeats no text of the file, because any part of the file may be a secret.
@@ -65,7 +65,7 @@ impl ScramFileError {
     }
 }
 
-/// Parses a [`TextFile`] with one [specification](ScramSpecification::parse) per line, in order.
+/// Parses a file with one [specification](ScramSpecification::parse) per line, in order.
 ///
 /// Blank lines and lines whose first non-blank character is `#` are ignored.
 ///
@@ -73,12 +73,12 @@ impl ScramFileError {
 ///
 /// `ScramFileError::Line` for the first faulty line; `ScramFileError::Empty`.
 pub fn parse_scram_file(text: &[u8]) -> Result<Vec<ScramSpecification>, ScramFileError> {
-    let file = TextFile::decode(text).map_err(|EncodingError { line, fault }| {
+    let file = decode_secrets(text).map_err(|EncodingError { line, fault }| {
         let fault = ScramFileFault::Encoding(fault);
         ScramFileError::Line { line, fault }
     })?;
     let mut specifications = Vec::new();
-    let mut lines = file.lines();
+    let mut lines = lines(&file);
     while let Some((line, text)) = lines.next() {
         match parse_line(text) {
             Ok(parsed) => specifications.extend(parsed),

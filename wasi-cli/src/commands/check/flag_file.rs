@@ -4,9 +4,10 @@
 
 use krabka_format_check::report::{Checked, Finding};
 use krabka_format_check::source_mask::HiddenWords;
+use krabka_format_config::text::TextFile;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::internal::filesystem::is_absolute;
-use krabka_format_formatter::internal::text_file::{EncodingFault, TextFile};
+use krabka_format_formatter::internal::text_file::EncodingFault;
 
 use super::drop_in_command::{LineContext, check_line, config_path, drop_in_arguments};
 use super::format_command;
@@ -37,7 +38,13 @@ pub(super) fn check(bytes: &[u8], context: &LineContext<'_>) -> Checked {
             return encoding_error(line, fault);
         }
         let words = words.into_iter().map(String::from_utf8);
-        let Ok(words) = words.collect::<Result<Vec<_>, _>>() else {
+        let words = words.collect::<Result<Vec<_>, _>>().ok();
+        let is_intact = |words: &Vec<String>| {
+            !words
+                .iter()
+                .any(|word| word.contains(char::REPLACEMENT_CHARACTER))
+        };
+        let Some(words) = words.filter(is_intact) else {
             let why = "an argument is not valid UTF-8";
             findings.push(Finding::new(line, Code::Usage, why));
             continue;
@@ -139,7 +146,7 @@ impl ShellLexer {
 }
 
 /// Returns the lines with their numbers. Joins a line with the lines that continue it.
-fn lines(file: &TextFile) -> Vec<(usize, Vec<u8>)> {
+fn lines(file: &TextFile<'_>) -> Vec<(usize, Vec<u8>)> {
     let mut lines: Vec<(usize, Vec<u8>)> = Vec::new();
     let mut continued: Option<ShellLexer> = None;
     for (number, part) in file.lines() {

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::text::TextFile;
 use krabka_format_formatter::filesystem::Fault;
 use krabka_format_formatter::internal::filesystem::clean;
 
@@ -14,7 +15,7 @@ use crate::compose::{ComposeOptions, Layer, Outline, Selection, check_compose, i
 use crate::container::files::split_path;
 use crate::discovery::evidence::defines_node;
 use crate::discovery::input::InputResult;
-use crate::discovery::keywords::{mentions_kafka, searchable};
+use crate::discovery::keywords::mentions_kafka;
 use crate::properties::providers::Sources;
 use crate::report::finding::Finding;
 use crate::report::result::Checked;
@@ -132,7 +133,7 @@ impl CheckedProject<'_> {
         !self.checked.is_without_node()
             && (self.checked.has_looked()
                 || self.has_read_kafka_file
-                || contents.any(|bytes| mentions_kafka(&searchable(bytes))))
+                || contents.any(|bytes| mentions_kafka(&TextFile::lossy(bytes))))
     }
 
     pub(super) fn result(&self) -> InputResult {
@@ -142,7 +143,7 @@ impl CheckedProject<'_> {
         let has_node = |layer: &Layer<'_>| {
             layer
                 .bytes
-                .is_some_and(|bytes| defines_node(&layer.path, &searchable(bytes)))
+                .is_some_and(|bytes| defines_node(&layer.path, &TextFile::lossy(bytes)))
         };
         if !checked.has_looked() && self.layers.iter().any(has_node) {
             checked.expect_node();
@@ -178,7 +179,7 @@ impl Sources for RecordingSources<'_> {
     fn file(&self, path: &str) -> Result<Vec<u8>, Fault> {
         let bytes = self.sources.file(path)?;
         self.read.borrow_mut().insert(clean(path));
-        if mentions_kafka(&searchable(&bytes)) {
+        if mentions_kafka(&TextFile::lossy(&bytes)) {
             self.has_read_kafka_file.set(true);
         }
         Ok(bytes)

@@ -29,7 +29,8 @@ pub(crate) struct Projects {
 impl Projects {
     fn add(&mut self, project: &CheckedProject<'_>) {
         self.results.push(project.result());
-        self.mounts_of_unchecked.extend(project.mounts_of_unchecked.iter().cloned());
+        self.mounts_of_unchecked
+            .extend(project.mounts_of_unchecked.iter().cloned());
         if !project.checked.is_without_node() {
             self.read.extend(project.read.iter().cloned());
         }

@@ -6,13 +6,14 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::iter::successors;
 
+use krabka_format_config::text::TextFile;
 use krabka_format_formatter::internal::filesystem::clean;
 
 use super::project::{CheckedProject, Checker};
 use crate::compose::{Layer, Selection, is_default_name, listed_files};
 use crate::container::files::split_path;
 use crate::discovery::input::Input;
-use crate::discovery::keywords::{contains_text, has_node_keywords, searchable};
+use crate::discovery::keywords::{contains_text, has_node_keywords};
 
 /// A file with one of these keywords configures its nodes itself, instead of adjusting a base file.
 const NODE_CONFIGURATION_KEYWORDS: [&str; 6] = [
@@ -103,7 +104,7 @@ fn is_explicit_overlay(file: &CheckedProject<'_>, base: &CheckedProject<'_>) -> 
     }
     let contains = |project: &CheckedProject<'_>, search: fn(&[u8]) -> bool| {
         let mut contents = project.layers.iter().filter_map(|layer| layer.bytes);
-        contents.any(|bytes| search(&searchable(bytes)))
+        contents.any(|bytes| search(&TextFile::lossy(bytes)))
     };
     if file.folder() != base.folder() {
         return file.outline.lacks_images() && base.outline.contributes_to(&file.outline);

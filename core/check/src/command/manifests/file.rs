@@ -5,12 +5,13 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::text::TextFile;
 
 use super::stream;
 use crate::container::yaml::Yaml;
 use crate::discovery::evidence::defines_node;
 use crate::discovery::input::Input;
-use crate::discovery::keywords::{ShortHash, contains_text, names, searchable};
+use crate::discovery::keywords::{ShortHash, contains_text, names};
 use crate::kubernetes::parse_manifests;
 
 /// The reason why a file is part of the check, from weakest to strongest.
@@ -42,7 +43,7 @@ impl ManifestFile {
         let mut unparsed_names = BTreeSet::new();
         let mut is_client_template = false;
         if documents.is_err() {
-            let text = searchable(&input.bytes);
+            let text = TextFile::lossy(&input.bytes);
             unparsed_names.extend(names(&text).into_iter().map(ShortHash::new));
             is_client_template = contains_text(&text, "{{") && !defines_node(&input.path, &text);
         }

@@ -6,7 +6,7 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::text_file::TextFile;
+use krabka_format_config::text::TextFile;
 use zeroize::Zeroizing;
 
 use crate::discovery::keywords::{contains_text, is_name_byte, mentions_kafka, names};

@@ -1,9 +1,9 @@
-//! Splits a stream of log bytes into lines. It removes ANSI colours, and converts UTF-16 and
-//! typographic punctuation to ASCII.
+//! Decodes a stream of log bytes, splits it into lines, and removes ANSI colours.
 
 use alloc::vec::Vec;
 use core::mem;
 
+use krabka_format_config::text::{BlockDecoder, is_utf16};
 use memchr::{memchr, memchr2, memchr3};
 
 /// Longer lines are truncated. The limit is high, because a JSON line holds a whole stack trace.
@@ -23,18 +23,10 @@ pub(super) struct LineSplitter {
     line_number: u64,
     /// True if the last byte was CR, so that an LF ends no further line.
     is_after_return: bool,
-    /// `None` before the first block.
-    is_utf16: Option<bool>,
+    decoder: BlockDecoder,
+    decoded: Vec<u8>,
     /// The number of lines that were too long.
     pub(super) truncated_lines: u64,
-}
-
-/// Detects UTF-16, which PowerShell's `>` writes.
-fn is_utf16(head: &[u8]) -> bool {
-    matches!(
-        head,
-        [0xff, 0xfe, ..] | [0xfe, 0xff, ..] | [1..=0xff, 0, 1..=0xff, 0, ..]
-    )
 }
 
 /// Returns whether a file begins as gzip, Zstandard, xz, zip or tar do.
@@ -50,21 +42,13 @@ pub(super) fn is_binary(head: &[u8]) -> bool {
 }
 
 impl LineSplitter {
-    pub(super) fn feed(&mut self, mut bytes: &[u8], visit: Visitor<'_>) {
-        if self.is_utf16.is_none() {
-            self.is_utf16 = Some(is_utf16(bytes));
-            let byte_order_marks: [&[u8]; 3] = [b"\xef\xbb\xbf", b"\xff\xfe", b"\xfe\xff"];
-            let unmarked = byte_order_marks
-                .iter()
-                .find_map(|mark| bytes.strip_prefix(*mark));
-            bytes = unmarked.unwrap_or(bytes);
+    pub(super) fn feed(&mut self, bytes: &[u8], visit: Visitor<'_>) {
+        let mut decoded = mem::take(&mut self.decoded);
+        for block in bytes.chunks(MAX_LINE_BYTES) {
+            let text = self.decoder.decode(block, &mut decoded, 0);
+            self.split(text, visit);
         }
-        if self.is_utf16 == Some(true) {
-            // All patterns are ASCII, so dropping the zero bytes is enough.
-            let narrow: Vec<u8> = bytes.iter().copied().filter(|byte| *byte != 0).collect();
-            return self.split(&narrow, visit);
-        }
-        self.split(bytes, visit);
+        self.decoded = decoded;
     }
 
     pub(super) fn finish(&mut self, visit: Visitor<'_>) {
@@ -72,7 +56,6 @@ impl LineSplitter {
     }
 
     fn split(&mut self, mut bytes: &[u8], visit: Visitor<'_>) {
-        let is_ascii = bytes.is_ascii();
         while let Some(first) = bytes.first() {
             if mem::take(&mut self.is_after_return) && *first == b'\n' {
                 bytes = bytes.get(1..).unwrap_or_default();
@@ -92,7 +75,7 @@ impl LineSplitter {
                 return self.buffer(bytes);
             };
             let is_whole = self.pending.is_empty() && line.len() <= MAX_LINE_BYTES;
-            if is_plain && is_ascii && is_whole {
+            if is_plain && is_whole {
                 self.line_number = self.line_number.saturating_add(1);
                 if !line.is_empty() {
                     visit(self.line_number, line);
@@ -118,7 +101,6 @@ impl LineSplitter {
         let is_too_long = mem::take(&mut self.is_too_long);
         self.truncated_lines = self.truncated_lines.saturating_add(is_too_long.into());
         remove_colours(&mut self.pending);
-        remove_typography(&mut self.pending);
         if !self.pending.is_empty() {
             visit(self.line_number, &self.pending);
         }
@@ -142,25 +124,4 @@ pub(super) fn remove_colours(line: &mut Vec<u8>) {
         is_in_sequence &= !byte.is_ascii_alphabetic();
         is_kept
     });
-}
-
-/// Replaces the non-breaking spaces, curly quotes and dashes that chat and mail programs insert.
-fn remove_typography(line: &mut Vec<u8>) {
-    if line.is_ascii() {
-        return;
-    }
-    let typeset = mem::take(line);
-    let mut rest = typeset.as_slice();
-    loop {
-        let (byte, after) = match rest {
-            [0xc2, 0xa0, after @ ..] => (b' ', after),
-            [0xe2, 0x80, 0x90..=0x94, after @ ..] => (b'-', after),
-            [0xe2, 0x80, 0x98 | 0x99, after @ ..] => (b'\'', after),
-            [0xe2, 0x80, 0x9c | 0x9d, after @ ..] => (b'"', after),
-            [byte, after @ ..] => (*byte, after),
-            [] => return,
-        };
-        line.push(byte);
-        rest = after;
-    }
 }

@@ -7,6 +7,7 @@ use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 
+use krabka_format_config::text::TextFile;
 use memchr::memmem;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -132,7 +133,8 @@ impl Stream {
 impl ExportFormat {
     /// Recognizes an export by its first bytes.
     pub(super) fn detect(head: &[u8]) -> Option<Self> {
-        let head = without_byte_order_mark(head).trim_ascii_start();
+        let head = TextFile::lossy(head);
+        let head = head.trim_ascii_start();
         let has = |text: &str| memmem::find(head, text.as_bytes()).is_some();
         if let Some(elements) = head.strip_prefix(b"[") {
             return begins_with_record(elements).then_some(Self::Grafana);
@@ -150,7 +152,7 @@ impl ExportFormat {
 
     /// Returns the records, oldest first.
     pub(super) fn records(self, export: &[u8]) -> Result<Vec<Record>, InputError> {
-        let streams = self.streams(without_byte_order_mark(export));
+        let streams = self.streams(&TextFile::lossy(export));
         let streams = streams.map_err(|error| InputError::InvalidExport {
             line: error.line(),
             column: error.column(),
@@ -187,8 +189,4 @@ fn begins_with_record(text: &[u8]) -> bool {
         Deserializer::from_slice(text).into_iter::<Record>().next(),
         Some(Ok(_))
     )
-}
-
-fn without_byte_order_mark(text: &[u8]) -> &[u8] {
-    text.strip_prefix(b"\xef\xbb\xbf").unwrap_or(text)
 }

@@ -8,9 +8,9 @@ use alloc::vec::Vec;
 
 use aho_corasick::Input;
 use aho_corasick::automaton::Automaton;
+use aho_corasick::dfa::DFA;
 use aho_corasick::nfa::contiguous::NFA;
 
-use super::sampled_search::{MIN_TEXT_BYTES, SampledSearch};
 use crate::explain::causes::{self, Cause, MARKS, Mark, VERSION_PREFIXES};
 
 /// The program that a string in a log points to, from the weakest evidence to the strongest.
@@ -52,6 +52,9 @@ const IDENTIFIERS: [(&str, Author); 18] = [
 /// only the first few bytes of a fragment.
 const DENSE_DEPTH: usize = 4;
 
+/// A shorter mark could be part of any harmless line.
+const MIN_MARK_BYTES: usize = 11;
+
 /// A string to search for, and what a match means.
 #[derive(Debug, Default)]
 pub(super) struct Fragment {
@@ -76,9 +79,10 @@ pub(super) struct Pattern {
 pub(super) struct Matcher {
     pub(super) causes: Vec<Cause>,
     fragments: Vec<Fragment>,
-    /// The fast search for lines below `ERROR`, which are almost all lines.
-    any_level: SampledSearch,
-    /// The search for all fragments, used for errors.
+    /// The search for lines below `ERROR`, which are almost all lines, and the ids of its fragments.
+    any_level: Option<DFA>,
+    any_level_ids: Vec<usize>,
+    /// The search for all fragments, used for errors. A DFA would take too long to build.
     all: Option<NFA>,
 }
 
@@ -102,7 +106,7 @@ impl Matcher {
         for &(text, mark) in MARKS {
             // The only shorter mark is a script's banner, which has no level and so counts as an
             // error.
-            let is_for_any_level = text.len() >= MIN_TEXT_BYTES;
+            let is_for_any_level = text.len() >= MIN_MARK_BYTES;
             add(text, &mut |fragment| {
                 fragment.mark = Some(mark);
                 fragment.is_for_any_level = is_for_any_level;
@@ -142,8 +146,12 @@ impl Matcher {
             .enumerate()
             .filter(|(_, fragment)| fragment.is_for_any_level);
         Self {
-            any_level: SampledSearch::new(any_level.map(|(id, fragment)| (id, fragment.text))),
             // Building fails only for gigabytes of patterns.
+            any_level: DFA::builder()
+                .prefilter(false)
+                .build(any_level.clone().map(|(_, fragment)| fragment.text))
+                .ok(),
+            any_level_ids: any_level.map(|(id, _)| id).collect(),
             all: NFA::builder()
                 .prefilter(false)
                 .dense_depth(DENSE_DEPTH)
@@ -168,7 +176,11 @@ impl Matcher {
         if is_error {
             search(self.all.as_ref(), line, visit);
         } else {
-            self.any_level.search(line, visit);
+            search(self.any_level.as_ref(), line, &mut |pattern, start| {
+                if let Some(id) = self.any_level_ids.get(pattern) {
+                    visit(*id, start);
+                }
+            });
         }
     }
 
@@ -197,33 +209,10 @@ impl Matcher {
     }
 }
 
-fn search(automaton: Option<&NFA>, line: &[u8], visit: &mut dyn FnMut(usize, usize)) {
-    let matches = automaton.and_then(|nfa| nfa.try_find_overlapping_iter(Input::new(line)).ok());
+fn search(automaton: Option<&impl Automaton>, line: &[u8], visit: &mut dyn FnMut(usize, usize)) {
+    let matches =
+        automaton.and_then(|automaton| automaton.try_find_overlapping_iter(Input::new(line)).ok());
     for found in matches.into_iter().flatten() {
         visit(found.pattern().as_usize(), found.start());
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn sampled_search_agrees_with_the_automaton() {
-        let matcher = Matcher::new();
-        for fragment in &matcher.fragments {
-            for indent in 0..8 {
-                let line = alloc::format!("{:indent$}{}", "", fragment.text);
-                let found = |is_error| {
-                    let mut found = BTreeSet::new();
-                    matcher.search(line.as_bytes(), is_error, &mut |id, at| {
-                        found.insert((id, at));
-                    });
-                    found.retain(|(id, _)| matcher.fragments[*id].is_for_any_level);
-                    found
-                };
-                assert_eq!(found(false), found(true), "{line}");
-            }
-        }
     }
 }

@@ -24,7 +24,6 @@ mod mask;
 mod matcher;
 mod node;
 mod report;
-mod sampled_search;
 mod start;
 mod timestamp;
 
