@@ -1,11 +1,9 @@
 //! Parses and prints times, for flags, record timestamps and exported server logs.
 
-use alloc::vec::Vec;
 use core::fmt;
 
-use time::{Date, Duration, Month, UtcDateTime};
-
-use crate::java::number::parse_digits;
+use time::format_description::well_known::Rfc3339;
+use time::{OffsetDateTime, UtcDateTime};
 
 const NANOSECONDS_PER_MS: i128 = 1_000_000;
 
@@ -26,130 +24,16 @@ impl fmt::Display for IsoTime {
     }
 }
 
-/// The format in which a time was written.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Spelling {
-    /// Milliseconds since the epoch.
-    Number,
-    /// A date alone.
-    Date,
-    /// A date and a time.
-    WithoutZone,
-    /// A date, a time and a zone.
-    WithZone,
-}
-
-/// Parses a time: milliseconds since the epoch, RFC 3339, or the form of Kafka's own logs. The
-/// seconds, the zone or all but the date may be left out. Without a zone, the time is UTC. A
-/// fraction of a second is cut to milliseconds.
-///
-/// ```
-/// use krabka_format_formatter::internal::date_time::parse_time;
-///
-/// assert_eq!(parse_time("1764460800000"), Some(1_764_460_800_000));
-/// assert_eq!(parse_time("2025-11-30T00:00:00Z"), Some(1_764_460_800_000));
-/// assert_eq!(parse_time("2025-11-30T02:00:00.25+02:00"), Some(1_764_460_800_250));
-/// assert_eq!(parse_time("2025-11-30 00:00:00,123"), Some(1_764_460_800_123));
-/// assert_eq!(parse_time("yesterday"), None);
-/// ```
-pub fn parse_time(text: &str) -> Option<i64> {
-    parse_spelled(text).map(|(ms, _)| ms)
-}
-
-/// Parses a time as [`parse_time`] does, but only one that names its zone.
+/// Parses a time in the format of RFC 3339 into milliseconds since the epoch.
 pub fn parse_zoned_time(text: &str) -> Option<i64> {
-    let (ms, spelling) = parse_spelled(text)?;
-    (spelling == Spelling::WithZone).then_some(ms)
+    let nanoseconds = parse_zoned_nanoseconds(text.trim()).filter(|time| *time >= 0)?;
+    nanoseconds.div_euclid(NANOSECONDS_PER_MS).try_into().ok()
 }
 
-/// Parses a time as [`parse_time`] does, and also returns how it is written.
-pub fn parse_spelled(text: &str) -> Option<(i64, Spelling)> {
-    let text = text.trim();
-    if let Some(ms) = parse_digits(text) {
-        return Some((ms, Spelling::Number));
-    }
-    let (since_epoch, spelling) = parse_calendar_time(text)?;
-    let ms = since_epoch
-        .whole_nanoseconds()
-        .div_euclid(NANOSECONDS_PER_MS);
-    Some((ms.try_into().ok()?, spelling))
-}
-
-/// Parses a time with its zone into nanoseconds since the epoch.
+/// Parses a time in the format of RFC 3339 into nanoseconds since the epoch.
 pub fn parse_zoned_nanoseconds(text: &str) -> Option<i128> {
-    let (since_epoch, spelling) = parse_calendar_time(text)?;
-    (spelling == Spelling::WithZone).then(|| since_epoch.whole_nanoseconds())
-}
-
-/// Parses a date with an optional time and zone into the duration since the epoch.
-fn parse_calendar_time(text: &str) -> Option<(Duration, Spelling)> {
-    // Kafka's logs have their times in brackets.
-    let inner = text
-        .strip_prefix('[')
-        .and_then(|rest| rest.strip_suffix(']'));
-    let text = inner.unwrap_or(text);
-    let Some((date, time)) = text.split_once(['T', 't', ' ']) else {
-        return Some((parse_date(text)?, Spelling::Date));
-    };
-    let zone = time.find(['Z', 'z', 'U', '+', '-', ' ']);
-    let (time, zone) = time.split_at_checked(zone.unwrap_or(time.len()))?;
-    let local = parse_date(date)?.checked_add(parse_time_of_day(time)?)?;
-    if zone.is_empty() {
-        return Some((local, Spelling::WithoutZone));
-    }
-    let offset = parse_offset(zone.trim_start())?;
-    Some((local.checked_sub(offset)?, Spelling::WithZone))
-}
-
-/// Returns the time at which a date begins in UTC.
-fn parse_date(date: &str) -> Option<Duration> {
-    let (year, rest) = date.split_once('-').filter(|(year, _)| year.len() == 4)?;
-    let [month, day] = pairs(rest, '-')?;
-    let year = parse_digits(year).filter(|year| *year >= 1970)?;
-    let date = Date::from_calendar_date(year, Month::try_from(month).ok()?, day).ok()?;
-    Some(Duration::seconds(date.midnight().as_utc().unix_timestamp()))
-}
-
-/// Parses `12:00`, or `12:00:00` with or without a fraction. A leap second is allowed.
-fn parse_time_of_day(text: &str) -> Option<Duration> {
-    let (whole, fraction) = text.split_once(['.', ',']).unwrap_or((text, "0"));
-    let short = pairs(text, ':').map(|[hour, minute]| [hour, minute, 0]);
-    let [hour @ ..24, minute @ ..60, second @ ..=60] = short.or(pairs(whole, ':'))? else {
-        return None;
-    };
-    let is_fraction = !fraction.is_empty() && fraction.bytes().all(|byte| byte.is_ascii_digit());
-    let nanoseconds = is_fraction.then(|| parse_digits(&alloc::format!("{fraction:0<9.9}")))??;
-    Duration::hours(hour.into())
-        .checked_add(Duration::minutes(minute.into()))?
-        .checked_add(Duration::new(second.into(), nanoseconds))
-}
-
-/// Parses `N` numbers of two digits each, separated by `between`.
-fn pairs<const N: usize>(text: &str, between: char) -> Option<[u8; N]> {
-    let pair = |part: &str| parse_digits(part).filter(|_| part.len() == 2);
-    let numbers: Option<Vec<u8>> = text.split(between).map(pair).collect();
-    numbers?.try_into().ok()
-}
-
-/// Returns the offset of a time zone from UTC.
-fn parse_offset(zone: &str) -> Option<Duration> {
-    if let "Z" | "z" | "UTC" = zone {
-        return Some(Duration::ZERO);
-    }
-    let (sign, time) = zone.split_at_checked(1)?;
-    let (hours, rest) = time.split_at_checked(2)?;
-    let minutes = if rest.is_empty() {
-        "00"
-    } else {
-        rest.strip_prefix(':').unwrap_or(rest)
-    };
-    let offset =
-        parse_time_of_day(&[hours, ":", minutes].concat()).filter(|_| minutes.len() == 2)?;
-    match sign {
-        "+" => Some(offset),
-        "-" => offset.checked_neg(),
-        _ => None,
-    }
+    let time = OffsetDateTime::parse(text, &Rfc3339).ok()?;
+    Some(time.unix_timestamp_nanos())
 }
 
 #[cfg(test)]
@@ -167,55 +51,9 @@ mod tests {
             (253_402_300_799_999, "9999-12-31T23:59:59.999Z"),
         ] {
             assert_eq!(IsoTime(ms).to_string(), text);
-            assert_eq!(parse_time(text), Some(ms));
+            assert_eq!(parse_zoned_time(text), Some(ms));
         }
         assert_eq!(IsoTime(-1).to_string(), "-1");
-    }
-
-    /// The expected values come from GNU `date -u`.
-    #[test]
-    fn parses_times_as_people_type_them() {
-        for (text, ms) in [
-            ("2026-01-31", 1_769_817_600_000),
-            ("2026-01-31T12:00", 1_769_860_800_000),
-            (" 2026-01-31 12:00:07 ", 1_769_860_807_000),
-            ("[2026-01-31 12:00:00,123]", 1_769_860_800_123),
-            ("2026-01-31 12:00 UTC", 1_769_860_800_000),
-            ("2026-01-31 12:00:00 -0330", 1_769_873_400_000),
-            ("2026-01-31 12:00:00,5+02", 1_769_853_600_500),
-        ] {
-            assert_eq!(parse_time(text), Some(ms), "{text}");
-        }
-    }
-
-    #[test]
-    fn refuses_dates_that_do_not_exist() {
-        for text in [
-            "2025-02-29T00:00:00Z",
-            "2025-13-01T00:00:00Z",
-            "2025-01-00T00:00:00Z",
-            "2025-01-01T24:00:00Z",
-            "",
-            "2025-02-29",
-            "2025-01-01T",
-            "2025-01-01 12",
-            "2025-01-01 12:00,5",
-            "2025-01-01 12:00 PM",
-            "2025-01-01 12:00 UTC+2",
-            "2025-01-01 12:00+02:",
-            "[2025-01-01 12:00",
-            "01/02/2025",
-            "2025-1-1T00:00:00Z",
-            "-5",
-            "2025-01-01T00:00:00+24:00",
-            "2025-01-01T00:00:00-01:60",
-            "2025-01-01T00:00:00+2:00",
-            "2025-01-01T00:00:00Z02:00",
-            "2025-01-01T00:00:00z02:00",
-            "2025-01-01T00:00:00.Z",
-        ] {
-            assert_eq!(parse_time(text), None, "{text}");
-        }
     }
 
     /// The number is that of GNU `date +%s%N`.

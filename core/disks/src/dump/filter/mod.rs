@@ -2,6 +2,7 @@
 
 mod given_time;
 mod topic;
+mod typed_time;
 
 use alloc::format;
 use alloc::string::String;
