@@ -53,24 +53,24 @@ impl Key {
 
     /// Returns the definition in one release.
     pub fn definition(&self, release: Definitions) -> Option<Definition> {
-        Definition::from_row(&self.0.for_release(release.version)?)
+        Definition::from_row(self.0.for_release(release.version)?)
     }
 
     /// Returns why a version lacks the key, or `None` if it has the key. Patch numbers matter,
     /// because keys are sometimes backported.
     pub fn absence(&self, definitions: Definitions) -> Option<Absence> {
         let version = definitions.version;
-        if self.0.has_release(version) {
+        if self.0.for_release(version).is_some() {
             return None;
         }
-        let mut starts = self.0.parsed().map(|row| row.since);
+        let mut starts = self.0.all().map(|row| row.since);
         if let Some(added_in) = starts.find(|since| *since > version) {
             return Some(Absence::AddedIn {
                 version: added_in.to_string(),
                 is_patch: added_in.without_patch() == version.without_patch(),
             });
         }
-        let ends = self.0.parsed().filter_map(|row| row.until);
+        let ends = self.0.all().filter_map(|row| row.until);
         let removed_in = ends.filter(|until| *until <= version).max()?;
         Some(Absence::RemovedIn(removed_in.to_string()))
     }
@@ -82,7 +82,7 @@ impl Key {
 
     /// Returns whether the key's definition accepts every value, in all releases.
     pub fn accepts_any_text(&self) -> bool {
-        let mut definitions = self.0.parsed().filter_map(|row| Definition::from_row(&row));
+        let mut definitions = self.0.all().filter_map(Definition::from_row);
         definitions.all(Definition::accepts_any_text)
     }
 }
@@ -97,9 +97,10 @@ pub struct Definitions {
 impl Definitions {
     /// Returns the keys of a release at patch 0, or `None` if the table lacks the release.
     pub fn of(release: KafkaRelease) -> Option<Self> {
-        let version = key_table::Version::parse(release.name())?;
-        let is_in_table = key_table::releases().any(|listed| listed == version);
-        is_in_table.then_some(Self { release, version })
+        let is_release =
+            |listed: &key_table::Version| (listed.major, listed.minor) == release.numbers();
+        let version = key_table::releases().find(is_release)?;
+        Some(Self { release, version })
     }
 
     /// Returns the keys of each release in the table, oldest release first.
@@ -129,13 +130,16 @@ impl Definitions {
 
     /// Suggests the correct key for a misspelled name.
     pub fn nearest(self, scope: Scope, name: &str) -> Option<&'static str> {
-        let nearest = typos::nearest(name, key_table::names(scope.name()));
+        let nearest = typos::nearest(
+            name,
+            key_table::rows(scope.name()).iter().map(|row| row.key),
+        );
         nearest.filter(|key| self.get(scope, key).is_some())
     }
 
     /// Returns the names of the keys, in alphabetical order.
     pub fn keys(self, scope: Scope) -> impl Iterator<Item = &'static str> {
-        let rows = key_table::rows().filter(move |row| row.scope == scope.name());
+        let rows = key_table::rows(scope.name()).iter();
         rows.filter(move |row| row.applies_to(self.version))
             .map(|row| row.key)
     }

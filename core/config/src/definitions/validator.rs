@@ -95,7 +95,7 @@ impl Words {
 }
 
 /// One of Kafka's validators. `tests/kafka/java/Definitions.java` assigns the names that they have
-/// in `table.tsv`.
+/// in the key table.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Validator {
     Any,

@@ -20,7 +20,7 @@ fn assert_current<const N: usize>(releases: [Release; N]) {
     let files = [
         "features/releases/recorded.rs",
         "features/recorded_versions.rs",
-        "key_table/table.tsv",
+        "key_table/recorded.rs",
     ];
     let read = |file| fs::read(repository().join("core/format/src").join(file)).unwrap();
     let committed = files.map(read).concat();
