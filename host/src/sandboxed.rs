@@ -16,7 +16,6 @@ pub enum Caller {
 
 #[cfg(feature = "sandbox")]
 mod with_guest {
-    use std::ffi::OsString;
 
     use krabka_format_cli::{Invocation, SandboxInputs, prepare_for_sandbox};
     use krabka_format_command::console::{Console, Styled};
@@ -183,11 +182,10 @@ mod with_guest {
 
     /// Inserts `--json` after the verb `format`. At the end, it could follow a `--`.
     fn insert_json_flag(inputs: &mut Inputs) {
-        let words = inputs.arguments.get(1..).unwrap_or_default();
-        let is_global = |word: &&OsString| *word == "--sandbox" || *word == "--codes";
-        let global_flags = words.iter().take_while(is_global).count();
-        let has_verb = words.get(global_flags).is_some_and(|word| word == "format");
-        let index = global_flags.saturating_add(if has_verb { 2 } else { 1 });
+        let verb = inputs
+            .command_index()
+            .filter(|_| inputs.command() == Some("format"));
+        let index = verb.map_or(1, |at| at.saturating_add(1));
         inputs.arguments.insert(index, "--json".into());
     }
 

@@ -1,7 +1,5 @@
 //! Parses the command line into an [`Invocation`]: one command with its options.
 
-use std::convert::identity;
-
 use clap::error::ErrorKind;
 use clap::parser::ValueSource;
 use clap::{Arg, ArgMatches, Command, FromArgMatches as _, Subcommand};
@@ -27,7 +25,7 @@ use crate::commands::repair::{RepairArguments, RepairInvocation};
 use crate::commands::restore::{RestoreArguments, RestoreInvocation};
 use crate::kafka_storage::Delegated;
 use crate::render::with_tiers;
-use crate::terminal::{fitted_to_terminal, is_known_terminal};
+use crate::terminal::is_known_terminal;
 
 // The commands other than `format`, in the order of the flag reference. clap would print a doc
 // comment.
@@ -167,16 +165,7 @@ impl Typed {
             };
             return Ok(Self::new(Invocation::Delegated(delegated), global));
         }
-        let matches = match matches(inputs) {
-            Ok(matches) => matches,
-            Err(usage) => {
-                let rerun = format::parse_without_invalid_values(inputs);
-                let rerun = rerun.ok_or_else(|| styled(usage))?;
-                let global = rerun.global;
-                let invocation = Invocation::Format(Box::new(rerun));
-                return Ok(Self::new(invocation, global));
-            }
-        };
+        let matches = matches(inputs).map_err(styled)?;
         let invocation = invocation(&matches, inputs).map_err(styled)?;
         Ok(Self::new(invocation, GlobalFlags::from_matches(&matches)))
     }
@@ -195,18 +184,13 @@ impl Typed {
 /// Every pod start runs a format, and building the subcommands would be a third of its work. If
 /// that first attempt fails, the full parser runs, because help and errors may name subcommands.
 fn matches(inputs: &Inputs) -> Result<ArgMatches, Usage> {
-    let parse_with = |command| format::matches(command, identity, Program::Full, inputs);
+    let parse_with = |command| format::matches(command, Program::Full, inputs);
     if !format::may_name_another_command(inputs)
         && let Ok(matches) = parse_with(format_command())
     {
         return Ok(matches);
     }
-    format::matches(
-        fitted_to_terminal(with_tiers(command())),
-        fitted_to_terminal,
-        Program::Full,
-        inputs,
-    )
+    parse_with(with_tiers(command()))
 }
 
 fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage> {
@@ -310,10 +294,8 @@ fn other_invocation(
 fn misplaced_flag(matches: &ArgMatches, name: &str) -> Option<String> {
     let is_typed = |id: &str| matches.value_source(id) == Some(ValueSource::CommandLine);
     let command = command();
-    let flags = command.get_arguments().filter(|flag| !flag.is_global_set());
-    let typed = flags.filter(|flag| is_typed(flag.get_id().as_str()));
-    // Blame `--krabka-version` last, because it may come from `KRABKA_VERSION`.
-    let flag = typed.min_by_key(|flag| flag.get_id() == "krabka_version")?;
+    let mut flags = command.get_arguments().filter(|flag| !flag.is_global_set());
+    let flag = flags.find(|flag| is_typed(flag.get_id().as_str()))?;
     let flag = flag.get_long()?;
     let mut others = command.find_subcommand(name)?.get_arguments();
     Some(if others.any(|other| other.get_long() == Some(flag)) {

@@ -1,4 +1,7 @@
 //! Expands path operands: comma-separated lists as in `log.dirs`, and folders of `quorum` reports.
+//!
+//! The expansion rewrites the command line, and not clap's matches, because the sandbox's guest parses
+//! that line too. It cannot expand the paths itself: it may not look at any but the results.
 
 use std::ffi::OsString;
 

@@ -135,14 +135,6 @@ pub fn terminal_columns() -> Option<u16> {
     terminal_size::terminal_size().map(|(width, _)| width.0)
 }
 
-/// Fits the help texts of a command to the terminal, if one shows standard output.
-pub(crate) fn fitted_to_terminal(command: clap::Command) -> clap::Command {
-    match detect_screen(&io::stdout()) {
-        Some(screen) => render::with_narrow_help(command, screen.width),
-        None => command,
-    }
-}
-
 /// Honours `NO_COLOR`. A guest never uses colours, because it may not send escape sequences.
 fn are_colours_wanted() -> bool {
     let is_disabled = std::env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());

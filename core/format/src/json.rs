@@ -1,8 +1,6 @@
 //! JSON that is safe to print to a terminal.
 
-use alloc::format;
 use alloc::string::String;
-use alloc::vec::Vec;
 use core::fmt::Write as _;
 
 use serde::Serialize;
@@ -29,18 +27,16 @@ pub fn encoded<T: Serialize + ?Sized>(value: &T) -> String {
     escaped
 }
 
-/// Builds an object from names and already encoded values, in the given order.
-pub fn object(members: &[(&str, String)]) -> String {
-    let member = |(name, value): &(&str, String)| format!("{}:{value}", encoded(name));
-    let members: Vec<String> = members.iter().map(member).collect();
-    format!("{{{}}}", members.join(","))
-}
-
-/// Appends the member `exitCode` to an encoded object, which must not be empty.
-pub fn with_exit_code(mut object: String, exit_code: ExitCode) -> String {
-    object.pop();
-    write!(object, ",\"exitCode\":{}}}", exit_code.number()).ok();
-    object
+/// Encodes the members of `value`, followed by `exitCode`.
+pub fn with_exit_code<T: Serialize>(value: &T, exit_code: ExitCode) -> String {
+    #[derive(Serialize)]
+    #[serde(rename_all = "camelCase")]
+    struct WithExitCode<'a, T> {
+        #[serde(flatten)]
+        value: &'a T,
+        exit_code: ExitCode,
+    }
+    encoded(&WithExitCode { value, exit_code })
 }
 
 #[cfg(test)]

@@ -29,6 +29,7 @@ use std::sync::Arc;
 
 use krabka_format_cli::{ConfiguredDirectories, DumpInvocation, SandboxInputs};
 use krabka_format_command::form::Inputs;
+use krabka_format_command::form::KRABKA_VERSION;
 use krabka_format_command::format::Prepared;
 use krabka_format_formatter::internal::format::IGNORE_VARIABLE;
 use krabka_format_formatter::internal::shown::Shown;
@@ -336,9 +337,10 @@ fn services(
         ("SOURCE_DATE_EPOCH", &inputs.source_date_epoch),
         ("KRABKA_FORMAT_FAIL_AFTER", &inputs.fail_after),
         (IGNORE_VARIABLE, &inputs.ignore),
+        (KRABKA_VERSION, &inputs.krabka_version),
     ] {
         if let Some(value) = value {
-            // A valid value is a number, a code or one of our file names, so it is always UTF-8.
+            // A valid value is a number, a version, a code or one of our file names, so it is always UTF-8.
             wasi.push_env(name, &value.to_string_lossy())?;
         }
     }

@@ -32,7 +32,7 @@ pub(super) fn check(bytes: &[u8]) {
     let before = disk.snapshot();
     let mut platform = SimulatedPlatform::new(&disk);
     let code = platform.run_inputs(&inputs);
-    let is_info = inputs.has("info");
+    let is_info = inputs.has_switch("info");
     assert!(
         [0, 2, 3, 4, 5].contains(&code) || is_info && code == 1,
         "{code}"

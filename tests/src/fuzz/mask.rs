@@ -2,7 +2,7 @@
 
 use krabka_format_check::source_mask::{masked_arguments, masked_lines, without_value};
 use krabka_format_config::mask::Masked;
-use krabka_format_formatter::internal::text_file::TextFile;
+use krabka_format_config::text::TextFile;
 
 use super::assert_printable;
 use super::script::FuzzInput;

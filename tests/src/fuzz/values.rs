@@ -1,5 +1,6 @@
 //! Fuzzes the parsers of flag values: ids, voters, features, SCRAM credentials and ACLs.
 
+use krabka_format_config::text::TextFile;
 use krabka_format_disks::dump::GivenTime;
 use krabka_format_formatter::features::{Feature, KrabkaRelease, MetadataVersion, TargetKafka};
 use krabka_format_formatter::ids::{DirectoryId, GivenClusterId, Uuid};
@@ -7,7 +8,6 @@ use krabka_format_formatter::internal::features::{
     FeatureSettings, QuorumKind, parse_feature_argument, resolve,
 };
 use krabka_format_formatter::internal::seed::parse_scram_file;
-use krabka_format_formatter::internal::text_file::TextFile;
 use krabka_format_formatter::internal::voters::{parse_initial_controllers, recorded_host};
 use krabka_format_formatter::seed::{AclSpecification, ScramSpecification};
 use krabka_format_formatter::voters::{ControllerListener, ListenerName};

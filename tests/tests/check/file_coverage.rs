@@ -364,10 +364,7 @@ fn a_value_that_only_kafka_3_accepts_needs_the_version() {
         "sasl.login.callback.handler.class=org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerLoginCallbackHandler",
     ] {
         home.write("a.properties", properties(1, 1, "k") + line);
-        for (arguments, exit) in [
-            (".", 4),
-            ("--strict --kafka-version 3.9.1 .", 0),
-        ] {
+        for (arguments, exit) in [(".", 4), ("--strict --kafka-version 3.9.1 .", 0)] {
             assert_eq!(
                 check(&home, arguments)["exitCode"],
                 exit,

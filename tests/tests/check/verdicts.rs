@@ -89,7 +89,10 @@ fn says_so_if_no_node_was_checked() {
             let output = home.bash(&format!("{command} {file}"));
             output.assert_output(4, "[not-checked]");
             assert_eq!(output.stderr.lines().count(), 1, "{output:?}");
-            assert!(output.stdout.starts_with("No node was checked"), "{output:?}");
+            assert!(
+                output.stdout.starts_with("No node was checked"),
+                "{output:?}"
+            );
             let json = home.bash(&format!("{command} --json {file}")).json();
             assert_eq!(json["exitCode"], 4);
         }

@@ -3,8 +3,10 @@
 //! A *form* is one way to run the program: as the native binary, as a `.wasm` in a WASI runtime, or
 //! with `--sandbox`.
 
+use std::borrow::Cow;
 use std::ffi::OsString;
 
+use krabka_format_formatter::features::KrabkaRelease;
 use krabka_format_formatter::format::Platform;
 use krabka_format_formatter::internal::format::IGNORE_VARIABLE;
 use krabka_format_os::InputFiles;
@@ -13,6 +15,9 @@ use zeroize::Zeroize as _;
 /// The maximum size of a credentials file, an argument file or a `server.properties`. It is enough
 /// for thousands of entries.
 pub const MAX_INPUT_BYTES: usize = 1 << 20;
+
+/// The variable with the default of `--krabka-version`.
+pub const KRABKA_VERSION: &str = "KRABKA_VERSION";
 
 /// The arguments and the environment variables of a run.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -26,6 +31,9 @@ pub struct Inputs {
     pub fail_after: Option<OsString>,
     /// `KRABKA_FORMAT_IGNORE` of the environment, if it is set. It adds to `--ignore` of a format.
     pub ignore: Option<OsString>,
+    /// `KRABKA_VERSION`, the default of `--krabka-version`. Only the programs read it: the library
+    /// must not.
+    pub krabka_version: Option<OsString>,
 }
 
 /// The platform of a run: its file system, clock and entropy, and the files that the command line
@@ -42,16 +50,33 @@ impl Inputs {
             source_date_epoch: std::env::var_os("SOURCE_DATE_EPOCH"),
             fail_after: std::env::var_os("KRABKA_FORMAT_FAIL_AFTER"),
             ignore: std::env::var_os(IGNORE_VARIABLE),
+            krabka_version: None,
         }
     }
 
-    /// Returns whether this word is among the arguments.
-    pub fn has(&self, word: &str) -> bool {
-        self.arguments.iter().any(|argument| argument == word)
+    /// Adds `KRABKA_VERSION` if it holds a version. Other values, such as `latest` in some images, are
+    /// ignored.
+    #[must_use]
+    pub fn with_krabka_version(mut self) -> Self {
+        self.krabka_version = std::env::var_os(KRABKA_VERSION);
+        if self.default_krabka_version().is_none() {
+            self.krabka_version = None;
+        }
+        self
     }
 
-    /// Returns whether a flag without a value stands before `--`. This is for a command line that
-    /// clap has rejected, or does not parse.
+    pub(crate) fn default_krabka_version(&self) -> Option<KrabkaRelease> {
+        self.krabka_version.as_ref()?.to_str()?.parse().ok()
+    }
+
+    /// Returns the arguments after the name of the program.
+    pub fn typed_words(&self) -> Vec<Cow<'_, str>> {
+        let words = self.arguments.iter().skip(1);
+        words.map(|word| word.to_string_lossy()).collect()
+    }
+
+    /// Returns whether a flag without a value stands before `--`. clap has no matches for a
+    /// command line that it rejects, or for one of `kafka-storage`, but `--json` must apply to them too.
     pub fn has_switch(&self, flag: &str) -> bool {
         let mut flags = self.arguments.iter().take_while(|word| *word != "--");
         flags.any(|word| word == flag)
@@ -77,6 +102,7 @@ impl Inputs {
             source_date_epoch: self.source_date_epoch.clone(),
             fail_after: self.fail_after.clone(),
             ignore: self.ignore.clone(),
+            krabka_version: self.krabka_version.clone(),
         }
     }
 

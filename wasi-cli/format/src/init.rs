@@ -16,7 +16,8 @@ pub fn run_init(inputs: &Inputs, form: &mut dyn Form, console: &mut dyn Console)
     let usage = match format::parse(inputs) {
         Ok(Some(parsed)) => {
             let console = &mut InitConsole(Styled::new(console, parsed.global.codes));
-            return format::run(&parsed, Vec::new(), form, console).exit_code;
+            let prepared = format::prepare(&parsed, form);
+            return format::run_prepared(&parsed, prepared, form, console).exit_code;
         }
         Err(usage) => usage,
         Ok(None) => Usage::new(format!(

@@ -17,7 +17,6 @@ pub mod form;
 pub mod format;
 pub mod guest;
 pub mod init;
-mod krabka_version;
 pub mod names;
 pub mod render;
 pub mod secret_arguments;

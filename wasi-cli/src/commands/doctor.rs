@@ -93,9 +93,9 @@ pub(crate) fn parse_ignored_code(name: &str) -> Result<Code, &'static str> {
 }
 
 const AFTER_LONG_HELP: &str = "\
-Reports whether a node will start, what data it would lose, and how to fix it.
-Pass all log directories of one node, or its configuration, and run as the
-node's user. Given Kafka's server log, or - for standard input, it finds the
+Reports whether a node will start, what data it would lose, and how to fix it. \
+Pass all log directories of one node, or its configuration, and run as the \
+node's user. Given Kafka's server log, or - for standard input, it finds the \
 cause of a failed start. It changes nothing.
 
 Examples:

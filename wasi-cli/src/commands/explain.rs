@@ -7,10 +7,10 @@ use krabka_format_command::exit::finish;
 use krabka_format_command::names;
 use krabka_format_config::finding::Severity;
 use krabka_format_disks::explain::explanation;
-use krabka_format_formatter::internal::json::encoded;
 use krabka_format_formatter::{Code, ExitCode};
+use serde::Serialize;
 
-use super::json_result::JsonResult;
+use super::json_result::print_json;
 use crate::render;
 
 /// The arguments of `explain`.
@@ -75,37 +75,50 @@ pub(crate) fn run(code: Code, console: &mut dyn Console) -> ExitCode {
     finish(ExitCode::Success, console)
 }
 
-/// Returns the explanation for `--json`.
-pub(crate) fn json(subject: &Subject) -> JsonResult {
-    JsonResult(match subject {
+#[derive(Serialize)]
+#[serde(untagged)]
+enum Explained<'a> {
+    Code {
+        code: Code,
+        meaning: &'a str,
+        advice: &'a str,
+        context: &'a str,
+    },
+    Rule {
+        code: Code,
+        rule: &'a str,
+        severity: &'a str,
+        meaning: &'a str,
+        advice: &'a str,
+    },
+}
+
+/// Prints the explanation for `--json`.
+pub(crate) fn run_json(subject: &Subject, console: &mut dyn Console) -> ExitCode {
+    let explained = match subject {
         Subject::Code(code) => {
             let texts = explanation(*code);
-            vec![
-                ("code", encoded(code.name())),
-                ("meaning", encoded(texts.map_or("", |texts| texts.meaning))),
-                ("advice", encoded(texts.map_or("", |texts| texts.help))),
-                (
-                    "context",
-                    encoded(texts.map_or("", |texts| texts.introduction)),
-                ),
-            ]
+            Explained::Code {
+                code: *code,
+                meaning: texts.map_or("", |texts| texts.meaning),
+                advice: texts.map_or("", |texts| texts.help),
+                context: texts.map_or("", |texts| texts.introduction),
+            }
         }
-        Subject::Rule(explained) => {
-            let severity = match explained.rule.severity {
+        Subject::Rule(explained) => Explained::Rule {
+            code: explained.rule.code,
+            rule: explained.rule.name,
+            severity: match explained.rule.severity {
                 Severity::Error
                 | Severity::ErrorAtFirstStart
                 | Severity::Defect
                 | Severity::DeploymentDefect => "error",
                 Severity::NeedsVersion | Severity::Warning | Severity::StrictNote => "strictNote",
                 Severity::FormatWarning | Severity::Note => "note",
-            };
-            vec![
-                ("code", encoded(explained.rule.code.name())),
-                ("rule", encoded(explained.rule.name)),
-                ("severity", encoded(severity)),
-                ("meaning", encoded(&explained.meaning)),
-                ("advice", encoded(&explained.advice)),
-            ]
-        }
-    })
+            },
+            meaning: &explained.meaning,
+            advice: &explained.advice,
+        },
+    };
+    print_json(&explained, console)
 }

@@ -9,12 +9,12 @@ use krabka_format_formatter::features::{Feature, MetadataVersion};
 use krabka_format_formatter::internal::features::{
     Dependency, DependencyError, FeatureError, KafkaRelease, feature_dependency, version_mapping,
 };
-use krabka_format_formatter::internal::json::{encoded, object};
 use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
+use serde::{Serialize, Serializer};
 
 use super::configuration::kafka_version;
-use super::json_result::JsonResult;
+use super::json_result::print_json;
 use crate::render;
 
 /// The arguments of `version-mapping`.
@@ -185,17 +185,17 @@ pub(crate) fn print_levels(
     let mut levels = Vec::new();
     for (feature, level) in version_mapping(version) {
         if let Some(highest) = kafka.map_or(Some(level), |kafka| kafka.highest_level(feature)) {
-            levels.push((feature.name(), level.min(highest).to_string()));
+            levels.push((feature.name(), level.min(highest)));
         }
     }
     let level = version.feature_level();
     if is_json {
-        levels.insert(0, (Feature::MetadataVersion.name(), level.to_string()));
-        let members = vec![
-            ("metadataVersion", encoded(version.name())),
-            ("features", object(&levels)),
-        ];
-        return Ok(JsonResult(members).print(console));
+        levels.insert(0, (Feature::MetadataVersion.name(), level));
+        let mapping = Mapping {
+            metadata_version: version.name(),
+            features: Levels(levels),
+        };
+        return Ok(print_json(&mapping, console));
     }
     let name = Shown(release.unwrap_or(version.name()));
     console.print(&render::data(format!("metadata.version={level} ({name})")));
@@ -214,7 +214,7 @@ pub(crate) fn print_dependencies<'a>(
     console: &mut dyn Console,
 ) -> Result<ExitCode, Refusal> {
     let refused = |error: DependencyError| Refusal::new(error.code(), error);
-    let mut objects = Vec::new();
+    let mut dependencies = Vec::new();
     for text in features {
         let dependency = feature_dependency(text).map_err(refused)?;
         let (feature, level, _) = dependency;
@@ -222,25 +222,55 @@ pub(crate) fn print_dependencies<'a>(
             check_level(kafka, feature, level).map_err(refused)?;
         }
         if is_json {
-            objects.push(dependency_json(dependency));
+            dependencies.push(FeatureLevel::from(dependency));
         } else {
             console.print_all(&render::dependency(dependency));
         }
     }
     Ok(if is_json {
-        JsonResult(vec![("dependencies", format!("[{}]", objects.join(",")))]).print(console)
+        print_json(&Dependencies { dependencies }, console)
     } else {
         finish(ExitCode::Success, console)
     })
 }
 
-fn dependency_json((feature, level, required): Dependency) -> String {
-    let required = required.map(|(other, minimum)| (other.name(), minimum.to_string()));
-    object(&[
-        ("feature", encoded(feature.name())),
-        ("level", level.to_string()),
-        ("requires", object(required.as_slice())),
-    ])
+/// Feature levels, as a JSON object that keeps their order.
+struct Levels(Vec<(&'static str, i16)>);
+
+impl Serialize for Levels {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_map(self.0.iter().copied())
+    }
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Mapping {
+    metadata_version: &'static str,
+    features: Levels,
+}
+
+#[derive(Serialize)]
+struct Dependencies {
+    dependencies: Vec<FeatureLevel>,
+}
+
+#[derive(Serialize)]
+struct FeatureLevel {
+    feature: &'static str,
+    level: i16,
+    requires: Levels,
+}
+
+impl From<Dependency> for FeatureLevel {
+    fn from((feature, level, required): Dependency) -> Self {
+        let required = required.map(|(other, minimum)| (other.name(), minimum));
+        Self {
+            feature: feature.name(),
+            level,
+            requires: Levels(Vec::from_iter(required)),
+        }
+    }
 }
 
 /// Refuses a feature or a level that only a later Kafka has.

@@ -33,7 +33,7 @@ pub fn prepare_for_sandbox(
     form: &mut dyn Form,
     console: &mut dyn Console,
 ) -> Result<Prepared, Box<Ended>> {
-    let prepared = format::prepare(parsed, Vec::new(), form)
+    let prepared = format::prepare(parsed, form)
         .map_err(|error| Box::new(report_invalid_arguments(parsed, &error, console).into()))?;
     let request = &prepared.request;
     let options = &prepared.options;

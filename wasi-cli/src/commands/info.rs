@@ -51,8 +51,8 @@ impl InfoArguments {
 }
 
 const AFTER_LONG_HELP: &str = "\
-Shows the ids and the settings that the node was formatted with, and changes
-nothing. Use dump --state for the current features, voters, users and ACLs, and
+Shows the ids and the settings that the node was formatted with, and changes \
+nothing. Use dump --state for the current features, voters, users and ACLs, and \
 doctor to find out whether the node will start.
 
 Examples:

@@ -8,17 +8,17 @@ use krabka_format_command::exit::finish;
 use krabka_format_command::form::{Form, Inputs};
 use krabka_format_command::names;
 use krabka_format_formatter::filesystem::Fault;
-use krabka_format_formatter::internal::json::{encoded, object};
 use krabka_format_formatter::internal::voters::{Voter, VoterSet};
 use krabka_format_formatter::{ExitCode, Note};
+use serde::Serialize;
 
 use super::configuration::{CommandContext, NodeOptions, kafka_version, load};
-use super::json_result::JsonResult;
+use super::json_result::print_json;
 use super::sandbox_inputs::SandboxInputs;
 use crate::render;
 
 const AFTER_LONG_HELP: &str = "\
-Each run generates new directory ids. Run it once, keep the value, and pass the
+Each run generates new directory ids. Run it once, keep the value, and pass the \
 same value to the format of every controller.
 
 Examples:
@@ -120,20 +120,33 @@ fn print(voters: &VoterSet, notes: &[Note], context: &mut CommandContext<'_>) ->
         context.print_data(value);
         return finish(ExitCode::Success, context.console);
     }
-    let voters: Vec<String> = voters.iter().map(voter_json).collect();
-    let members = vec![
-        ("initialControllers", encoded(&value)),
-        ("voters", format!("[{}]", voters.join(","))),
-        ("notes", encoded(&notes)),
-    ];
-    JsonResult(members).print(context.console)
+    let voter = |voter: &Voter| ListedVoter {
+        node_id: voter.node_id,
+        host: voter.endpoint.host.clone(),
+        port: voter.endpoint.port,
+        directory_id: voter.directory_id.to_string(),
+    };
+    let list = VoterList {
+        initial_controllers: value,
+        voters: voters.iter().map(voter).collect(),
+        notes,
+    };
+    print_json(&list, context.console)
 }
 
-fn voter_json(voter: &Voter) -> String {
-    object(&[
-        ("nodeId", voter.node_id.to_string()),
-        ("host", encoded(&voter.endpoint.host)),
-        ("port", voter.endpoint.port.to_string()),
-        ("directoryId", encoded(&voter.directory_id.to_string())),
-    ])
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct VoterList<'a> {
+    initial_controllers: String,
+    voters: Vec<ListedVoter>,
+    notes: &'a [Note],
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct ListedVoter {
+    node_id: i32,
+    host: String,
+    port: u16,
+    directory_id: String,
 }

@@ -1,21 +1,27 @@
-//! Builds the JSON object of a successful command that has no report type.
+//! Prints the JSON object of a successful command that has no report type.
 
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::finish;
 use krabka_format_formatter::ExitCode;
-use krabka_format_formatter::internal::json::{object, with_exit_code};
+use krabka_format_formatter::internal::format::SCHEMA;
+use krabka_format_formatter::internal::json::with_exit_code;
+use serde::Serialize;
 
 use crate::render;
 
-/// The members other than `schema` and `exitCode`. Each value is JSON already.
-pub(crate) struct JsonResult(pub(super) Vec<(&'static str, String)>);
+#[derive(Serialize)]
+struct JsonResult<'a, T> {
+    schema: u32,
+    #[serde(flatten)]
+    members: &'a T,
+}
 
-impl JsonResult {
-    /// Prints the object, and returns the exit code.
-    pub(crate) fn print(mut self, console: &mut dyn Console) -> ExitCode {
-        self.0.insert(0, ("schema", "1".into()));
-        let json = with_exit_code(object(&self.0), ExitCode::Success);
-        console.print(&render::data(json));
-        finish(ExitCode::Success, console)
-    }
+/// Prints `members` between `schema` and `exitCode`, and returns the exit code.
+pub(crate) fn print_json(members: &impl Serialize, console: &mut dyn Console) -> ExitCode {
+    let result = JsonResult {
+        schema: SCHEMA,
+        members,
+    };
+    console.print(&render::data(with_exit_code(&result, ExitCode::Success)));
+    finish(ExitCode::Success, console)
 }

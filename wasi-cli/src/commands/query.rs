@@ -38,11 +38,9 @@ impl QueryInvocation {
 
     fn print_json(&self, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
         let printed = match &self.query {
-            Query::RandomUuid(count) => {
-                random_uuid::json(*count, form).map(|ids| ids.print(console))
-            }
+            Query::RandomUuid(count) => random_uuid::run_json(*count, form, console),
             Query::Features(question) => features::print(question, true, console),
-            Query::Explain(subject) => Ok(explain::json(subject).print(console)),
+            Query::Explain(subject) => Ok(explain::run_json(subject, console)),
         };
         printed.unwrap_or_else(|refusal| {
             console.print(&render::refused_json(refusal.code, refusal.text.clone()));

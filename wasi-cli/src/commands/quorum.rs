@@ -50,8 +50,8 @@ pub struct QuorumInvocation {
 }
 
 const AFTER_LONG_HELP: &str = "\
-Compares metadata logs and replicas, and reports whether the cluster needs a
-restore. Pass the directories of all surviving controllers and brokers. It
+Compares metadata logs and replicas, and reports whether the cluster needs a \
+restore. Pass the directories of all surviving controllers and brokers. It \
 changes nothing, and opens no network connection.
 
 Examples:

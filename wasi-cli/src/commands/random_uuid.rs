@@ -9,9 +9,9 @@ use krabka_format_command::names;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::internal::format::FormatError;
-use krabka_format_formatter::internal::json::encoded;
+use serde::Serialize;
 
-use super::json_result::JsonResult;
+use super::json_result::print_json;
 use crate::render;
 
 /// The arguments of `random-uuid`.
@@ -45,11 +45,20 @@ pub(crate) fn run(count: u16, form: &mut dyn Form, console: &mut dyn Console) ->
     finish(ExitCode::Success, console)
 }
 
-/// Generates `count` ids for `--json`.
-pub(crate) fn json(count: u16, form: &mut dyn Form) -> Result<JsonResult, Refusal> {
+#[derive(Serialize)]
+struct Ids {
+    ids: Vec<String>,
+}
+
+/// Prints `count` ids for `--json`.
+pub(crate) fn run_json(
+    count: u16,
+    form: &mut dyn Form,
+    console: &mut dyn Console,
+) -> Result<ExitCode, Refusal> {
     let ids = (0..count)
         .map(|_| Ok(Uuid::generate(form, &|_| false)?.to_string()))
         .collect::<Result<Vec<String>, FormatError>>()
         .map_err(|error| Refusal::new(error.code(), error))?;
-    Ok(JsonResult(vec![("ids", encoded(&ids))]))
+    Ok(print_json(&Ids { ids }, console))
 }

@@ -109,8 +109,8 @@ pub(crate) struct RepairArguments {
 const AFTER_LONG_HELP: &str = "\
 Take a snapshot of the disks first: repair is less proven than the formatter.
 
-Copy this command from the output of doctor. It locks the node, inspects the
-disks again, and acts only if the finding still applies. It renames or creates
+Copy this command from the output of doctor. It locks the node, inspects the \
+disks again, and acts only if the finding still applies. It renames or creates \
 files, and never deletes or overwrites. After a crash, run it again.
 
 Examples:

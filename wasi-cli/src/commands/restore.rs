@@ -44,8 +44,8 @@ pub(crate) struct RestoreArguments {
 }
 
 const AFTER_HELP: &str = "\
-Stop all nodes first, and take a snapshot of their disks: restore is less
-proven than the formatter. KIT is a private directory that you copy between the
+Stop all nodes first, and take a snapshot of their disks: restore is less \
+proven than the formatter. KIT is a private directory that you copy between the \
 machines. Each command prints the next step.
 
 Examples:
@@ -54,8 +54,8 @@ Examples:
   krabka-format restore apply kit --node-id 1 /var/lib/kafka
   krabka-format restore verify kit
 
-Then start the nodes as verify says, and run the last step until it succeeds.
-That step needs Java and Kafka's jars: put kafka-run-class.sh in PATH, or set
+Then start the nodes as verify says, and run the last step until it succeeds. \
+That step needs Java and Kafka's jars: put kafka-run-class.sh in PATH, or set \
 KAFKA_HOME.
 
   sh kit/finish.sh --bootstrap-server HOST:PORT

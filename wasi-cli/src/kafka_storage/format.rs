@@ -13,7 +13,7 @@ use krabka_format_formatter::format::{Event, Report};
 use krabka_format_formatter::internal::format::{
     FormatError, Plan, Run, note_on_product, note_on_refusal,
 };
-use krabka_format_formatter::internal::json::{encoded, with_exit_code};
+use krabka_format_formatter::internal::json::with_exit_code;
 use krabka_format_formatter::{Code, ExitCode, Note};
 
 use super::format_output::{error_message, lines};
@@ -236,7 +236,7 @@ fn validate(
         settings.map(|it| drop_in_options::without_bootstrap(it, arguments, context.inputs));
     let prepared = invocation
         .transpose()?
-        .and_then(|it| prepare(&it, Vec::new(), context.form).ok());
+        .and_then(|it| prepare(&it, context.form).ok());
     let Some(prepared) = prepared else {
         return Err(ValidationError {
             refusal,
@@ -258,7 +258,7 @@ fn validate_all_values(
 ) -> Result<ValidatedFormat, Refusal> {
     let chosen = command.choose(config)?;
     let invocation = drop_in_options::invocation(chosen.settings, arguments, context.inputs)?;
-    let prepared = prepare(&invocation, Vec::new(), context.form).map_err(|error| {
+    let prepared = prepare(&invocation, context.form).map_err(|error| {
         let mut refusal = command.refusal(&error);
         let hints = [
             note_on_refusal(&invocation.settings, &error),
@@ -355,7 +355,7 @@ fn print_result(
     }
     if context.is_json {
         let exit_code = context.syntax.exit_code(report.exit_code());
-        context.print_data(with_exit_code(encoded(&report), exit_code));
+        context.print_data(with_exit_code(&report, exit_code));
     } else if report.dry_run {
         context.console.print_all(&render::findings(&report));
     } else if error.is_none() {

@@ -130,7 +130,7 @@ fn execute(arguments: &Arguments, context: &mut CommandContext<'_>) -> Result<Ex
         Command::VersionMapping => features::version_mapping(arguments, context),
         Command::FeatureDependencies => features::dependencies(arguments, context),
         Command::RandomUuid if context.is_json => {
-            Ok(random_uuid::json(1, context.form)?.print(context.console))
+            random_uuid::run_json(1, context.form, context.console)
         }
         Command::RandomUuid => Ok(random_uuid::run(1, context.form, context.console)),
         Command::Doctor => {

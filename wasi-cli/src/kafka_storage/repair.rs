@@ -9,7 +9,6 @@ use krabka_format_command::usage::Usage;
 
 use crate::commands::repair::RepairArguments;
 use crate::operands::CommandLine;
-use crate::terminal::fitted_to_terminal;
 
 /// Parses the command line of `kafka-storage`, if it is for `repair`. Kafka's tool has no such
 /// command, so the flags and the exit codes are those of `krabka-format`.
@@ -29,7 +28,7 @@ pub(super) fn parse(inputs: &Inputs, form: &dyn Form) -> Option<Result<RepairArg
     };
     // The caller applies this flag.
     let codes = Arg::new("codes").long("codes").action(ArgAction::Count);
-    let mut command = fitted_to_terminal(RepairArguments::command())
+    let mut command = RepairArguments::command()
         .arg(codes.hide(true))
         .bin_name("kafka-storage repair")
         .override_usage("kafka-storage repair --finding <ID> [OPTIONS] <DIR>...");

@@ -349,7 +349,6 @@ fn finding(finding: &Finding, repeats: Option<String>, layout: CheckLayout) -> L
     }
 }
 
-
 /// Returns the line for an error or a note about a place, such as a variable.
 pub(crate) fn finding_at(place: &str, code: Code, message: &str) -> Line {
     Line::note_or_error(code, format_args!("{}: {}", Shown(place), Shown(message)))

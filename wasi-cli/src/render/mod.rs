@@ -10,7 +10,6 @@ mod doctor;
 mod explain;
 mod features;
 mod info;
-mod narrow_help;
 mod note_groups;
 mod quorum;
 mod repair;
@@ -32,7 +31,6 @@ pub(crate) use doctor::{examination, examination_on_screen};
 pub(crate) use explain::{code_explanation, rule_explanation};
 pub(crate) use features::dependency;
 pub(crate) use info::{info, meta_properties};
-pub(crate) use narrow_help::with_narrow_help;
 pub(crate) use quorum::quorum_result;
 pub(crate) use repair::{repair_error, repair_result};
 pub(crate) use restore::{RestoreLayout, restore_error, restore_result};
@@ -71,7 +69,7 @@ pub(crate) fn prose(text: impl Into<String>) -> Line {
 pub(crate) fn help_text(text: &str, screen: Option<Screen>) -> Line {
     match screen {
         Some(_) => Line::stdout(text),
-        None => Line::stdout(wrap::wrap_long_lines(text, narrow_help::WRITTEN_WIDTH)),
+        None => Line::stdout(wrap::wrap_long_lines(text, wrap::WRITTEN_WIDTH)),
     }
 }
 

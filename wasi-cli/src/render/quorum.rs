@@ -9,7 +9,6 @@ use krabka_format_formatter::internal::shown::{Shown, counted};
 use super::Line;
 use super::diagnostic::SourceFiles;
 use super::doctor::{entry, entry_on_screen};
-use super::narrow_help::reflowed;
 
 const COLUMNS: [&str; 9] = [
     "NodeId",
@@ -53,7 +52,7 @@ pub(crate) fn quorum_result(answer: &Description, screen: Option<Screen>) -> Vec
             "Not compared: individual batches. A report has only the offsets and the first batch of each epoch.",
         )
     }));
-    lines.extend(verdict(answer, screen));
+    lines.extend(verdict(answer));
     lines
 }
 
@@ -103,12 +102,11 @@ fn findings(entries: &[Entry], screen: Option<Screen>) -> Vec<Line> {
 }
 
 /// Returns the lines of a text that is written for 80 columns.
-fn text_block(text: &str, screen: Option<Screen>) -> Vec<Line> {
-    let text = reflowed(text, screen.map_or(usize::MAX, |screen| screen.width));
+fn text_block(text: &str) -> Vec<Line> {
     text.lines().map(Line::stdout).collect()
 }
 
-fn verdict(answer: &Description, screen: Option<Screen>) -> Vec<Line> {
+fn verdict(answer: &Description) -> Vec<Line> {
     let mut lines = Vec::new();
     let missing = answer.nodes.iter().filter(|row| row.path.is_none()).count();
     let all = answer.voters.len();
@@ -132,11 +130,11 @@ fn verdict(answer: &Description, screen: Option<Screen>) -> Vec<Line> {
     let has_records = answer.nodes.iter().any(|row| row.log_end_offset > Some(0));
     if !has_records && answer.brokers.iter().any(|broker| broker.replicas > 0) {
         let text = format!("None of them has a metadata log with records. {NO_METADATA_ADVICE}");
-        lines.extend(text_block(&text, screen));
+        lines.extend(text_block(&text));
     }
-    lines.extend(answer.recovery.iter().flat_map(|one| recovery(one, screen)));
+    lines.extend(answer.recovery.iter().flat_map(|one| recovery(one)));
     if answer.recovery.is_none() && (has(Code::LeaderLacksRecords) || has(Code::ReplicasDiffer)) {
-        lines.extend(text_block(RESTORE, screen));
+        lines.extend(text_block(RESTORE));
     }
     lines
 }
@@ -223,14 +221,14 @@ fn broker(broker: &Broker, screen: Option<Screen>) -> Vec<Line> {
     lines
 }
 
-fn recovery(recovery: &Recovery, screen: Option<Screen>) -> Vec<Line> {
+fn recovery(recovery: &Recovery) -> Vec<Line> {
     let time = recovery.source_ends_at.as_ref();
     let time = time.map_or_else(String::new, |time| format!(", at {time}"));
     let mut lines = vec![Line::stdout(format!(
         "The best survivor is node {}. Its log ends before offset {}{time}.",
         recovery.survivor, recovery.at_risk_from
     ))];
-    lines.extend(text_block(LOSSES, screen));
-    lines.extend(text_block(RESTORE, screen));
+    lines.extend(text_block(LOSSES));
+    lines.extend(text_block(RESTORE));
     lines
 }

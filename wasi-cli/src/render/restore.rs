@@ -6,8 +6,9 @@ use krabka_format_disks::restore::Answer;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::Failure;
 use krabka_format_formatter::internal::shown::Shown;
+use textwrap::WordSeparator;
 
-use super::wrap::{fill, wrap_escaped};
+use super::wrap::{fill_at, wrap_escaped};
 use super::{Line, ending};
 
 const WIDTH: usize = 80;
@@ -70,5 +71,5 @@ fn wrapped_message(mut line: Line, label_width: usize, layout: RestoreLayout) ->
 
 /// Breaks an escaped text at its spaces.
 fn wrap_for_pipe(text: &str, width: usize, indent: usize) -> String {
-    fill(&text.split(' ').collect::<Vec<_>>(), width, indent, "")
+    fill_at(WordSeparator::AsciiSpace, text, width, indent)
 }

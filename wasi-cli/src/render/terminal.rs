@@ -1,19 +1,14 @@
 //! Wraps and colours a [`Line`] for a terminal.
 
 use krabka_format_command::render::Screen;
-use krabka_format_command::usage::overview::OVERVIEW;
 use krabka_format_formatter::Code;
 
 use super::diagnostic::{Diagnostic, Severity, SourceFiles};
-use super::narrow_help::reflowed;
 use super::wrap::wrap_long_lines;
 use super::{Label, Line, Stream};
 
 /// Returns the text that a terminal shows, with its last newline.
 pub(crate) fn on_terminal(line: &Line, screen: Screen) -> String {
-    if line.text == OVERVIEW {
-        return reflowed(OVERVIEW, screen.width) + "\n";
-    }
     let text = line.with_newline();
     if let Some((first, rest)) = text.split_once('\n')
         && let Some(finding) = finding(line, first)

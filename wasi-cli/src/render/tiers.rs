@@ -3,8 +3,7 @@
 use clap::Command;
 use krabka_format_command::names;
 
-use super::narrow_help::WRITTEN_WIDTH;
-use super::wrap::{fill, phrases, text_column};
+use super::wrap::{WRITTEN_WIDTH, fill, text_column};
 
 /// The commands for an outage. Every other command belongs to the formatter and to `check`.
 const OUTAGE_COMMANDS: [&str; 5] = [
@@ -43,7 +42,7 @@ fn tier(heading: &str, commands: &[&Command]) -> String {
         let name = command.get_name();
         let about = command.get_about().cloned().unwrap_or_default();
         let row = format!("  {name:name_width$}  {about}");
-        lines.push(fill(&phrases(&row), WRITTEN_WIDTH, text_column(&row), ""));
+        lines.push(fill(&row, WRITTEN_WIDTH, text_column(&row)));
     }
     lines.join("\n")
 }

@@ -1,10 +1,18 @@
 //! Word wrapping that never splits a word, or a command that a message quotes.
 
 use krabka_format_formatter::internal::shown::Shown;
+use textwrap::core::{Word, display_width as columns};
+use textwrap::{Options, WordSeparator, WordSplitter};
+
+/// The width for which tables and examples are written.
+pub(super) const WRITTEN_WIDTH: usize = 80;
+
+const PHRASES: WordSeparator =
+    WordSeparator::Custom(|line| Box::new(phrases(line).into_iter().map(Word::from)));
 
 /// Escapes a paragraph and breaks it at spaces, without indentation.
 pub(super) fn wrap_escaped(text: &str, width: usize) -> String {
-    fill(&phrases(&Shown(text).to_string()), width, 0, "")
+    fill(&Shown(text).to_string(), width, 0)
 }
 
 /// Breaks each line that is too wide, and indents its continuation. The text is escaped already,
@@ -19,47 +27,31 @@ pub(super) fn wrap_long_lines(text: &str, width: usize) -> String {
             column if column <= 2 || column > width / 2 => indentation(line) + 2,
             column => column,
         };
-        fill(&phrases(line), width, indent, "")
+        fill(line, width, indent)
     };
     text.split('\n').map(fit).collect::<Vec<_>>().join("\n")
 }
 
-/// Joins words to lines. `continuation` ends all lines but the last. An empty word is one more
-/// space. A long word gets less indentation, so that the terminal does not split it.
-pub(super) fn fill(words: &[&str], width: usize, indent: usize, continuation: &str) -> String {
-    let width = width.saturating_sub(continuation.len());
-    let mut text = String::new();
-    let mut filled = 0;
-    let mut spaces = 0;
-    for word in words {
-        if word.is_empty() {
-            spaces += 1;
-            continue;
-        }
-        let length = columns(word);
-        if filled > 0 && filled + spaces + length > width {
-            text.extend([continuation, "\n"]);
-            filled = 0;
-            spaces = indent;
-        }
-        if filled == 0 {
-            spaces = spaces.min(width.saturating_sub(length));
-        }
-        text.extend([&" ".repeat(spaces), *word]);
-        filled += spaces + length;
-        spaces = 1;
-    }
-    text
+/// Breaks a line between its phrases, and indents all lines but the first.
+pub(super) fn fill(line: &str, width: usize, indent: usize) -> String {
+    fill_at(PHRASES, line, width, indent)
 }
 
-/// Counts the characters of a text, without its colour sequences.
-pub(super) fn columns(text: &str) -> usize {
-    let sequences = text.split('\x1b').skip(1);
-    let hidden = sequences.filter_map(|rest| Some(rest.find('m')? + "\x1bm".len()));
-    text.chars().count().saturating_sub(hidden.sum())
+/// Like [`fill`], but breaks wherever `separator` allows it.
+pub(super) fn fill_at(separator: WordSeparator, line: &str, width: usize, indent: usize) -> String {
+    let indent = " ".repeat(indent);
+    let options = Options::new(width)
+        .subsequent_indent(&indent)
+        .word_separator(separator);
+    textwrap::fill(
+        line,
+        options
+            .break_words(false)
+            .word_splitter(WordSplitter::NoHyphenation),
+    )
 }
 
-pub(super) fn indentation(line: &str) -> usize {
+fn indentation(line: &str) -> usize {
     line.len() - line.trim_start_matches(' ').len()
 }
 
@@ -72,13 +64,16 @@ pub(super) fn text_column(line: &str) -> usize {
     }
 }
 
-/// Splits a line at the spaces that are outside of commands.
-pub(super) fn phrases(line: &str) -> Vec<&str> {
+/// Splits a line at the spaces that are outside of commands. A phrase ends with its spaces.
+fn phrases(line: &str) -> Vec<&str> {
     let is_tip = line.trim_start().starts_with("tip: ");
-    let mut phrases: Vec<&str> = Vec::new();
-    let mut rest = line;
+    let (margin, mut rest) = line.split_at(indentation(line));
+    let mut phrases: Vec<&str> = Vec::from_iter(Some(margin).filter(|margin| !margin.is_empty()));
     loop {
-        let kept = if matches!(phrases.last(), Some(&("Run:" | "run:"))) {
+        let kept = if matches!(
+            phrases.last().map(|last| last.trim()),
+            Some("Run:" | "run:")
+        ) {
             rest.find(". ").unwrap_or(rest.len())
         } else if is_tip && rest.starts_with("krabka-format ") {
             // A tip ends with the corrected command line, which may have any arguments.
@@ -87,11 +82,11 @@ pub(super) fn phrases(line: &str) -> Vec<&str> {
             command_length(rest)
         };
         let tail = rest.get(kept..).and_then(|tail| tail.split_once(' '));
-        let Some((end, next)) = tail else {
-            phrases.push(rest);
+        let next = tail.map_or("", |(_, next)| next.trim_start_matches(' '));
+        phrases.extend(rest.get(..rest.len() - next.len()));
+        if next.is_empty() {
             return phrases;
-        };
-        phrases.extend(rest.get(..kept + end.len()));
+        }
         rest = next;
     }
 }
@@ -133,14 +128,14 @@ mod tests {
             ("ééé ééé éé éé\n\nb\n", "ééé ééé éé\n  éé\n\nb\n"),
             ("\x1b[1mabcde\x1b[0m abcd", "\x1b[1mabcde\x1b[0m abcd"),
             ("  0  abc def", "  0  abc\n     def"),
-            ("    a 123456789", "    a\n 123456789"),
-            ("use `rm a b`, ok", "use\n `rm a b`,\n  ok"),
-            ("Run: a b c | d e. Ok", "Run:\na b c | d e.\n  Ok"),
+            ("    a 123456789", "    a\n      123456789"),
+            ("use `rm a b`, ok", "use\n  `rm a b`,\n  ok"),
+            ("Run: a b c | d e. Ok", "Run:\n  a b c | d e.\n  Ok"),
             ("    krabka-format a b", "    krabka-format a b"),
             ("krabka-format a -b c", "krabka-format a -b\n  c"),
             (
                 "tip: krabka-format a 'b  c'",
-                "tip:\nkrabka-format a 'b  c'",
+                "tip:\n  krabka-format a 'b  c'",
             ),
         ] {
             assert_eq!(wrap_long_lines(line, 10), expected);

@@ -4,6 +4,7 @@
 //! `docs/reference/codes.md` explains the codes.
 
 use alloc::string::String;
+use core::fmt;
 
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -51,8 +52,7 @@ macro_rules! codes {
     ($($variant:ident $name:literal $category:expr;)+) => {
         /// The stable code of a cause. Its text, such as `cluster-id-mismatch`, is part of
         /// the interface.
-        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, derive_more::Display)]
-        #[display("{}", self.name())]
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
         pub enum Code {
             $(#[doc = concat!("`", $name, "`")] $variant,)+
         }
@@ -61,19 +61,10 @@ macro_rules! codes {
             /// All codes.
             pub const ALL: &[Self] = &[$(Self::$variant,)+];
 
-            /// Returns the text of the code.
-            pub const fn name(self) -> &'static str {
-                match self {
-                    $(Self::$variant => $name,)+
-                }
-            }
-
-            const fn category(self) -> Category {
-                match self {
-                    $(Self::$variant => $category,)+
-                }
-            }
         }
+
+        /// The name and the category of each code, in the order of the variants.
+        static TABLE: &[(&str, &Category)] = &[$(($name, &const { $category }),)+];
     };
 }
 
@@ -494,6 +485,24 @@ codes! {
 }
 
 impl Code {
+    #[expect(
+        clippy::as_conversions,
+        clippy::indexing_slicing,
+        reason = "one list declares both the variants and the rows"
+    )]
+    const fn row(self) -> (&'static str, &'static Category) {
+        TABLE[self as usize]
+    }
+
+    /// Returns the text of the code.
+    pub const fn name(self) -> &'static str {
+        self.row().0
+    }
+
+    const fn category(self) -> Category {
+        *self.row().1
+    }
+
     /// Returns the code with this text, if there is one.
     pub fn from_name(name: &str) -> Option<Self> {
         Self::ALL.iter().copied().find(|code| code.name() == name)
@@ -536,6 +545,13 @@ impl Code {
     /// Returns whether this is the code of a refusal. The run then ends before it changes anything.
     pub const fn is_refusal(self) -> bool {
         matches!(self.category(), Usage(_) | Directory)
+    }
+}
+
+// A derived implementation would have a branch for each variant.
+impl fmt::Display for Code {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.name())
     }
 }
 

@@ -1,6 +1,7 @@
 //! Reads the bootstrap files of a log directory. They show what the formatter wrote, but none of
 //! the cluster's later changes.
 
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use crate::features::Feature;
@@ -318,10 +319,11 @@ impl BootstrapFile {
         match record {
             ControlRecord::KRaftVersion { level } => self.kraft_version = Some(level),
             ControlRecord::KRaftVoters { voters } => {
-                let mut voters: Vec<Voter> =
-                    voters.into_iter().filter_map(voter_from_record).collect();
-                voters.sort_by_key(|voter| voter.node_id);
-                self.voters = Some(voters);
+                // Kafka too keeps the voters by their node ids.
+                let voters = voters.into_iter().filter_map(voter_from_record);
+                let by_id: BTreeMap<i32, Voter> =
+                    crate::btree::collect(voters.map(|voter| (voter.node_id, voter)));
+                self.voters = Some(by_id.into_values().collect());
             }
             _ => {}
         }

@@ -23,9 +23,12 @@ impl FinalizedFeatures {
     /// level of metadata.version in `overrides`.
     pub(super) fn new(
         metadata_version: MetadataVersion,
-        mut overrides: BTreeMap<Feature, i16>,
+        overrides: BTreeMap<Feature, i16>,
     ) -> Self {
-        overrides.remove(&Feature::MetadataVersion);
+        let others = overrides.into_iter();
+        let overrides = crate::btree::collect(
+            others.filter(|(feature, _)| *feature != Feature::MetadataVersion),
+        );
         Self {
             metadata_version,
             overrides,

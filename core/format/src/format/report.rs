@@ -16,7 +16,7 @@ use crate::exit_code::ExitCode;
 use crate::features::{Feature, MetadataVersion};
 use crate::filesystem::{Durability, Owner, Readers};
 use crate::ids::{ClusterId, DirectoryId, NodeId, Uuid};
-use crate::json::{encoded, with_exit_code};
+use crate::json::with_exit_code;
 use crate::layout::{DirectoryKind, Layout, ZERO_CHECKPOINT};
 use crate::log_directories::{DirectoryState, Foresight, State, Survey, Unreadable};
 use crate::records::MetadataRecord;
@@ -204,7 +204,7 @@ impl RefusedRun {
 
     /// Encodes the refusal and its `exitCode` as JSON, on one line and without control characters.
     pub fn to_json(&self) -> String {
-        with_exit_code(encoded(self), self.error.exit_code)
+        with_exit_code(self, self.error.exit_code)
     }
 }
 
@@ -430,7 +430,7 @@ impl Report {
 
     /// Encodes the report and its `exitCode` as JSON, on one line and without control characters.
     pub fn to_json(&self) -> String {
-        with_exit_code(encoded(self), self.exit_code())
+        with_exit_code(self, self.exit_code())
     }
 
     /// Reads a report that another program wrote as JSON.

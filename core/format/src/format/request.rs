@@ -3,7 +3,7 @@
 //! The *seed* is the bootstrap records other than feature levels: credentials, ACLs, and records
 //! that a library caller supplies.
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
@@ -383,7 +383,7 @@ fn extract_feature_levels(
     let mut settings = request.feature_settings.clone();
     let mut fixed = settings.asked();
     // The quorum mode decides the level of kraft.version.
-    fixed.insert(Feature::KRaftVersion);
+    fixed.push(Feature::KRaftVersion);
     for (name, level) in levels {
         let feature = Feature::from_name(&name);
         let asked = feature.map_or(0, |feature| request.features.level(feature));
@@ -478,7 +478,7 @@ pub struct CheckedRequest {
     pub(super) directory_id: Option<DirectoryId>,
     pub(super) features: FinalizedFeatures,
     /// The features whose level was requested.
-    pub(super) requested_features: BTreeSet<Feature>,
+    pub(super) requested_features: Vec<Feature>,
     /// The errors of invalid values, which matter only if the run needs those values.
     pub deferred: Deferred,
     /// The node's Kafka version, compared with those that this program knows.
@@ -632,14 +632,36 @@ impl CheckedRequest {
     /// known.
     pub fn with_seed(mut self, mut seed: Seed) -> Result<Self, FormatError> {
         extract_feature_levels(&mut seed.records, &mut self)?;
+        self = self.with_users(seed)?;
+        caller_records::check_configs_and_quotas(&mut self.seed.records)?;
+        caller_records::fill_missing_fields(&mut self.seed.records)?;
+        Ok(self)
+    }
+
+    /// Adds the caller's records to the seed.
+    ///
+    /// # Errors
+    /// As for [`Self::with_seed`].
+    pub fn with_records(mut self, records: Vec<MetadataRecord>) -> Result<Self, FormatError> {
+        let seed = Seed {
+            records,
+            ..core::mem::take(&mut self.seed)
+        };
+        self.with_seed(seed)
+    }
+
+    /// Sets a seed that has only credentials and ACLs. A program that takes no records thus needs none
+    /// of the code for them.
+    ///
+    /// # Errors
+    /// The same as [`check_scram`](Self::check_scram), if there are credentials.
+    pub fn with_users(mut self, seed: Seed) -> Result<Self, FormatError> {
         if seed.holds_credentials()
             && let Err(error) = self.check_scram()
         {
             // An invalid setting comes first, as on the command line.
             return Err(self.deferred.first_error().cloned().unwrap_or(error));
         }
-        caller_records::check_configs_and_quotas(&mut seed.records)?;
-        caller_records::fill_missing_fields(&mut seed.records)?;
         self.seed = seed;
         Ok(self)
     }

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 
 use super::access_control::AccessControlEntry;
 use super::client_quota::ClientQuota;
+use crate::btree;
 use crate::ids::Uuid;
 use crate::shown::Shown;
 
@@ -207,9 +208,7 @@ impl TopicConfig {
         let overrides = overrides.into_iter();
         Self {
             topic: topic.into(),
-            overrides: overrides
-                .map(|(name, value)| (name.into(), value.into()))
-                .collect(),
+            overrides: btree::collect(overrides.map(|(name, value)| (name.into(), value.into()))),
         }
     }
 }

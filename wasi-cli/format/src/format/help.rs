@@ -1,5 +1,5 @@
-//! The texts of the help that are not about a single flag. Their lines have at most 80 columns,
-//! except `ABOUT`, which clap wraps.
+//! The texts of the help that are not about a single flag. clap wraps their paragraphs. Tables and
+//! examples have at most 80 columns.
 
 pub(crate) const ABOUT: &str = "Format the log directories of a KRaft node, like `kafka-storage \
                                 format` but without a JVM.";
@@ -37,7 +37,7 @@ Examples:
     krabka-format --krabka-version 1.0 --strict --log-dir /data/1,/data/2 \\
       --node-id 1
 
-For Kafka, leave out the quorum flag only if server.properties sets
+For Kafka, leave out the quorum flag only if server.properties sets \
 controller.quorum.voters. Otherwise, no leader is elected.
 
 Exit codes:
@@ -48,6 +48,6 @@ Exit codes:
   4  I/O error, another run is active, or invalid initial controllers
   5  invalid metadata.version, feature level or quorum mode
 
---config is not supported, since krabka does not read server.properties.
+--config is not supported, since krabka does not read server.properties. \
 These flags replace the keys that kafka-storage reads from that file.
 To format from that file, see krabka-format kafka-storage format --help.";

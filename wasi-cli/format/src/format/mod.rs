@@ -2,13 +2,14 @@
 
 mod arguments;
 pub mod directories;
+mod flags;
 pub mod found_until;
 mod help;
 mod kafka_version;
 mod parsed;
 mod prepare;
-mod rerun;
 mod secret;
+mod values;
 
 use krabka_format_formatter::format::{Event, FailedRun, QuorumSettings, Report};
 use krabka_format_formatter::internal::features::FeatureError;
@@ -32,7 +33,6 @@ pub use arguments::{
 };
 pub use parsed::ParsedFormat;
 pub use prepare::{Prepared, check_first_format, has_meta_properties, prepare};
-pub use rerun::parse_without_invalid_values;
 
 /// Parses a command line without knowing the flags of other commands. Returns `None` if it
 /// names another command.
@@ -40,17 +40,7 @@ pub use rerun::parse_without_invalid_values;
 /// # Errors
 /// The help, the version or a usage error.
 pub fn parse(inputs: &Inputs) -> Result<Option<ParsedFormat>, Usage> {
-    let matches = match matches(
-        for_init(format_only_command()),
-        for_init,
-        Program::Init,
-        inputs,
-    ) {
-        Ok(matches) => matches,
-        Err(usage) => {
-            return parse_without_invalid_values(inputs).map(Some).ok_or(usage);
-        }
-    };
+    let matches = matches(for_init(format_only_command()), Program::Init, inputs)?;
     let formats = matches.subcommand().is_none();
     formats
         .then(|| ParsedFormat::new(&matches, inputs))
@@ -64,11 +54,27 @@ pub fn run(
     form: &mut dyn Form,
     console: &mut dyn Console,
 ) -> Ended {
+    let prepared = prepare(parsed, form).and_then(|mut prepared| {
+        if !records.is_empty() {
+            prepared.request = prepared.request.with_records(records)?;
+        }
+        Ok(prepared)
+    });
+    run_prepared(parsed, prepared, form, console)
+}
+
+/// Formats the log directories, or prints why the arguments are invalid.
+pub(crate) fn run_prepared(
+    parsed: &ParsedFormat,
+    prepared: Result<Prepared, FormatError>,
+    form: &mut dyn Form,
+    console: &mut dyn Console,
+) -> Ended {
     let Prepared {
         request,
         mut options,
         ..
-    } = match prepare(parsed, records, form) {
+    } = match prepared {
         Ok(prepared) => prepared,
         Err(error) => return report_invalid_arguments(parsed, &error, console).into(),
     };

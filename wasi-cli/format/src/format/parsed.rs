@@ -4,23 +4,25 @@
 //! ([`NeededFor`]). `--found-until` is the deadline for *founding*, that is bootstrapping, a cluster.
 
 use std::ffi::OsStr;
-use std::mem;
 
-use clap::{ArgMatches, Command, FromArgMatches as _};
+use clap::{ArgMatches, Command};
 use krabka_format_formatter::Code;
+use krabka_format_formatter::features::KrabkaRelease;
 use krabka_format_formatter::format::{QuorumSettings, RunOptions};
-use krabka_format_formatter::ids::NegativeNodeId;
-use krabka_format_formatter::internal::features::KafkaRelease;
+use krabka_format_formatter::ids::{GivenClusterId, NegativeNodeId, NodeId};
+use krabka_format_formatter::internal::features::{KafkaRelease, parse_feature_argument};
 use krabka_format_formatter::internal::format::{
     FormatError, NeededFor, RawSettings, note_on_product, parse_ignore_variable,
 };
 use krabka_format_formatter::internal::java::properties::LAST_SECOND;
 use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::internal::shown::Shown;
+use krabka_format_formatter::voters::{ControllerListener, ListenerName};
 
-use super::arguments::{Arguments, GlobalFlags, NegativeNumber, parse_warning};
+use super::arguments::GlobalFlags;
 use super::directories::{log_directories, metadata_log_directory};
 use super::secret::SecretText;
+use super::values::{NegativeNumber, Values, parse_kafka_version, parse_warning};
 use super::{found_until, kafka_version};
 use crate::form::Inputs;
 use crate::secret_arguments::check_split_credential;
@@ -138,24 +140,33 @@ impl ParsedFormat {
     /// The first invalid value that is not deferred.
     pub fn new(matches: &ArgMatches, inputs: &Inputs) -> Result<Self, Usage> {
         check_split_credential(&inputs.typed_words()).map_err(Usage::new)?;
-        let mut arguments = Arguments::from_arg_matches(matches)
-            .map_err(|error| Usage::from_clap(error, inputs))?;
-        let mut parsed = Self::from_settings(settings(&arguments, inputs)?, inputs)?;
-        parsed.json = arguments.json;
-        parsed.quiet = arguments.quiet;
+        let values = &mut Values::new(matches, inputs);
+        let deadline = values.parse("found-until", found_until::parse)?;
+        let replaced_nodes = values.parse("replaced-nodes", found_until::parse_replaced)?;
+        let mut parsed = Self::from_settings(settings(values, matches, inputs)?, inputs)?;
+        let invalid = values.invalid.iter().map(|(_, invalid)| invalid.clone());
+        parsed.invalid_arguments = invalid.chain(parsed.invalid_arguments).collect();
+        parsed.json = values.is_set("json");
+        parsed.quiet = values.is_set("quiet");
         parsed.global = GlobalFlags::from_matches(matches);
-        parsed.scram = mem::take(&mut arguments.add_scram);
-        parsed.scram_file = arguments.add_scram_file.take();
-        parsed.acls = mem::take(&mut arguments.add_acl);
+        parsed.set_credentials(
+            values.texts("add-scram").into_iter(),
+            values.text("add-scram-file"),
+        );
+        parsed.acls = values.strings("add-acl");
         if inputs.typed_words().iter().any(|word| may_have_slip(word)) {
-            parsed.check_slips(&super::command(), matches, inputs)?;
+            parsed.check_slips(&super::command(), values, inputs)?;
         }
-        let version = raw_values(matches, "kafka_version").next();
+        let version = values
+            .text("kafka-version")
+            .filter(|_| parsed.settings.kafka_version.is_some());
         parsed
             .options
             .argument_notes
             .extend(version.and_then(note_on_product));
-        parsed.set_options(&arguments)?;
+        parsed.options.found_until_ms = deadline;
+        parsed.options.replaced_nodes = replaced_nodes.map(|nodes| nodes.0);
+        parsed.set_options(values)?;
         parsed.apply_kafka_version()?;
         Ok(parsed)
     }
@@ -163,13 +174,17 @@ impl ParsedFormat {
     fn check_slips(
         &mut self,
         command: &Command,
-        matches: &ArgMatches,
+        values: &Values<'_>,
         inputs: &Inputs,
     ) -> Result<(), Usage> {
         let flags = KnownFlags::of(command);
         for flag in command.get_arguments() {
-            let name = format!("--{}", flag.get_long().unwrap_or_default());
-            for value in raw_values(matches, flag.get_id().as_str()) {
+            let id = flag.get_id().as_str();
+            if values.invalid.iter().any(|(invalid, _)| *invalid == id) {
+                continue;
+            }
+            let name = format!("--{id}");
+            for value in values.texts(id) {
                 self.add_swallowed(flags.check_value(&name, value), Usage::new)?;
             }
         }
@@ -211,10 +226,10 @@ impl ParsedFormat {
         Ok(())
     }
 
-    fn set_options(&mut self, arguments: &Arguments) -> Result<(), Usage> {
-        self.options.dry_run = arguments.dry_run;
-        self.options.strict = arguments.strict;
-        for name in &arguments.ignore {
+    fn set_options(&mut self, values: &Values<'_>) -> Result<(), Usage> {
+        self.options.dry_run = values.is_set("dry-run");
+        self.options.strict = values.is_set("strict");
+        for name in values.texts("ignore") {
             let refused = |why| Usage::invalid_value(name, "--ignore <CODE>", why);
             let code = self.defer(
                 parse_warning(name).map_err(refused),
@@ -222,9 +237,7 @@ impl ParsedFormat {
             )?;
             self.options.ignored.extend(code);
         }
-        self.options.found_until_ms = arguments.found_until;
-        self.options.replaced_nodes = arguments.replaced_nodes.clone().map(|nodes| nodes.0);
-        if arguments.found_until.is_some() {
+        if self.options.found_until_ms.is_some() {
             let checked = found_until::check(&self.settings).map_err(Usage::new);
             self.defer(checked, NeededFor::AnyDirectory)?;
         }
@@ -232,47 +245,44 @@ impl ParsedFormat {
     }
 }
 
-/// Returns the values of a flag as they were typed.
-fn raw_values<'a>(matches: &'a ArgMatches, id: &str) -> impl Iterator<Item = &'a str> + use<'a> {
-    let values = matches.try_get_raw(id).ok().flatten();
-    values.into_iter().flatten().filter_map(OsStr::to_str)
-}
-
-fn settings(arguments: &Arguments, inputs: &Inputs) -> Result<RawSettings, Usage> {
-    // The node id is checked before the other arguments.
-    let node_id = match &arguments.node_id {
-        Ok(node_id) => *node_id,
-        Err(NegativeNumber(number)) => {
-            return Err(Usage::invalid_value(
-                &number.to_string(),
-                "--node-id <ID>",
-                NegativeNodeId,
-            ));
-        }
-    };
-    let mut settings = RawSettings::new(log_directories(&arguments.log_dir)?, node_id);
-    settings.quorum = quorum(arguments);
-    if !arguments.standalone {
-        settings
-            .unrecorded_controller_listener
-            .clone_from(&arguments.controller_listener);
+fn settings(
+    values: &mut Values<'_>,
+    matches: &ArgMatches,
+    inputs: &Inputs,
+) -> Result<RawSettings, Usage> {
+    let names_kafka = values.text("kafka-version").is_some();
+    let kafka_version = values.parse("kafka-version", parse_kafka_version)?;
+    let mut krabka_version = values.parse("krabka-version", str::parse::<KrabkaRelease>)?;
+    if !names_kafka && values.text("krabka-version").is_none() {
+        krabka_version = inputs.default_krabka_version();
     }
-    settings.metadata_log_directory = metadata_log_directory(arguments.metadata_log_dir.clone())?;
-    settings.cluster_id.clone_from(&arguments.cluster_id);
-    settings.directory_id = arguments.directory_id;
-    settings
-        .features
-        .release
-        .clone_from(&arguments.release_version);
-    settings.features.features.clone_from(&arguments.feature);
-    settings.features.unstable = arguments.unstable_feature_versions_enable;
-    settings.features.krabka = arguments.krabka_version;
-    settings.kafka_version = arguments.kafka_version;
-    settings
-        .controller_listener_name
-        .clone_from(&arguments.controller_listener_name);
-    settings.ignore_formatted = arguments.ignore_formatted;
-    if arguments.kafka_version.is_none() && inputs.has_flag("--kafka-version") {
+    let cluster_id = if names_kafka {
+        values.parse("cluster-id", GivenClusterId::parse_for_kafka)?
+    } else {
+        values.parse("cluster-id", GivenClusterId::parse)?
+    };
+    let mut features = Vec::new();
+    for text in values.texts("feature") {
+        features.extend(values.parse_text("feature", text, parse_feature_argument)?);
+    }
+    let listener = values.parse("controller-listener", ControllerListener::parse)?;
+    let listener_name = values.parse("controller-listener-name", ListenerName::parse)?;
+    let node_id = node_id(matches)?;
+    let mut settings = RawSettings::new(log_directories(&values.strings("log-dir"))?, node_id);
+    settings.quorum = quorum(values, listener.as_ref());
+    settings.unrecorded_controller_listener = listener.filter(|_| !values.is_set("standalone"));
+    settings.metadata_log_directory =
+        metadata_log_directory(values.strings("metadata-log-dir").pop())?;
+    settings.cluster_id = cluster_id;
+    settings.directory_id = matches.get_one("directory-id").copied();
+    settings.features.release = values.strings("release-version").pop();
+    settings.features.features = features;
+    settings.features.unstable = values.is_set("unstable-feature-versions-enable");
+    settings.features.krabka = krabka_version;
+    settings.kafka_version = kafka_version;
+    settings.controller_listener_name = listener_name;
+    settings.ignore_formatted = values.is_set("ignore-formatted");
+    if names_kafka && kafka_version.is_none() {
         // The version was refused. A rerun still has to read the directories as Kafka does.
         settings.layout = Layout::Kafka;
         settings.features.default_version = Some(KafkaRelease::LATEST.latest(false));
@@ -280,15 +290,25 @@ fn settings(arguments: &Arguments, inputs: &Inputs) -> Result<RawSettings, Usage
     Ok(settings)
 }
 
-fn quorum(arguments: &Arguments) -> QuorumSettings {
-    match (
-        &*arguments.initial_controllers,
-        &arguments.controller_listener,
-    ) {
+fn node_id(matches: &ArgMatches) -> Result<NodeId, Usage> {
+    match matches.get_one::<Result<NodeId, NegativeNumber>>("node-id") {
+        Some(Ok(id)) => Ok(*id),
+        Some(Err(NegativeNumber(number))) => Err(Usage::invalid_value(
+            &number.to_string(),
+            "--node-id <ID>",
+            NegativeNodeId,
+        )),
+        None => Err(Usage::new("--node-id is required")),
+    }
+}
+
+fn quorum(values: &Values<'_>, listener: Option<&ControllerListener>) -> QuorumSettings {
+    let is_standalone = values.is_set("standalone");
+    match (&*values.texts("initial-controllers"), listener) {
         (voters @ [_, ..], _) => QuorumSettings::InitialControllers(voters.join(",")),
-        (_, Some(listener)) if arguments.standalone => QuorumSettings::Standalone(listener.clone()),
+        (_, Some(listener)) if is_standalone => QuorumSettings::Standalone(listener.clone()),
         // Only a rerun gets here with `--standalone`, if its listener was refused.
-        _ if arguments.no_initial_controllers || arguments.standalone => {
+        _ if is_standalone || values.is_set("no-initial-controllers") => {
             QuorumSettings::NoInitialControllers
         }
         _ => QuorumSettings::Static,

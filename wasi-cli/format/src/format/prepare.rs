@@ -13,7 +13,6 @@ use krabka_format_formatter::internal::format::{
 use krabka_format_formatter::internal::seed::parse_scram_file;
 use krabka_format_formatter::internal::shown::NOT_SHOWN;
 use krabka_format_formatter::meta_properties::FILE_NAME;
-use krabka_format_formatter::records::MetadataRecord;
 use krabka_format_formatter::seed::{AclSpecification, ScramSpecification};
 use krabka_format_os::InputFiles;
 use zeroize::Zeroizing;
@@ -55,11 +54,7 @@ struct Validated {
 ///
 /// # Errors
 /// The first invalid value that is not deferred.
-pub fn prepare(
-    parsed: &ParsedFormat,
-    records: Vec<MetadataRecord>,
-    form: &dyn Form,
-) -> Result<Prepared, FormatError> {
+pub fn prepare(parsed: &ParsedFormat, form: &dyn Form) -> Result<Prepared, FormatError> {
     let files: &dyn InputFiles = form;
     let first_run = if parsed.options.is_past_deadline(form) {
         RunKind::Join
@@ -71,14 +66,13 @@ pub fn prepare(
         files,
         content: None,
     });
-    let Validated { request, mut seed } = match validate(parsed, first_run, scram_file.as_mut()) {
+    let Validated { request, seed } = match validate(parsed, first_run, scram_file.as_mut()) {
         Err(_) if may_be_rerun(&parsed.settings, files) => {
             validate(parsed, RunKind::Rerun, scram_file.as_mut())?
         }
         validated => validated?,
     };
-    seed.records = records;
-    let request = request.with_seed(seed)?;
+    let request = request.with_users(seed)?;
     let mut options = parsed.options.clone();
     if let Some(path) = &parsed.scram_file
         && files.is_input_file_exposed(path)
@@ -103,7 +97,7 @@ pub fn prepare(
 /// The first invalid value.
 pub fn check_first_format(parsed: &ParsedFormat) -> Result<CheckedRequest, FormatError> {
     let Validated { request, seed } = validate(parsed, RunKind::FirstFormat, None)?;
-    request.with_seed(seed)
+    request.with_users(seed)
 }
 
 fn validate(

@@ -2,8 +2,6 @@
 //!
 //! The real arguments decide whether the command is valid. Secrets are masked only in the message.
 
-use std::convert::identity;
-
 use krabka_format_check::cluster::CheckedNode;
 use krabka_format_check::discovery::program_name;
 use krabka_format_check::report::Finding;
@@ -123,11 +121,10 @@ fn parse(words: &[String], line: usize) -> CheckResult {
     check_first_format(parsed, line).map_err(|error| Finding::refused(line, &error).into())
 }
 
-/// Parses the command line of a format, and tolerates no invalid value. Returns `None` for another
-/// command.
+/// Parses the command line of a format. Returns `None` for another command.
 fn parse_format(inputs: &Inputs) -> Result<Option<ParsedFormat>, Usage> {
     let command = format::format_only_command();
-    let matches = format::matches(command, identity, Program::Full, inputs)?;
+    let matches = format::matches(command, Program::Full, inputs)?;
     let formats = matches.subcommand().is_none();
     formats
         .then(|| ParsedFormat::new(&matches, inputs))

@@ -115,7 +115,7 @@ pub struct CheckInvocation {
 }
 
 const AFTER_LONG_HELP: &str = "\
-Detects the type of each file from its content, and prints one verdict per
+Detects the type of each file from its content, and prints one verdict per \
 cluster. Respects .gitignore. Reads no log directories or credential files.
 
 To accept a finding, put a comment on or above its line. --codes shows the rule:
@@ -132,7 +132,7 @@ A flag file has the format flags of one node per line, in shell syntax:
     --standalone --controller-listener c1:9093
   --kafka-version 4.3.1 --node-id 2 --log-dir /data -t 5L6g3nShT-eMCtK--X86sw \\
     --no-initial-controllers
-A line may also be a kafka-storage format command. Its --config is relative to
+A line may also be a kafka-storage format command. Its --config is relative to \
 the flag file.
 
 Exit codes:

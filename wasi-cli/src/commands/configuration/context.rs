@@ -8,7 +8,7 @@ use krabka_format_command::form::{Form, Inputs, MAX_INPUT_BYTES};
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_formatter::format::Failure;
 use krabka_format_formatter::internal::format::RefusedRun;
-use krabka_format_formatter::internal::json::{encoded, with_exit_code};
+use krabka_format_formatter::internal::json::with_exit_code;
 use krabka_format_formatter::{Code, ExitCode};
 
 use super::arguments::NodeOptions;
@@ -44,7 +44,7 @@ impl Syntax {
     /// Encodes a refusal as JSON, with the exit code of the process.
     pub(crate) fn refusal_json(self, code: Code, message: &str) -> String {
         let refusal = RefusedRun::new(Failure::new(code, message.to_owned(), None));
-        with_exit_code(encoded(&refusal), self.exit_code(code.exit_code()))
+        with_exit_code(&refusal, self.exit_code(code.exit_code()))
     }
 }
 

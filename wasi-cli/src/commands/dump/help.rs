@@ -5,9 +5,9 @@ pub(crate) const USAGE: &str = "krabka-format dump [OPTIONS] <FILE|DIR>...";
 pub(crate) const ABOUT: &str = "Print a metadata log, like `kafka-dump-log`";
 
 pub(crate) const AFTER_LONG_HELP: &str = "\
-Reads segments, snapshots and whole log directories. The output matches
-kafka-dump-log of the newest known Kafka, except that secrets are masked.
-Corrupt data is reported on standard error with its position, and reading
+Reads segments, snapshots and whole log directories. The output matches \
+kafka-dump-log of the newest known Kafka, except that secrets are masked. \
+Corrupt data is reported on standard error with its position, and reading \
 continues after it.
 
 Examples:

@@ -3,12 +3,11 @@
 use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::{String, ToString as _};
-use alloc::vec::Vec;
 use core::fmt::{self, Write as _};
 
 use krabka_format_formatter::internal::append;
 use krabka_format_formatter::internal::java::properties;
-use krabka_format_formatter::internal::json::{encoded, object};
+use krabka_format_formatter::internal::json::encoded;
 use krabka_format_formatter::internal::records::kafka::log::{Batch, Record};
 use krabka_format_formatter::internal::records::kafka::metadata;
 
@@ -59,14 +58,12 @@ impl Sink for JsonSink {
                 bootstrap::to_json(entry, !self.options.shows_secrets)
             )),
             Event::Properties(bytes) if let Ok(properties) = properties::load(bytes) => {
-                let members = properties.iter();
-                let members = members.map(|(name, value)| (name.as_str(), encoded(value)));
                 report.output.line(&format!(
                     "{{\"file\":{},\"baseOffset\":null,\"offset\":null,\"epoch\":null,\
                      \"timestamp\":null,\"type\":\"META_PROPERTIES\",\"version\":null,\
                      \"data\":{}}}",
                     self.file,
-                    object(&members.collect::<Vec<_>>())
+                    encoded(&properties)
                 ));
             }
             _ => {}

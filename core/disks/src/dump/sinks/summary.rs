@@ -6,13 +6,13 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::json::{encoded, object};
+use krabka_format_formatter::internal::json::encoded;
 use krabka_format_formatter::internal::records::kafka::log::{Batch, Log, Record};
 use krabka_format_formatter::internal::records::kafka::metadata;
 use krabka_format_formatter::internal::records::kafka::schema::ControlType;
 use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::records::MetadataRecord;
-use serde_json::json;
+use serde::Serialize;
 
 use crate::metadata_log::content::Content;
 use crate::metadata_log::{Event, Output, Payload, Report, Sink, Totals};
@@ -213,29 +213,61 @@ impl Summary {
     /// Returns the summary as a JSON object, with all kept entries of the lists.
     fn json(&self, lacks_records: bool) -> String {
         let leaders = self.leaders.iter();
-        let leaders = leaders.map(|(epoch, id)| json!({"epoch": epoch, "leaderId": id}));
         let topics = self.topics.iter();
-        let topics = topics.map(|(id, name)| json!({"name": name, "topicId": id.to_string()}));
-        let summary = object(&[
-            ("records", encoded(&self.records())),
-            ("types", encoded(&self.types)),
-            ("unreadable", encoded(&self.unreadable)),
-            ("invalid", encoded(&self.invalid)),
-            ("offsets", encoded(&self.offsets)),
-            ("epochs", encoded(&self.epochs)),
-            ("leaders", json_array(leaders)),
-            ("brokers", encoded(&self.brokers)),
-            ("topics", json_array(topics)),
-            ("whole", encoded(&!(self.is_truncated || lacks_records))),
-        ]);
-        object(&[("summary", summary)])
+        let summary = JsonSummary {
+            records: self.records(),
+            types: &self.types,
+            unreadable: self.unreadable,
+            invalid: self.invalid,
+            offsets: self.offsets,
+            epochs: self.epochs,
+            leaders: leaders
+                .map(|&(epoch, leader_id)| JsonLeader { epoch, leader_id })
+                .collect(),
+            brokers: &self.brokers,
+            topics: topics
+                .map(|(id, name)| JsonTopic {
+                    name,
+                    topic_id: id.to_string(),
+                })
+                .collect(),
+            whole: !(self.is_truncated || lacks_records),
+        };
+        encoded(&JsonLine { summary })
     }
 }
 
-/// Encodes the elements one by one, since their text needs far less memory than their values.
-fn json_array(elements: impl Iterator<Item = serde_json::Value>) -> String {
-    let elements: Vec<String> = elements.map(|element| encoded(&element)).collect();
-    format!("[{}]", elements.join(","))
+#[derive(Serialize)]
+struct JsonLine<'a> {
+    summary: JsonSummary<'a>,
+}
+
+#[derive(Serialize)]
+struct JsonSummary<'a> {
+    records: u64,
+    types: &'a BTreeMap<&'static str, u64>,
+    unreadable: u64,
+    invalid: u64,
+    offsets: Option<(i64, i64)>,
+    epochs: Option<(i32, i32)>,
+    leaders: Vec<JsonLeader>,
+    brokers: &'a BTreeSet<i64>,
+    topics: Vec<JsonTopic<'a>>,
+    whole: bool,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct JsonLeader {
+    epoch: i32,
+    leader_id: i64,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct JsonTopic<'a> {
+    name: &'a str,
+    topic_id: String,
 }
 
 /// Formats a list on one line, with the number of its entries first.

@@ -5,7 +5,7 @@
 //! checked before the quorum mode and the dependencies.
 
 use alloc::borrow::ToOwned as _;
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -15,7 +15,6 @@ use super::finalized::FinalizedFeatures;
 use super::krabka_release::KrabkaRelease;
 use super::metadata_version::MetadataVersion;
 use super::releases::KafkaRelease;
-use crate::btree;
 
 /// The requested features: the values of `--release-version`, `--feature` and
 /// `--unstable-feature-versions-enable`.
@@ -44,11 +43,12 @@ impl FeatureSettings {
 
     /// Lists the features whose level was requested, by name or by release. The
     /// others get their default levels, except kraft.version, which follows the quorum mode.
-    pub fn asked(&self) -> BTreeSet<Feature> {
-        let named = self.features.iter();
-        let by_release = self.release.iter().map(|_| Feature::MetadataVersion);
-        let named = named.filter_map(|(name, _)| Feature::from_name(name));
-        btree::collect(named.chain(by_release))
+    pub fn asked(&self) -> Vec<Feature> {
+        let is_asked = |feature: &Feature| {
+            self.features.iter().any(|(name, _)| name == feature.name())
+                || (*feature == Feature::MetadataVersion && self.release.is_some())
+        };
+        Feature::ALL.iter().copied().filter(is_asked).collect()
     }
 }
 
@@ -234,16 +234,24 @@ fn check_metadata_level(
 
 /// Finds the features, and sorts them by name. Repeated features keep their order.
 fn look_up_sorted(features: &[(String, i16)]) -> Result<Vec<(Feature, i16)>, FeatureError> {
-    let mut named: Vec<_> = features.iter().collect();
-    named.sort_by_key(|(name, _)| name);
-    named
-        .into_iter()
-        .map(|(name, level)| {
-            Feature::from_name(name)
-                .map(|feature| (feature, *level))
-                .ok_or_else(|| FeatureError::UnsupportedFeature { name: name.clone() })
-        })
-        .collect()
+    let unknown = features.iter().map(|(name, _)| name);
+    if let Some(name) = unknown
+        .filter(|name| Feature::from_name(name).is_none())
+        .min()
+    {
+        return Err(FeatureError::UnsupportedFeature { name: name.clone() });
+    }
+    let levels_of = |feature: Feature| {
+        let own = features
+            .iter()
+            .filter(move |(name, _)| name == feature.name());
+        own.map(move |(_, level)| (feature, *level))
+    };
+    Ok(Feature::BY_NAME
+        .iter()
+        .copied()
+        .flat_map(levels_of)
+        .collect())
 }
 
 fn check_level(feature: Feature, level: i16, unstable: bool) -> Result<(), FeatureError> {
