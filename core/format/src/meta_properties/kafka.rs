@@ -77,14 +77,14 @@ impl KafkaMetaProperties {
     ///
     /// [`KafkaMetaPropertiesError`], with Kafka's text.
     pub fn parse(bytes: &[u8]) -> Result<Self, KafkaMetaPropertiesError> {
-        let mut pairs = properties::load(bytes)?;
+        let pairs = properties::load(bytes)?;
         match version(&pairs)? {
             0 => Ok(Self::V0 {
                 broker_id: integer(&pairs, BROKER_ID)?,
                 directory_id: directory_id(&pairs)?,
-                cluster_id: pairs.remove(CLUSTER_ID),
+                cluster_id: pairs.get(CLUSTER_ID).cloned(),
             }),
-            1 => Self::from_version_1(pairs),
+            1 => Self::from_version_1(&pairs),
             unknown => Err(KafkaMetaPropertiesError::UnknownVersion(unknown)),
         }
     }
@@ -94,16 +94,17 @@ impl KafkaMetaProperties {
     pub fn parse_newer(bytes: &[u8]) -> Option<NewerMetaProperties> {
         let pairs = properties::load(bytes).ok()?;
         let version = u8::try_from(version(&pairs).ok()?).ok()?;
-        let ids = Self::from_version_1(pairs).ok()?;
+        let ids = Self::from_version_1(&pairs).ok()?;
         (version > 1).then_some(NewerMetaProperties { version, ids })
     }
 
-    fn from_version_1(mut pairs: Pairs) -> Result<Self, KafkaMetaPropertiesError> {
+    fn from_version_1(pairs: &Pairs) -> Result<Self, KafkaMetaPropertiesError> {
         Ok(Self::V1 {
-            node_id: integer(&pairs, NODE_ID)?.ok_or(KafkaMetaPropertiesError::NoNodeId)?,
-            directory_id: directory_id(&pairs)?,
+            node_id: integer(pairs, NODE_ID)?.ok_or(KafkaMetaPropertiesError::NoNodeId)?,
+            directory_id: directory_id(pairs)?,
             cluster_id: pairs
-                .remove(CLUSTER_ID)
+                .get(CLUSTER_ID)
+                .cloned()
                 .ok_or(KafkaMetaPropertiesError::NoClusterId)?,
         })
     }

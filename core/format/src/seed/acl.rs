@@ -1,6 +1,5 @@
 //! Parses the value of `--add-acl`, and creates its access control entry.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 use core::fmt;
 use core::str::FromStr;
@@ -170,7 +169,7 @@ impl AclSpecification {
         if KEYS.iter().all(is_repeated) {
             return Err(AclError::SecondEntry);
         }
-        let mut values = BTreeMap::new();
+        let mut values = [None; KEYS.len()];
         let mut repeated = RepeatedKey::default();
         let mut resource = None;
         let mut principal = None;
@@ -181,7 +180,14 @@ impl AclSpecification {
             let (key, value) = piece
                 .split_once('=')
                 .ok_or_else(|| AclError::MalformedPair(piece.into()))?;
-            if values.insert(key, value).is_some_and(|old| old != value) {
+            let earlier = KEYS
+                .iter()
+                .zip(&mut values)
+                .find(|(known, _)| **known == key);
+            if earlier
+                .and_then(|(_, earlier)| earlier.replace(value))
+                .is_some_and(|old| old != value)
+            {
                 repeated.add(key, &KEYS);
             }
             match key {

@@ -1,6 +1,5 @@
 //! Splits the text of a SCRAM specification into keys and values.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 
 use zeroize::Zeroizing;
@@ -12,8 +11,17 @@ use crate::java::text::is_blank;
 use crate::records::ScramMechanism;
 use crate::seed::repeated::RepeatedKey;
 
-/// The last value of each key. Both keys and values may be secrets.
-pub(super) type Components<'a> = BTreeMap<&'a str, Zeroizing<String>>;
+/// The last value of each key. A value may be a secret, and so may an unknown key.
+#[derive(Default)]
+pub(super) struct Components {
+    pub(super) name: Option<Zeroizing<String>>,
+    pub(super) password: Option<Zeroizing<String>>,
+    pub(super) salted_password: Option<Zeroizing<String>>,
+    pub(super) salt: Option<Zeroizing<String>>,
+    pub(super) iterations: Option<Zeroizing<String>>,
+    /// The value of any other key.
+    pub(super) unknown: Option<Zeroizing<String>>,
+}
 
 /// Splits `MECHANISM=[COMPONENTS]`. The closing bracket is the last character,
 /// so brackets within the components need no quotes.
@@ -42,20 +50,28 @@ pub(super) fn split_mechanism(text: &str) -> Result<(ScramMechanism, &str), Scra
 ///
 /// As in Java's `String.split`, empty components at the end are dropped, but an
 /// empty text is one empty component.
-pub(super) fn split_components(text: &str) -> Result<(Components<'_>, RepeatedKey), ScramError> {
+pub(super) fn split_components(text: &str) -> Result<(Components, RepeatedKey), ScramError> {
     if text.is_empty() {
         return Err(ScramError::NoEqualsSignInComponent);
     }
-    let mut components = Components::new();
+    let mut components = Components::default();
     let mut repeated = RepeatedKey::default();
     let mut rest = text.trim_end_matches(',');
     while !rest.is_empty() {
         let (key, after_key) = split_key(rest)?;
         let (value, after_value) = split_value(after_key)?;
-        if components.get(key).is_some_and(|earlier| *earlier != value) {
+        let field = match key {
+            "name" => &mut components.name,
+            "password" => &mut components.password,
+            "saltedpassword" => &mut components.salted_password,
+            "salt" => &mut components.salt,
+            "iterations" => &mut components.iterations,
+            _ => &mut components.unknown,
+        };
+        if field.as_ref().is_some_and(|earlier| *earlier != value) {
             repeated.add(key, &KEYS);
         }
-        components.insert(key, value);
+        *field = Some(value);
         rest = after_value;
     }
     Ok((components, repeated))

@@ -175,22 +175,24 @@ impl ScramSpecification {
 
     fn from_components(
         mechanism: ScramMechanism,
-        mut components: Components<'_>,
+        components: Components,
         repeated: RepeatedKey,
     ) -> Result<Self, ScramError> {
-        let user = components.remove("name").ok_or(ScramError::NoName)?;
+        let user = components.name.ok_or(ScramError::NoName)?;
         let salt = components
-            .remove("salt")
+            .salt
             .map(|salt| decode(&salt).ok_or(ScramError::MalformedSalt))
             .transpose()?;
         let iterations = components
-            .remove("iterations")
+            .iterations
             .map(|iterations| parse_i32(&iterations).ok_or(ScramError::MalformedIterations))
             .transpose()?;
-        let password = components.remove("password");
-        let salted_password = components.remove("saltedpassword");
-        let secret = Secret::new(password, salted_password.as_deref(), salt)?;
-        if !components.is_empty() {
+        let secret = Secret::new(
+            components.password,
+            components.salted_password.as_deref(),
+            salt,
+        )?;
+        if components.unknown.is_some() {
             return Err(ScramError::UnknownKeys);
         }
         let iterations = check_iterations(iterations, mechanism)?;
