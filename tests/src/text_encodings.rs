@@ -6,7 +6,7 @@ pub fn utf16(text: &str) -> Vec<u8> {
 }
 
 /// Returns files with the lines of `text`, in other encodings and with other line ends than LF.
-pub fn in_all_encodings(text: &str) -> [Vec<u8>; 7] {
+pub fn in_all_encodings(text: &str) -> [Vec<u8>; 5] {
     let big_endian = |text: &str| text.encode_utf16().flat_map(u16::to_be_bytes).collect();
     let windows = format!("\u{feff}{}", text.replace('\n', "\r\n"));
     [
@@ -15,28 +15,27 @@ pub fn in_all_encodings(text: &str) -> [Vec<u8>; 7] {
         text.replace('\n', "\n\u{feff}").into(),
         utf16(&windows),
         big_endian(&windows),
-        utf16(text),
-        big_endian(text),
         windows.into(),
     ]
 }
 
 /// Returns files with this line that cannot be decoded, each with the message about it.
-pub fn undecodable(line: &str) -> [(Vec<u8>, &'static str); 4] {
+pub fn undecodable(line: &str) -> [(Vec<u8>, String); 5] {
     let line = format!("\u{feff}{line}\r\n");
     let utf32 = line.chars().map(u32::from).flat_map(u32::to_le_bytes);
     let invalid_utf16 =
         "line 2: the file begins as UTF-16, but this line is not valid UTF-16. Save it as UTF-8.";
+    let nul_bytes = |number: usize| {
+        format!(
+            "line {number}: the line has NUL bytes, like UTF-32, or UTF-16 without a byte order mark. \
+             Save the whole file as UTF-8."
+        )
+    };
     [
-        (
-            utf32.collect(),
-            "line 1: the file is UTF-32. Save it as UTF-8.",
-        ),
-        ([utf16(&line), vec![b'#']].concat(), invalid_utf16),
-        ([utf16(&line), vec![0, 0xd8]].concat(), invalid_utf16),
-        (
-            [line.as_bytes(), &utf16(&line)].concat(),
-            "line 2: the line has NUL bytes, like UTF-16. Save the whole file as UTF-8.",
-        ),
+        (utf32.collect(), nul_bytes(1)),
+        (utf16(line.trim_start_matches('\u{feff}')), nul_bytes(1)),
+        ([utf16(&line), vec![b'#']].concat(), invalid_utf16.into()),
+        ([utf16(&line), vec![0, 0xd8]].concat(), invalid_utf16.into()),
+        ([line.as_bytes(), &utf16(&line)].concat(), nul_bytes(2)),
     ]
 }

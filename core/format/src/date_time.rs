@@ -1,9 +1,12 @@
 //! Parses and prints times, for flags, record timestamps and exported server logs.
 
+use alloc::string::String;
 use core::fmt;
 
 use time::format_description::well_known::Rfc3339;
 use time::{OffsetDateTime, UtcDateTime};
+
+use crate::java::number::parse_digits;
 
 const NANOSECONDS_PER_MS: i128 = 1_000_000;
 
@@ -24,16 +27,110 @@ impl fmt::Display for IsoTime {
     }
 }
 
-/// Parses a time in the format of RFC 3339 into milliseconds since the epoch.
-pub fn parse_zoned_time(text: &str) -> Option<i64> {
-    let nanoseconds = parse_zoned_nanoseconds(text.trim()).filter(|time| *time >= 0)?;
-    nanoseconds.div_euclid(NANOSECONDS_PER_MS).try_into().ok()
+/// The format in which a time was written.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Spelling {
+    /// Milliseconds since the epoch.
+    Number,
+    /// A date alone.
+    Date,
+    /// A date and a time.
+    WithoutZone,
+    /// A date, a time and a zone.
+    WithZone,
 }
 
-/// Parses a time in the format of RFC 3339 into nanoseconds since the epoch.
+/// Parses a time: milliseconds since the epoch, RFC 3339, or the form of Kafka's own logs. The
+/// seconds, the zone or all but the date may be left out. Without a zone, the time is UTC. A
+/// fraction of a second is cut to milliseconds.
+///
+/// ```
+/// use krabka_format_formatter::internal::date_time::parse_time;
+///
+/// assert_eq!(parse_time("1764460800000"), Some(1_764_460_800_000));
+/// assert_eq!(parse_time("2025-11-30T00:00:00Z"), Some(1_764_460_800_000));
+/// assert_eq!(parse_time("2025-11-30T02:00:00.25+02:00"), Some(1_764_460_800_250));
+/// assert_eq!(parse_time("2025-11-30 00:00:00,123"), Some(1_764_460_800_123));
+/// assert_eq!(parse_time("yesterday"), None);
+/// ```
+pub fn parse_time(text: &str) -> Option<i64> {
+    parse_spelled(text).map(|(ms, _)| ms)
+}
+
+/// Parses a time as [`parse_time`] does, but only one that names its zone.
+pub fn parse_zoned_time(text: &str) -> Option<i64> {
+    let (ms, spelling) = parse_spelled(text)?;
+    (spelling == Spelling::WithZone).then_some(ms)
+}
+
+/// Parses a time as [`parse_time`] does, and also returns how it is written.
+pub fn parse_spelled(text: &str) -> Option<(i64, Spelling)> {
+    let text = text.trim();
+    if let Some(ms) = parse_digits(text) {
+        return Some((ms, Spelling::Number));
+    }
+    let (nanoseconds, spelling) = parse_calendar_time(text)?;
+    Some((
+        nanoseconds.div_euclid(NANOSECONDS_PER_MS).try_into().ok()?,
+        spelling,
+    ))
+}
+
+/// Parses a time with its zone into nanoseconds since the epoch.
 pub fn parse_zoned_nanoseconds(text: &str) -> Option<i128> {
-    let time = OffsetDateTime::parse(text, &Rfc3339).ok()?;
-    Some(time.unix_timestamp_nanos())
+    let (nanoseconds, spelling) = parse_calendar_time(text)?;
+    (spelling == Spelling::WithZone).then_some(nanoseconds)
+}
+
+/// Returns the nanoseconds since the epoch.
+fn parse_calendar_time(text: &str) -> Option<(i128, Spelling)> {
+    let (text, spelling) = to_rfc_3339(text)?;
+    let time = OffsetDateTime::parse(&text, &Rfc3339).ok()?;
+    (time.year() >= 1970).then(|| (time.unix_timestamp_nanos(), spelling))
+}
+
+/// Fills in what people and Kafka's logs leave out. The parser for `time`'s own format descriptions
+/// could read these spellings, but all of it would be linked into the `.wasm` that only formats.
+fn to_rfc_3339(text: &str) -> Option<(String, Spelling)> {
+    let inner = text
+        .strip_prefix('[')
+        .and_then(|rest| rest.strip_suffix(']'));
+    let text = inner.unwrap_or(text);
+    let Some((date, time)) = text.split_once(['T', 't', ' ']) else {
+        return Some(([text, "T00:00:00Z"].concat(), Spelling::Date));
+    };
+    let zone = time.find(['Z', 'z', 'U', '+', '-', ' ']);
+    let (time, zone) = time.split_at_checked(zone.unwrap_or(time.len()))?;
+    let seconds = if time.len() == "12:00".len() {
+        ":00"
+    } else {
+        ""
+    };
+    let (hours, minutes) = match zone.trim_start() {
+        "" | "Z" | "z" | "UTC" => ("+00", ""),
+        offset => offset.split_at_checked("+02".len())?,
+    };
+    let minutes = if minutes.is_empty() {
+        "00"
+    } else {
+        minutes.strip_prefix(':').unwrap_or(minutes)
+    };
+    let full = [
+        date,
+        "T",
+        &time.replace(',', "."),
+        seconds,
+        hours,
+        ":",
+        minutes,
+    ]
+    .concat();
+    let spelling = if zone.is_empty() {
+        Spelling::WithoutZone
+    } else {
+        Spelling::WithZone
+    };
+    Some((full, spelling))
 }
 
 #[cfg(test)]
@@ -51,9 +148,55 @@ mod tests {
             (253_402_300_799_999, "9999-12-31T23:59:59.999Z"),
         ] {
             assert_eq!(IsoTime(ms).to_string(), text);
-            assert_eq!(parse_zoned_time(text), Some(ms));
+            assert_eq!(parse_time(text), Some(ms));
         }
         assert_eq!(IsoTime(-1).to_string(), "-1");
+    }
+
+    /// The expected values come from GNU `date -u`.
+    #[test]
+    fn parses_times_as_people_type_them() {
+        for (text, ms) in [
+            ("2026-01-31", 1_769_817_600_000),
+            ("2026-01-31T12:00", 1_769_860_800_000),
+            (" 2026-01-31 12:00:07 ", 1_769_860_807_000),
+            ("[2026-01-31 12:00:00,123]", 1_769_860_800_123),
+            ("2026-01-31 12:00 UTC", 1_769_860_800_000),
+            ("2026-01-31 12:00:00 -0330", 1_769_873_400_000),
+            ("2026-01-31 12:00:00,5+02", 1_769_853_600_500),
+        ] {
+            assert_eq!(parse_time(text), Some(ms), "{text}");
+        }
+    }
+
+    #[test]
+    fn refuses_dates_that_do_not_exist() {
+        for text in [
+            "2025-02-29T00:00:00Z",
+            "2025-13-01T00:00:00Z",
+            "2025-01-00T00:00:00Z",
+            "2025-01-01T24:00:00Z",
+            "",
+            "2025-02-29",
+            "2025-01-01T",
+            "2025-01-01 12",
+            "2025-01-01 12:00,5",
+            "2025-01-01 12:00 PM",
+            "2025-01-01 12:00 UTC+2",
+            "2025-01-01 12:00+02:",
+            "[2025-01-01 12:00",
+            "01/02/2025",
+            "2025-1-1T00:00:00Z",
+            "-5",
+            "2025-01-01T00:00:00+24:00",
+            "2025-01-01T00:00:00-01:60",
+            "2025-01-01T00:00:00+2:00",
+            "2025-01-01T00:00:00Z02:00",
+            "2025-01-01T00:00:00z02:00",
+            "2025-01-01T00:00:00.Z",
+        ] {
+            assert_eq!(parse_time(text), None, "{text}");
+        }
     }
 
     /// The number is that of GNU `date +%s%N`.

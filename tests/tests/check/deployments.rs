@@ -31,7 +31,7 @@ const EXPECTED_OUTPUTS: [(&str, i64, &str); 15] = [
     ("k8s-volume-root-apache", 0, "[lost-and-found]"),
     ("k8s-volume-root-confluent", 0, "[lost-and-found]"),
     ("mount-3-volume-root", 0, "[lost-and-found]"),
-    ("secret-file", 4, "this kind of file"),
+    ("secret-file", 2, "line 1"),
     ("secret-line", 2, "m.yaml:67"),
     ("secret-ref", 2, "***"),
     ("two-clusters", 0, "Cluster prod/server.properties"),

@@ -164,5 +164,5 @@ fn checks_the_nodes_of_the_compose_example() {
     let repeated = example.replace("KAFKA_NODE_ID: \"3\"", "KAFKA_NODE_ID: \"2\"");
     assert_eq!(check(&repeated).exit, 3);
     let overridden = repeated.replace("--output", "--override node.id=9 --output");
-    check(&overridden).assert_output(0, "this kafka-storage command, which has an extra flag");
+    check(&overridden).assert_output(4, "this kafka-storage command, which has an extra flag");
 }

@@ -132,7 +132,7 @@ fn verdict(answer: &Description) -> Vec<Line> {
         let text = format!("None of them has a metadata log with records. {NO_METADATA_ADVICE}");
         lines.extend(text_block(&text));
     }
-    lines.extend(answer.recovery.iter().flat_map(|one| recovery(one)));
+    lines.extend(answer.recovery.iter().flat_map(recovery));
     if answer.recovery.is_none() && (has(Code::LeaderLacksRecords) || has(Code::ReplicasDiffer)) {
         lines.extend(text_block(RESTORE));
     }

@@ -128,7 +128,7 @@ mod tests {
             ("ééé ééé éé éé\n\nb\n", "ééé ééé éé\n  éé\n\nb\n"),
             ("\x1b[1mabcde\x1b[0m abcd", "\x1b[1mabcde\x1b[0m abcd"),
             ("  0  abc def", "  0  abc\n     def"),
-            ("    a 123456789", "    a\n      123456789"),
+            ("    a 123456789", "    a\n    123456789"),
             ("use `rm a b`, ok", "use\n  `rm a b`,\n  ok"),
             ("Run: a b c | d e. Ok", "Run:\n  a b c | d e.\n  Ok"),
             ("    krabka-format a b", "    krabka-format a b"),

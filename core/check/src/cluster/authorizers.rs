@@ -78,7 +78,7 @@ fn elects_no_leader(nodes: &[ClusterNode]) -> bool {
             return supporters.is_empty();
         };
         let own_vote = usize::from(!access.super_users.contains(principal.as_str()));
-        let votes = supporters.get(principal.as_str()).copied().unwrap_or(0);
-        votes.saturating_add(own_vote) <= voters / 2
+        let support = supporters.get(principal.as_str()).copied().unwrap_or(0);
+        support.saturating_add(own_vote) <= voters / 2
     })
 }

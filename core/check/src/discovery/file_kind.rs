@@ -210,17 +210,15 @@ impl FileKind {
     /// the only path of `krabka-format`, which may be a file of flags with a mistake in its first line.
     pub(crate) fn fallback(path: &str, bytes: &[u8], is_alone: bool) -> Self {
         let text = TextFile::lossy(bytes);
+        let has_other_extension =
+            lowercase_file_name(path).contains('.') && !has_extension(path, &["nodes"]);
         let mut lines = text.split(|byte| *byte == b'\n').map(<[u8]>::trim_ascii);
         match lines.find(|line| !matches!(line.first(), None | Some(b'#'))) {
             // A section of an INI file, such as a systemd unit.
             Some([b'[', .., b']']) => Self::Unsupported(Unsupported::Unknown),
             _ if !is_alone => Self::Properties,
             _ if has_extension(path, &["properties"]) => Self::Properties,
-            Some(first)
-                if !contains_text(first, " -")
-                    && !has_extension(path, &["nodes"])
-                    && path != "-" =>
-            {
+            Some(first) if has_other_extension && !contains_text(first, " -") => {
                 Self::Unsupported(Unsupported::Unknown)
             }
             Some(_) | None => Self::Flags,

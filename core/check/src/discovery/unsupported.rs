@@ -109,8 +109,8 @@ impl Unsupported {
         };
         let has_node = match self {
             Self::ZooKeeper => true,
-            Self::Template | Self::Script | Self::OtherYaml => defines_node(path, text),
-            Self::Chart | Self::TooLarge | Self::Log | Self::Unknown => false,
+            Self::Template | Self::OtherYaml => defines_node(path, text),
+            Self::Chart | Self::Script | Self::TooLarge | Self::Log | Self::Unknown => false,
         };
         let note = ConfigFinding::new(&Place::file(path), problem);
         if has_node { note.omitting_node() } else { note }

@@ -197,7 +197,7 @@ impl<'a> DirectoryWalk<'a> {
         match &walk.work_tree {
             Some(_) if is_tracked_only => walk.untracked = Some(Exclusion::Untracked),
             Some(tree) => {
-                walk.add_ignore_file(tree.local_excludes(path, inputs.filesystem()), path)
+                walk.add_ignore_file(tree.local_excludes(path, inputs.filesystem()), path);
             }
             None => {}
         }

@@ -15,7 +15,7 @@ use super::dialect::{Dialect, OLDEST_ASSUMED_RELEASE, refusing_since};
 use super::findings::{NeededFiles, NodeFindings};
 use super::node::NodeConfig;
 use super::partial::{ComparableConfig, NodeView, PartialConfig};
-use super::security::authorizer::VoterAccess;
+use super::security::voter_access::VoterAccess;
 use super::server_properties::ServerProperties;
 use super::storage::Storage;
 use super::surroundings::Surroundings;

@@ -32,6 +32,7 @@ pub use crate::metadata_log::scan::Wait;
 pub use crate::metadata_log::verdict::{Contents, Extent, Findings, NotRead, State, Verdict};
 pub use filter::{Filter, GivenTime};
 pub(crate) use krabka_format_formatter::internal::date_time::IsoTime;
+pub use krabka_format_formatter::internal::date_time::parse_time;
 pub use options::{Form, Options, reads_directory};
 pub use verified::{FileState, Verified, VerifiedFile};
 

@@ -444,7 +444,7 @@ fn reads_each_supported_encoding(context: &Context) {
 fn names_an_encoding_that_it_cannot_read(context: &Context) {
     for (bytes, message) in text_encodings::undecodable(&standalone(1)) {
         let run = context.invocation(&["check", "-"]).stdin(bytes).run();
-        run.assert_code(2).assert_stderr_lines(&[message]);
+        run.assert_code(2).assert_stderr_lines(&[&message]);
     }
 }
 

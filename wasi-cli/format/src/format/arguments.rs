@@ -2,10 +2,10 @@
 
 use clap::{Arg, ArgMatches, Command};
 
+use super::values::{Values, describe_slip};
 use super::{flags, help};
 use crate::form::Inputs;
 use crate::names;
-use crate::secret_arguments::check_split_credential;
 use crate::slips::KnownFlags;
 use crate::usage::Usage;
 use crate::usage::tips::{self, Program};
@@ -83,8 +83,17 @@ pub fn matches(
         .filter(|(at, _)| Some(*at) != verb)
         .map(|(_, word)| word)
         .collect();
-    let matches = command.try_get_matches_from_mut(words);
+    let matches = command.try_get_matches_from_mut(&words);
     matches.map_err(|error| {
+        // An invalid value may be the flag that clap misses, as after `--cluster-id $UNSET`.
+        if error.use_stderr()
+            && let Ok(partial) = flags::command()
+                .ignore_errors(true)
+                .try_get_matches_from(&words)
+            && let Err(usage) = Values::new(&partial, inputs, false).typed()
+        {
+            return usage;
+        }
         let slip = || describe_slip(&KnownFlags::of(&command), inputs);
         let slip = (!may_name_another_command(inputs)).then(slip).flatten();
         match slip {
@@ -95,13 +104,6 @@ pub fn matches(
             }
         }
     })
-}
-
-/// Describes the first slip among the arguments that are certainly no piece of a split credential.
-pub(super) fn describe_slip(flags: &KnownFlags, inputs: &Inputs) -> Option<String> {
-    let words = inputs.typed_words();
-    check_split_credential(&words).ok()?;
-    words.iter().find_map(|word| flags.describe_slip(word))
 }
 
 /// Removes from the help what the program for init containers lacks. Its flags still parse.

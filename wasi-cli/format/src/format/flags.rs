@@ -4,11 +4,10 @@
 //! formats. `values.rs` parses most values.
 
 use clap::{Arg, ArgAction, ArgGroup, Command, value_parser};
-use krabka_format_formatter::ids::DirectoryId;
+use krabka_format_formatter::ids::{DirectoryId, NodeId};
 
 use super::help;
 use super::secret::SecretText;
-use super::values::parse_node_id;
 use Text::{AnyText, NoFlag};
 use Value::{Repeated, Single, Switch};
 
@@ -315,4 +314,22 @@ fn with_own_rules(name: &str, arg: Arg) -> Arg {
         "sandbox" | "codes" => arg.global(true),
         _ => arg,
     }
+}
+
+/// A node id below zero, as it was given.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct NegativeNumber(pub(crate) i128);
+
+/// Parses a node id. A negative id is accepted here. It is refused with Kafka's message after
+/// the rest of the command line was parsed.
+pub(super) fn parse_node_id(text: &str) -> Result<Result<NodeId, NegativeNumber>, String> {
+    let range = "it must be a whole number from 0 to 2147483647";
+    let number: i128 = text.parse().map_err(|_| range.to_owned())?;
+    if number < 0 {
+        return Ok(Err(NegativeNumber(number)));
+    }
+    let id = i32::try_from(number)
+        .ok()
+        .and_then(|id| NodeId::new(id).ok());
+    id.map(Ok).ok_or_else(|| range.to_owned())
 }

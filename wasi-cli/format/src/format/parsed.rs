@@ -6,23 +6,22 @@
 use std::ffi::OsStr;
 
 use clap::{ArgMatches, Command};
-use krabka_format_formatter::Code;
-use krabka_format_formatter::features::KrabkaRelease;
 use krabka_format_formatter::format::{QuorumSettings, RunOptions};
-use krabka_format_formatter::ids::{GivenClusterId, NegativeNodeId, NodeId};
-use krabka_format_formatter::internal::features::{KafkaRelease, parse_feature_argument};
+use krabka_format_formatter::ids::{NegativeNodeId, NodeId};
+use krabka_format_formatter::internal::features::KafkaRelease;
 use krabka_format_formatter::internal::format::{
-    FormatError, NeededFor, RawSettings, note_on_product, parse_ignore_variable,
+    NeededFor, RawSettings, note_on_product, parse_ignore_variable,
 };
 use krabka_format_formatter::internal::java::properties::LAST_SECOND;
 use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::internal::shown::Shown;
-use krabka_format_formatter::voters::{ControllerListener, ListenerName};
+use krabka_format_formatter::voters::ControllerListener;
 
 use super::arguments::GlobalFlags;
 use super::directories::{log_directories, metadata_log_directory};
+use super::flags::NegativeNumber;
 use super::secret::SecretText;
-use super::values::{NegativeNumber, Values, parse_kafka_version, parse_warning};
+use super::values::{InvalidArgument, TypedValues, Values, parse_warning};
 use super::{found_until, kafka_version};
 use crate::form::Inputs;
 use crate::secret_arguments::check_split_credential;
@@ -50,19 +49,6 @@ pub struct ParsedFormat {
     pub(crate) acls: Vec<String>,
     /// The invalid values whose errors are deferred, because a rerun may not need them.
     pub(crate) invalid_arguments: Vec<InvalidArgument>,
-}
-
-/// A refused value of a command line with `--ignore-formatted`.
-#[derive(Debug, Clone)]
-pub(crate) struct InvalidArgument {
-    pub(crate) usage: Usage,
-    pub(crate) needed_for: NeededFor,
-}
-
-impl InvalidArgument {
-    pub(crate) fn error(&self) -> FormatError {
-        FormatError::argument(Code::Usage, self.usage.summary())
-    }
 }
 
 impl ParsedFormat {
@@ -140,10 +126,10 @@ impl ParsedFormat {
     /// The first invalid value that is not deferred.
     pub fn new(matches: &ArgMatches, inputs: &Inputs) -> Result<Self, Usage> {
         check_split_credential(&inputs.typed_words()).map_err(Usage::new)?;
-        let values = &mut Values::new(matches, inputs);
-        let deadline = values.parse("found-until", found_until::parse)?;
-        let replaced_nodes = values.parse("replaced-nodes", found_until::parse_replaced)?;
-        let mut parsed = Self::from_settings(settings(values, matches, inputs)?, inputs)?;
+        let values = &mut Values::new(matches, inputs, matches.get_flag("ignore-formatted"));
+        let mut typed = values.typed()?;
+        let (deadline, replaced_nodes) = (typed.deadline_ms, typed.replaced_nodes.take());
+        let mut parsed = Self::from_settings(settings(typed, values, matches, inputs)?, inputs)?;
         let invalid = values.invalid.iter().map(|(_, invalid)| invalid.clone());
         parsed.invalid_arguments = invalid.chain(parsed.invalid_arguments).collect();
         parsed.json = values.is_set("json");
@@ -246,27 +232,24 @@ impl ParsedFormat {
 }
 
 fn settings(
-    values: &mut Values<'_>,
+    typed: TypedValues,
+    values: &Values<'_>,
     matches: &ArgMatches,
     inputs: &Inputs,
 ) -> Result<RawSettings, Usage> {
+    let TypedValues {
+        kafka_version,
+        mut krabka_version,
+        cluster_id,
+        features,
+        listener,
+        listener_name,
+        ..
+    } = typed;
     let names_kafka = values.text("kafka-version").is_some();
-    let kafka_version = values.parse("kafka-version", parse_kafka_version)?;
-    let mut krabka_version = values.parse("krabka-version", str::parse::<KrabkaRelease>)?;
     if !names_kafka && values.text("krabka-version").is_none() {
         krabka_version = inputs.default_krabka_version();
     }
-    let cluster_id = if names_kafka {
-        values.parse("cluster-id", GivenClusterId::parse_for_kafka)?
-    } else {
-        values.parse("cluster-id", GivenClusterId::parse)?
-    };
-    let mut features = Vec::new();
-    for text in values.texts("feature") {
-        features.extend(values.parse_text("feature", text, parse_feature_argument)?);
-    }
-    let listener = values.parse("controller-listener", ControllerListener::parse)?;
-    let listener_name = values.parse("controller-listener-name", ListenerName::parse)?;
     let node_id = node_id(matches)?;
     let mut settings = RawSettings::new(log_directories(&values.strings("log-dir"))?, node_id);
     settings.quorum = quorum(values, listener.as_ref());

@@ -11,30 +11,59 @@ use std::sync::{Arc, Mutex};
 use clap::builder::TypedValueParser as _;
 use clap::{Arg, ArgMatches, Command};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::features::TargetKafka;
-use krabka_format_formatter::ids::NodeId;
-use krabka_format_formatter::internal::features::InvalidKafkaVersion;
-use krabka_format_formatter::internal::format::NeededFor;
+use krabka_format_formatter::features::{KrabkaRelease, TargetKafka};
+use krabka_format_formatter::ids::GivenClusterId;
+use krabka_format_formatter::internal::features::{InvalidKafkaVersion, parse_feature_argument};
+use krabka_format_formatter::internal::format::{FormatError, NeededFor};
+use krabka_format_formatter::voters::{ControllerListener, ListenerName};
 
-use super::arguments::describe_slip;
-use super::parsed::InvalidArgument;
+use super::flags;
+use super::found_until::{self, ReplacedNodes};
 use crate::form::Inputs;
+use crate::secret_arguments::check_split_credential;
 use crate::slips::KnownFlags;
 use crate::usage::Usage;
+
+/// A refused value of a command line with `--ignore-formatted`.
+#[derive(Debug, Clone)]
+pub(crate) struct InvalidArgument {
+    pub(crate) usage: Usage,
+    pub(crate) needed_for: NeededFor,
+}
+
+impl InvalidArgument {
+    pub(crate) fn error(&self) -> FormatError {
+        FormatError::argument(Code::Usage, self.usage.summary())
+    }
+}
+
+/// The parsed values. One that is absent, or whose error is deferred, is `None`.
+pub(super) struct TypedValues {
+    pub(super) kafka_version: Option<TargetKafka>,
+    pub(super) krabka_version: Option<KrabkaRelease>,
+    pub(super) cluster_id: Option<GivenClusterId>,
+    pub(super) features: Vec<(String, i16)>,
+    pub(super) deadline_ms: Option<i64>,
+    pub(super) replaced_nodes: Option<ReplacedNodes>,
+    pub(super) listener: Option<ControllerListener>,
+    pub(super) listener_name: Option<ListenerName>,
+}
 
 /// The matched flags of a format.
 pub(super) struct Values<'a> {
     matches: &'a ArgMatches,
     inputs: &'a Inputs,
+    is_rerun: bool,
     /// The deferred errors, and the names of their flags.
     pub(super) invalid: Vec<(&'static str, InvalidArgument)>,
 }
 
 impl<'a> Values<'a> {
-    pub(super) const fn new(matches: &'a ArgMatches, inputs: &'a Inputs) -> Self {
+    pub(super) const fn new(matches: &'a ArgMatches, inputs: &'a Inputs, is_rerun: bool) -> Self {
         Self {
             matches,
             inputs,
+            is_rerun,
             invalid: Vec::new(),
         }
     }
@@ -61,8 +90,31 @@ impl<'a> Values<'a> {
         self.texts(flag).into_iter().map(String::from).collect()
     }
 
+    /// Parses the values that clap takes as text.
+    pub(super) fn typed(&mut self) -> Result<TypedValues, Usage> {
+        let mut features = Vec::new();
+        for text in self.texts("feature") {
+            features.extend(self.parse_text("feature", text, parse_feature_argument)?);
+        }
+        // Kafka takes any text as a cluster id.
+        let parse_cluster_id: fn(&str) -> _ = match self.text("kafka-version") {
+            Some(_) => GivenClusterId::parse_for_kafka,
+            None => GivenClusterId::parse,
+        };
+        Ok(TypedValues {
+            kafka_version: self.parse("kafka-version", parse_kafka_version)?,
+            krabka_version: self.parse("krabka-version", str::parse)?,
+            cluster_id: self.parse("cluster-id", parse_cluster_id)?,
+            features,
+            deadline_ms: self.parse("found-until", found_until::parse)?,
+            replaced_nodes: self.parse("replaced-nodes", found_until::parse_replaced)?,
+            listener: self.parse("controller-listener", ControllerListener::parse)?,
+            listener_name: self.parse("controller-listener-name", ListenerName::parse)?,
+        })
+    }
+
     /// Parses the value of a flag. Returns `None` if the flag is absent, or its error is deferred.
-    pub(super) fn parse<T, E: Into<Cause>>(
+    fn parse<T, E: Into<Cause>>(
         &mut self,
         flag: &'static str,
         parse: fn(&str) -> Result<T, E>,
@@ -72,7 +124,7 @@ impl<'a> Values<'a> {
     }
 
     /// Like [`Self::parse`], for one value of a repeated flag.
-    pub(super) fn parse_text<T, E: Into<Cause>>(
+    fn parse_text<T, E: Into<Cause>>(
         &mut self,
         flag: &'static str,
         text: &str,
@@ -85,15 +137,12 @@ impl<'a> Values<'a> {
     }
 
     fn refuse(&mut self, flag: &'static str, text: &str, cause: Cause) -> Result<(), Usage> {
-        let mut command = super::command();
+        let mut command = flags::command();
         command.build();
         let known = KnownFlags::of(&command);
         let arg = command.get_arguments().find(|arg| arg.get_id() == flag);
         let usage = Usage::from_clap(clap_error(&command, arg, text, cause), self.inputs);
-        let Some(needed_for) = self
-            .needed_for(flag)
-            .filter(|_| self.is_set("ignore-formatted"))
-        else {
+        let Some(needed_for) = self.needed_for(flag).filter(|_| self.is_rerun) else {
             return Err(describe_slip(&known, self.inputs).map_or(usage, Usage::new));
         };
         let invalid = match known.check_value(&format!("--{flag}"), text) {
@@ -135,11 +184,7 @@ fn clap_error(command: &Command, arg: Option<&Arg>, text: &str, cause: Cause) ->
     error
 }
 
-/// A node id below zero, as it was given.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct NegativeNumber(pub(crate) i128);
-
-pub(super) fn parse_kafka_version(text: &str) -> Result<TargetKafka, &'static str> {
+fn parse_kafka_version(text: &str) -> Result<TargetKafka, &'static str> {
     text.parse().map_err(InvalidKafkaVersion::requirement)
 }
 
@@ -148,16 +193,9 @@ pub(super) fn parse_warning(name: &str) -> Result<Code, &'static str> {
     Code::of_format_note(name).ok_or("it must be the code of a warning, which --codes shows")
 }
 
-/// Parses a node id. A negative id is accepted here. It is refused with Kafka's message after
-/// the rest of the command line was parsed.
-pub(super) fn parse_node_id(text: &str) -> Result<Result<NodeId, NegativeNumber>, String> {
-    let range = "it must be a whole number from 0 to 2147483647";
-    let number: i128 = text.parse().map_err(|_| range.to_owned())?;
-    if number < 0 {
-        return Ok(Err(NegativeNumber(number)));
-    }
-    let id = i32::try_from(number)
-        .ok()
-        .and_then(|id| NodeId::new(id).ok());
-    id.map(Ok).ok_or_else(|| range.to_owned())
+/// Describes the first slip among the arguments that are certainly no piece of a split credential.
+pub(super) fn describe_slip(flags: &KnownFlags, inputs: &Inputs) -> Option<String> {
+    let words = inputs.typed_words();
+    check_split_credential(&words).ok()?;
+    words.iter().find_map(|word| flags.describe_slip(word))
 }

@@ -156,9 +156,7 @@ fn kafka_storage_command(inputs: &Inputs) -> String {
     let starts_with =
         |word: &OsString, text: &str| word.as_encoded_bytes().starts_with(text.as_bytes());
     let words = inputs.arguments.iter().skip(1);
-    let flags = words.filter(|word| {
-        *word != names::FORMAT && *word != "--sandbox" && !starts_with(word, "--krabka-version=")
-    });
+    let flags = words.filter(|word| *word != names::FORMAT && *word != "--sandbox");
     let has = |flag: &str| flags.clone().any(|word| starts_with(word, flag));
     // Any `KEY=VALUE` may be a secret, even after an unknown flag.
     let sets_a_key = (flags.clone()).any(|word| word.as_encoded_bytes().contains(&b'='));

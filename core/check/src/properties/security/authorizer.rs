@@ -1,7 +1,6 @@
 //! Checks that `StandardAuthorizer` lets the nodes talk to a controller, which usually requires
 //! their principals in `super.users`.
 
-use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -11,6 +10,7 @@ use zeroize::Zeroizing;
 
 use super::sasl::outbound_user;
 use super::settings::{ListenerSettings, UnknownValue, text};
+use super::voter_access::VoterAccess;
 use crate::properties::findings::NodeFindings;
 use crate::properties::keys::{AUTHORIZER, SUPER_USERS};
 use crate::properties::partial::NodeView;
@@ -67,15 +67,6 @@ enum Principal {
     User(Zeroizing<String>),
     /// The principal comes from a certificate, a JAAS file or a custom class.
     Unknown,
-}
-
-/// Whom a controller with `StandardAuthorizer` answers before an election, and who it is itself.
-#[derive(derive_more::Debug, Clone)]
-#[debug("VoterAccess {{ .. }}")]
-pub(crate) struct VoterAccess {
-    /// `None` if the configuration does not show it.
-    pub(crate) principal: Option<Zeroizing<String>>,
-    pub(crate) super_users: BTreeSet<String>,
 }
 
 impl VoterAccess {

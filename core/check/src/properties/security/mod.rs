@@ -14,6 +14,7 @@ pub(crate) mod principals;
 pub(crate) mod sasl;
 mod settings;
 pub(crate) mod tls;
+pub(crate) mod voter_access;
 
 use super::findings::NodeFindings;
 use super::partial::NodeView;

@@ -3,10 +3,8 @@
 use alloc::format;
 use core::ops::Range;
 
-use krabka_format_formatter::internal::date_time::IsoTime;
+use krabka_format_formatter::internal::date_time::{IsoTime, Spelling, parse_spelled};
 use krabka_format_formatter::{Code, Note};
-
-use super::typed_time::{Spelling, parse_spelled};
 
 /// The time from the beginning of a day to its last millisecond.
 const TO_END_OF_DAY_MS: i64 = 86_399_999;
@@ -26,7 +24,7 @@ pub struct GivenTime {
 }
 
 impl GivenTime {
-    /// Parses the value of `--since`.
+    /// Parses the value of `--since`, as [`parse_time`](crate::dump::parse_time) does.
     pub fn since(text: &str) -> Option<Self> {
         let (ms, spelling) = parse_spelled(text)?;
         let flag = "--since";

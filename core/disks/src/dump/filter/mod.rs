@@ -2,7 +2,6 @@
 
 mod given_time;
 mod topic;
-mod typed_time;
 
 use alloc::format;
 use alloc::string::String;
