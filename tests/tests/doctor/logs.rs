@@ -141,11 +141,12 @@ fn reports_the_root_cause_of_a_failed_log_directory(context: &Context) {
 }
 
 fn log_is_read_in_each_layout(context: &Context) {
-    let forms: [fn(&str) -> String; 11] = [
+    let forms: [fn(&str) -> String; 12] = [
         |line| format!("kafka-1  | {line}"),
         |line| format!("\x1b[36mshop_kafka_1  |\x1b[0m 2026-01-31T12:00:00.123456789Z {line}\r"),
         |line| format!("stack_kafka.1.x2y@host    | {line}"),
         |line| format!("[kafka] | {line}"),
+        |line| line.replace(' ', "\u{a0}").replace('\'', "’"),
         |line| format!("[pod/kafka-0/kafka] {line}"),
         |line| format!("2026-01-31T12:00:00.123456789Z stdout F {line}"),
         |line| {

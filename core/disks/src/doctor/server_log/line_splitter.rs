@@ -1,5 +1,6 @@
 //! Decodes a stream of log bytes, splits it into lines, and removes ANSI colours.
 
+use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem;
 
@@ -56,6 +57,7 @@ impl LineSplitter {
     }
 
     fn split(&mut self, mut bytes: &[u8], visit: Visitor<'_>) {
+        let is_ascii = bytes.is_ascii();
         while let Some(first) = bytes.first() {
             if mem::take(&mut self.is_after_return) && *first == b'\n' {
                 bytes = bytes.get(1..).unwrap_or_default();
@@ -75,7 +77,7 @@ impl LineSplitter {
                 return self.buffer(bytes);
             };
             let is_whole = self.pending.is_empty() && line.len() <= MAX_LINE_BYTES;
-            if is_plain && is_whole {
+            if is_plain && is_ascii && is_whole {
                 self.line_number = self.line_number.saturating_add(1);
                 if !line.is_empty() {
                     visit(self.line_number, line);
@@ -101,6 +103,7 @@ impl LineSplitter {
         let is_too_long = mem::take(&mut self.is_too_long);
         self.truncated_lines = self.truncated_lines.saturating_add(is_too_long.into());
         remove_colours(&mut self.pending);
+        restore_ascii(&mut self.pending);
         if !self.pending.is_empty() {
             visit(self.line_number, &self.pending);
         }
@@ -124,4 +127,12 @@ pub(super) fn remove_colours(line: &mut Vec<u8>) {
         is_in_sequence &= !byte.is_ascii_alphabetic();
         is_kept
     });
+}
+
+/// The patterns need plain spaces and apostrophes, which a log loses in a chat or a ticket.
+fn restore_ascii(line: &mut Vec<u8>) {
+    if !line.is_ascii() {
+        let text = String::from_utf8_lossy(line);
+        *line = text.replace('\u{a0}', " ").replace('’', "'").into_bytes();
+    }
 }
