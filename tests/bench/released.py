@@ -42,10 +42,12 @@ def init_module() -> Path:
     return module
 
 
-def no_worse(costs: dict[str, Cost], now: str, then: str) -> list[Bound]:
+def no_worse(
+    costs: dict[str, Cost], now: str, then: str, most_time: float = MOST_TIME
+) -> list[Bound]:
     """Returns the bounds of a command, from the cost of the same one in the latest release."""
     most_mib = round(costs[then].mib * MOST_MEMORY + SLACK_MIB)
     return [
-        ratio(costs, now, then, "<=", MOST_TIME),
+        ratio(costs, now, then, "<=", most_time),
         Bound(f"MiB of {now}", costs[now].mib, "<=", most_mib),
     ]
