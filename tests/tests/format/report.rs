@@ -104,6 +104,7 @@ fn a_report_says_what_is_on_disk(context: &Context) {
             "records": 8,
             "credentials": [{"user": "alice", "mechanism": "SCRAM-SHA-256"}],
             "accessControlEntries": ["User:a"],
+            "acls": ["principal=User:a,host=*,operation=All,permission=Allow,resource=Topic:t:Literal"],
         })
     );
     assert!(!output.stdout.contains("hunter2"), "{output}");

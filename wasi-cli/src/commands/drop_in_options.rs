@@ -28,7 +28,7 @@ pub(crate) fn flags<'a>(arguments: &'a Arguments, cluster_id: Option<&'a str>) -
     }
 }
 
-/// Returns the invocation with these settings, and with the credentials and options of the
+/// Returns the invocation with these settings, and with the credentials, ACLs and options of the
 /// arguments.
 pub(crate) fn invocation(
     settings: RawSettings,
@@ -41,6 +41,7 @@ pub(crate) fn invocation(
         arguments.all(Flag::AddScram),
         arguments.get(Flag::AddScramFile),
     );
+    invocation.acls = arguments.all(Flag::AddAcl).map(Into::into).collect();
     if arguments.has(Flag::FoundUntil) {
         let checked = deadline_check.map_err(Usage::bare);
         invocation

@@ -38,6 +38,7 @@ pub(crate) enum Flag {
     InitialControllers,
     // Kafka lacks the flags from here on.
     AddScramFile,
+    AddAcl,
     FoundUntil,
     ReplacedNodes,
     FromEnvironment,
@@ -75,6 +76,7 @@ const OPTIONAL_FORMAT_FLAGS: &[Flag] = &[
     Flag::Image,
     Flag::Override,
     Flag::AddScramFile,
+    Flag::AddAcl,
     Flag::FoundUntil,
     Flag::ReplacedNodes,
     Flag::Strict,
@@ -226,6 +228,7 @@ impl Flag {
             Self::NoInitialControllers => ("--no-initial-controllers", "-N", ""),
             Self::InitialControllers => ("--initial-controllers", "-I", "INITIAL_CONTROLLERS"),
             Self::AddScramFile => ("--add-scram-file", "", "FILE"),
+            Self::AddAcl => ("--add-acl", "", "ACL"),
             Self::FoundUntil => ("--found-until", "", "TIME"),
             Self::ReplacedNodes => ("--replaced-nodes", "", "IDS"),
             Self::FromEnvironment => ("--from-environment", "", ""),

@@ -20,7 +20,7 @@ const FORMAT_EXAMPLE: &str = "\
 Example, for the only controller of a new cluster:
   krabka-format kafka-storage format -t \"$CLUSTER_ID\" \\
     -c server.properties --standalone \\
-    --kafka-version 4.3.1 --strict";
+    --kafka-version 4.3.1";
 
 const PROPERTIES_EXAMPLE: &str = "\
 Example:
@@ -74,6 +74,10 @@ const fn flag_help(command: Option<Command>, flag: Flag) -> &'static str {
         Flag::NoInitialControllers => "This broker or controller joins a dynamic quorum later",
         Flag::InitialControllers => "The initial controllers: ID@HOST:PORT:DIRECTORY_ID,…",
         Flag::AddScramFile => "A file of credentials, one per line; - for standard input",
+        Flag::AddAcl => {
+            "Create an ACL, with the keys principal, host, operation, permission and resource: \
+             'principal=User:NAME,host=*,…,resource=Topic:NAME'; repeatable"
+        }
         Flag::FoundUntil => {
             "Deadline for bootstrapping the cluster. After it, a node with an \
                              empty disk joins the existing quorum"

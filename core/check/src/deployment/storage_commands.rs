@@ -114,7 +114,8 @@ declare_rules! {
 }
 
 /// The flags of `kafka-storage format` that a node depends on.
-const FORMAT_FLAGS: [&str; 15] = [
+const FORMAT_FLAGS: [&str; 16] = [
+    "--add-acl",
     "--add-scram",
     "--add-scram-file",
     "--cluster-id",
@@ -154,6 +155,8 @@ pub(super) struct FormatCall {
     lacks_found_until: bool,
     /// The values of `--add-scram`.
     scram: Vec<PartialText>,
+    /// The values of `--add-acl`.
+    acls: Vec<PartialText>,
     /// `--strict` and `--ignore`, if the tool is known to be `krabka-format`.
     options: Option<RunOptions>,
 }
@@ -327,7 +330,7 @@ impl StorageCommands {
         let bootstrap = PlannedBootstrap {
             voter_ports: format.voter_ports(config),
             credentials: format.known_credentials(mounts),
-            has_access_control_entries: false,
+            has_access_control_entries: !format.acls.is_empty(),
             metadata_level: None,
         };
         let joins = matches!(format.quorum, Some(VotersFlag::NoInitialControllers));
@@ -461,7 +464,9 @@ impl FormatCall {
         let mut credentials = None;
         let mut lacks_found_until = false;
         let mut options = None;
+        let mut acls = Vec::new();
         if reads_variables {
+            acls.extend(core::iter::from_fn(|| flags.take_value(&["--add-acl"])));
             credentials = flags.take_value(&["--add-scram-file"]);
             let sets_voters = matches!(
                 quorum,
@@ -480,6 +485,7 @@ impl FormatCall {
             credentials,
             lacks_found_until,
             scram,
+            acls,
             options,
         })
     }

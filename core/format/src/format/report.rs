@@ -122,6 +122,9 @@ pub struct Seeded {
     pub credentials: Vec<SeededCredential>,
     /// The principals of the access control entries.
     pub access_control_entries: Vec<String>,
+    /// The whole entries, each as a value of `--add-acl`.
+    #[serde(default)]
+    pub acls: Vec<String>,
 }
 
 /// A SCRAM credential among the bootstrap records, without its keys.
@@ -471,6 +474,7 @@ impl Seeded {
                 }
                 MetadataRecord::AccessControlEntry(entry) => {
                     seeded.access_control_entries.push(entry.principal.clone());
+                    seeded.acls.push(crate::seed::describe_acl(entry));
                 }
                 _ => {}
             }

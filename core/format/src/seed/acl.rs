@@ -1,5 +1,6 @@
 //! Parses the value of `--add-acl`, and creates its access control entry.
 
+use alloc::format;
 use alloc::string::String;
 use core::fmt;
 use core::str::FromStr;
@@ -60,6 +61,20 @@ pub enum AclError {
     /// Every key occurs more than once, so the text holds several entries.
     #[error("the value holds more than one entry. Give each entry its own --add-acl.")]
     SecondEntry,
+}
+
+impl AclError {
+    /// Lists the valid values, if the error is about an unknown one.
+    pub(crate) fn valid_values(&self) -> Option<String> {
+        let values: &dyn fmt::Debug = match self {
+            Self::UnknownOperation(_) => &OPERATIONS,
+            Self::UnknownPermission(_) => &AclPermission::ALL,
+            Self::UnknownPattern(_) => &PatternType::ALL,
+            Self::UnknownResourceType(_) => &RESOURCE_TYPES,
+            _ => return None,
+        };
+        Some(format!("{values:?}"))
+    }
 }
 
 /// A requested entry of the access control list. It has no id yet.
@@ -151,6 +166,8 @@ impl AclSpecification {
     /// - `permission`: `Allow` or `Deny`
     /// - `resource`: `TYPE:NAME` or `TYPE:NAME:PATTERN`. The type is `Topic`, `Group`, `Cluster` or
     ///   `TransactionalId`. The pattern is `Literal` (the default) or `Prefixed`.
+    ///
+    /// Kafka's constants, such as `DESCRIBE_CONFIGS`, are accepted too.
     ///
     /// All keys are required. If a key is repeated, the last value counts. Keys and values
     /// are case-sensitive, and are not trimmed. A value cannot contain a comma, and a
@@ -285,7 +302,7 @@ fn has_stray_text(name: &str) -> bool {
         || later_words.any(|word| has_key(word) || word.starts_with("User:"))
 }
 
-/// Finds the variant whose `Debug` name is `text`.
+/// Finds the variant whose `Debug` name is `text`, or whose constant in Kafka is.
 fn parse_variant<T: Copy + fmt::Debug>(
     all: &[T],
     text: &str,
@@ -293,8 +310,34 @@ fn parse_variant<T: Copy + fmt::Debug>(
 ) -> Result<T, AclError> {
     let found = all
         .iter()
-        .find(|variant| alloc::format!("{variant:?}") == text);
+        .find(|variant| is_spelling_of(&format!("{variant:?}"), text));
     found.copied().ok_or_else(|| error(text.into()))
+}
+
+/// Returns whether `text` is a name such as `DescribeConfigs`, or its constant `DESCRIBE_CONFIGS`.
+fn is_spelling_of(name: &str, text: &str) -> bool {
+    let mut constant = String::new();
+    for letter in name.chars() {
+        if letter.is_ascii_uppercase() && !constant.is_empty() {
+            constant.push('_');
+        }
+        constant.push(letter.to_ascii_uppercase());
+    }
+    text == name || text == constant
+}
+
+/// Returns an entry as a value of `--add-acl`.
+pub(crate) fn describe(entry: &AccessControlEntry) -> String {
+    format!(
+        "principal={},host={},operation={:?},permission={:?},resource={:?}:{}:{:?}",
+        entry.principal,
+        entry.host,
+        entry.operation,
+        entry.permission,
+        entry.resource_type,
+        entry.resource_name,
+        entry.pattern_type
+    )
 }
 
 fn parse_resource(text: &str) -> Result<Resource, AclError> {
@@ -312,7 +355,6 @@ fn parse_resource(text: &str) -> Result<Resource, AclError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use alloc::format;
     use alloc::string::ToString as _;
 
     use crate::records::MetadataRecord;
@@ -404,6 +446,24 @@ mod tests {
         }
     }
 
+    /// The constants are those of Kafka's `AclOperation`, `AclPermissionType`, `ResourceType` and `PatternType`.
+    #[test]
+    fn reads_the_constants_of_kafka() {
+        let constants = "ALL READ WRITE CREATE DELETE ALTER DESCRIBE CLUSTER_ACTION DESCRIBE_CONFIGS \
+                         ALTER_CONFIGS IDEMPOTENT_WRITE TWO_PHASE_COMMIT";
+        let operation = |word| {
+            entry(&text(word, "ALLOW", "TOPIC:t:LITERAL"))
+                .operation
+                .code()
+        };
+        let codes: alloc::vec::Vec<i8> = constants.split(' ').map(operation).collect();
+        assert_eq!(codes, [2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 15]);
+        assert_eq!(
+            entry(&text("WRITE", "DENY", "TRANSACTIONAL_ID:READ:PREFIXED")),
+            entry(&text("Write", "Deny", "TransactionalId:READ:Prefixed"))
+        );
+    }
+
     #[test]
     fn values_are_taken_as_they_are() {
         let entry = entry(
@@ -453,7 +513,11 @@ mod tests {
                 text("DescribeTokens", "Allow", "Topic:t"),
                 "unknown operation: DescribeTokens",
             ),
-            (text("All", "ALLOW", "Topic:t"), "unknown permission: ALLOW"),
+            (text("All", "allow", "Topic:t"), "unknown permission: allow"),
+            (
+                text("R_EAD", "Allow", "Topic:t"),
+                "unknown operation: R_EAD",
+            ),
             (with_resource("x"), "missing resource name"),
             (with_resource("Topic:t:literal"), "unknown pattern: literal"),
             (with_resource("Topic:t:"), "unknown pattern: "),

@@ -11,8 +11,8 @@ pub(crate) mod scram_file;
 #[cfg(test)]
 mod testing;
 
-pub(crate) use acl::AclError;
 pub use acl::AclSpecification;
+pub(crate) use acl::{AclError, describe as describe_acl};
 pub(crate) use scram::ScramError;
 pub use scram::ScramSpecification;
 pub(crate) use scram_file::{ScramFileError, ScramFileFault};

@@ -46,7 +46,7 @@ pub struct ParsedFormat {
     /// The path of the file of SCRAM credentials, or `-`.
     pub scram_file: Option<String>,
     /// The entries of the access control list as they were given.
-    pub(crate) acls: Vec<String>,
+    pub acls: Vec<String>,
     /// The invalid values whose errors are deferred, because a rerun may not need them.
     pub(crate) invalid_arguments: Vec<InvalidArgument>,
 }

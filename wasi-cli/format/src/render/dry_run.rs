@@ -43,6 +43,8 @@ pub(super) fn lines(report: &Report) -> Vec<Line> {
             bootstrap_summaries
                 .map(|bootstrap_summaries| format!("To be added: {bootstrap_summaries}")),
         );
+        let acls = report.seeded.acls.iter();
+        lines.extend(acls.map(|acl| format!("  {}", Shown(acl))));
         lines.push(conclusion(report.planned()));
     }
     if report.foresight == Some(Foresight::Unknown) {

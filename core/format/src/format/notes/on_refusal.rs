@@ -64,6 +64,10 @@ declare_notes! {
     #[note(Note, RefusedValue)]
     fn syntax(example: &str) = "{example}";
 
+    /// The values that are accepted in place of a refused one.
+    #[note(Note, RefusedValue)]
+    fn valid_values(list: &str) = "the valid values are {list}.";
+
     /// The limit of a refused file.
     #[note(Note, RefusedValue)]
     fn file_limit(mebibytes: usize) = "a credentials file may have at most {mebibytes} MiB.";
@@ -100,6 +104,13 @@ pub fn note_on_syntax(error: &FormatError, max_file_bytes: usize) -> Option<Note
         FormatError::ScramFile(error) if error.fault.kind == ErrorKind::FileTooLarge => {
             Some(file_limit(max_file_bytes >> 20))
         }
+        FormatError::ScramFile(error)
+            if matches!(error.fault.kind, ErrorKind::NotPreopened { .. }) =>
+        {
+            Some(syntax(
+                "--add-scram-file - reads the credentials from standard input, and needs no preopen.",
+            ))
+        }
         // The attributes of a distinguished name are upper case, and the keys of an ACL are not.
         FormatError::Acl {
             cause: AclError::UnknownKey(key),
@@ -108,6 +119,7 @@ pub fn note_on_syntax(error: &FormatError, max_file_bytes: usize) -> Option<Note
             "a value of --add-acl cannot contain a comma, as an X.500 name does. Shorten the name with \
              ssl.principal.mapping.rules, or add the ACL with kafka-acls once the cluster runs.",
         )),
+        FormatError::Acl { cause, .. } => cause.valid_values().as_deref().map(valid_values),
         _ => scram_example(error).map(syntax),
     }
 }
