@@ -38,6 +38,15 @@ declare_rules! {
         meaning: "a file that a config provider needs cannot be read.",
         advice: "Correct the path in the reference, or the file's permissions.",
     }
+
+    fn provider_not_granted(key: &str) {
+        name: "reading/provider-not-granted",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: {key}, whose config provider needs a variable or a file that is not \
+                  accessible in the sandbox or the WASI runtime.",
+        help: "Write the value literally, or run the native program without --sandbox.",
+    }
 }
 
 const PACKAGE: &str = "org.apache.kafka.common.config.provider.";
@@ -79,31 +88,45 @@ impl Provider {
         }
     }
 
-    /// Resolves `[PATH:]NAME`. Returns `Ok(None)` if the provider has no such value.
+    /// Resolves `[PATH:]NAME` in the value of `key`. Returns `Ok(None)` if the provider has no such
+    /// value.
     pub(crate) fn get(
         self,
+        key: &str,
         reference: &str,
         sources: &dyn Sources,
     ) -> Result<Option<String>, ConfigProblem> {
         let (path, name) = reference.split_once(':').unwrap_or(("", reference));
         match self {
-            Self::Environment if path.is_empty() => Ok(sources.variable(name)),
-            Self::Environment => Err(provider_takes_no_path(path)),
+            Self::Environment if !path.is_empty() => Err(provider_takes_no_path(path)),
+            Self::Environment if sources.is_withheld(name) => Err(provider_not_granted(key)),
+            Self::Environment => Ok(sources.variable(name)),
             Self::File | Self::Directory if path.is_empty() => Ok(None),
-            Self::File => from_file(path, name, sources),
-            Self::Directory => from_directory(path, name, sources),
+            Self::File => from_file(path, name, read(key, path, sources)?),
+            Self::Directory => {
+                let path = join(path, name);
+                from_directory(&path, name, read(key, &path, sources)?)
+            }
         }
     }
 }
 
+/// The bytes of a provider's file, or the reason why Kafka cannot read them.
+type ProvidedFile = Result<Zeroizing<Vec<u8>>, Fault>;
+
+/// Reads a provider's file. Fails if this run may not see the file, which says nothing about Kafka.
+fn read(key: &str, path: &str, sources: &dyn Sources) -> Result<ProvidedFile, ConfigProblem> {
+    match sources.file(path) {
+        Err(fault) if matches!(fault.kind, ErrorKind::NotPreopened { .. }) => {
+            Err(provider_not_granted(key))
+        }
+        read => Ok(read.map(Zeroizing::new)),
+    }
+}
+
 /// Returns the value of a key in another properties file (`FileConfigProvider`).
-fn from_file(
-    path: &str,
-    key: &str,
-    sources: &dyn Sources,
-) -> Result<Option<String>, ConfigProblem> {
-    let bytes = sources.file(path).ok().map(Zeroizing::new);
-    let pairs = bytes.and_then(|bytes| load(&bytes).ok());
+fn from_file(path: &str, key: &str, file: ProvidedFile) -> Result<Option<String>, ConfigProblem> {
+    let pairs = file.ok().and_then(|bytes| load(&bytes).ok());
     let mut pairs = pairs.ok_or_else(|| provided_properties_unreadable(path))?;
     Ok(pairs.remove(key).map(as_utf8))
 }
@@ -120,15 +143,14 @@ fn as_utf8(value: String) -> String {
 fn from_directory(
     path: &str,
     name: &str,
-    sources: &dyn Sources,
+    file: ProvidedFile,
 ) -> Result<Option<String>, ConfigProblem> {
-    let path = join(path, name);
-    match sources.file(&path).map(Zeroizing::new) {
+    match file {
         Ok(_) if name.contains('/') => Ok(None),
         Ok(bytes) => Ok(Some(String::from_utf8_lossy(&bytes).into())),
         Err(fault) => match fault.kind {
             ErrorKind::NotFound | ErrorKind::NotADirectory | ErrorKind::IsADirectory => Ok(None),
-            _ => Err(provided_file_unreadable(&fault.at(masked(&path)))),
+            _ => Err(provided_file_unreadable(&fault.at(masked(path)))),
         },
     }
 }

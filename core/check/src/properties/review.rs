@@ -7,9 +7,9 @@ use alloc::vec::Vec;
 use core::mem;
 
 use krabka_format_config::finding::{ConfigFinding, Place, PlannedBootstrap, Suspicion};
-use krabka_format_formatter::Code;
 use krabka_format_formatter::format::RunOptions;
 use krabka_format_formatter::internal::features::KafkaRelease;
+use krabka_format_formatter::{Code, Note};
 
 use super::dialect::{Dialect, OLDEST_ASSUMED_RELEASE, refusing_since};
 use super::findings::{NeededFiles, NodeFindings};
@@ -41,6 +41,9 @@ declare_rules! {
 }
 
 const VOTER_PORT_RULE: &str = "formatter/voter-port-differs";
+
+/// The rules that say which checks needed a file or a variable that the run may not read.
+const NOT_GRANTED_RULES: [&str; 2] = ["reading/provider-not-granted", "security/store-not-granted"];
 
 /// An entry for the "not checked" list. The format sets these controllers, not the configuration.
 pub(crate) const UNCHECKED_INITIAL_CONTROLLERS: &str =
@@ -140,6 +143,16 @@ impl Review {
             storage,
             needed_files: findings.needed_files,
         }
+    }
+
+    /// Returns a format's notes on the checks that the sandbox or a WASI runtime has prevented.
+    pub fn notes_on_denied_inputs(&self) -> Vec<Note> {
+        let is_denied = |finding: &&ConfigFinding| {
+            let rule = finding.rule();
+            rule.is_some_and(|rule| NOT_GRANTED_RULES.contains(&rule.name))
+        };
+        let denied = self.findings.iter().filter(is_denied);
+        denied.map(|finding| finding.format_note(false)).collect()
     }
 
     /// Checks the configuration against a planned format, whose command is at `command`. `joins` is

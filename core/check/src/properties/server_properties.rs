@@ -557,7 +557,7 @@ impl<'a> ServerProperties<'a> {
             let problem = provider_needs_java(key, class);
             return Err(self.finding(key, problem).stricter_than_kafka());
         };
-        let value = provider.get(reference, self.sources);
+        let value = provider.get(key, reference, self.sources);
         value.map_err(|problem| self.finding(key, problem))
     }
 }

@@ -95,6 +95,11 @@ impl CommandContext<'_> {
         command: impl FnOnce(&mut CommandContext<'_>) -> Result<ExitCode, Refusal>,
     ) -> ExitCode {
         let exit_code = command(&mut self).unwrap_or_else(|Refusal { code, text, .. }| {
+            // That code is a note's, which would end the process with 0.
+            let code = match code {
+                Code::NotChecked => Code::NotPreopened,
+                other => other,
+            };
             if self.is_json {
                 self.print_data(self.syntax.refusal_json(code, &text));
             }
@@ -102,6 +107,10 @@ impl CommandContext<'_> {
             code.exit_code()
         });
         self.syntax.exit_code(exit_code)
+    }
+
+    fn is_sandboxed(&self) -> bool {
+        (self.variables)(HOST_KAFKA_VERSION).is_some()
     }
 
     /// Prints a line to standard output, without wrapping it.
@@ -115,11 +124,15 @@ impl Sources for CommandContext<'_> {
         (self.variables)(name)
     }
 
+    /// In the sandbox, a variable that looks unset may be set for the node.
+    fn is_withheld(&self, _name: &str) -> bool {
+        self.is_sandboxed()
+    }
+
     fn file(&self, path: &str) -> Result<Vec<u8>, Fault> {
         // The sandbox shares only the configuration. Any other file would appear to be missing,
         // which would be reported as an error of the node.
-        if self.variable(HOST_KAFKA_VERSION).is_some() && self.node.config.as_deref() != Some(path)
-        {
+        if self.is_sandboxed() && self.node.config.as_deref() != Some(path) {
             let preopened = Vec::from_iter(self.node.config.clone());
             return Err(Fault::new(
                 Operation::Read,

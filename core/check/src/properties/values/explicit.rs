@@ -4,6 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 
 use krabka_format_config::definitions::{Key, Scope};
+use krabka_format_formatter::Code;
 
 use crate::properties::findings::NodeFindings;
 use crate::properties::partial::NodeView;
@@ -86,8 +87,15 @@ fn resolve_with_provider(
     surroundings: &Surroundings,
     findings: &mut NodeFindings,
 ) -> Option<String> {
-    let resolved = surroundings.reads_files.then(|| file.text(name).ok()?);
-    let value = resolved.flatten().filter(|value| !value.contains("${"));
+    let resolved = match surroundings.reads_files.then(|| file.text(name)) {
+        Some(Ok(text)) => text,
+        Some(Err(finding)) if finding.code() == Code::NotChecked => {
+            findings.add(finding);
+            None
+        }
+        Some(Err(_)) | None => None,
+    };
+    let value = resolved.filter(|value| !value.contains("${"));
     if value.is_none() {
         findings.mark_unchecked("values from config providers");
     }
