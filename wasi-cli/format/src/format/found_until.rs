@@ -14,7 +14,7 @@ use krabka_format_formatter::internal::format::{ConfiguredRole, RawSettings};
 pub fn parse(text: &str) -> Result<i64, &'static str> {
     parse_zoned_time(text).ok_or(
         "it must be a time with its zone, such as 2026-01-31T12:00:00Z. \
-         `date -u -d '+1 hour' +%FT%TZ` prints one",
+         `date -u -d '+1 hour' +%FT%TZ` prints one. Run that once, and store the time",
     )
 }
 

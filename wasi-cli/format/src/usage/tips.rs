@@ -74,6 +74,9 @@ const KAFKA_STORAGE_FLAGS: &str = "-c --config -t --cluster-id -g --ignore-forma
     --add-scram-file --found-until --replaced-nodes --strict --ignore --dry-run --json --codes \
     --kafka-version";
 
+/// A variable, because Kafka would accept a pasted placeholder as the cluster's id.
+const CLUSTER_ID_FLAG: &str = "-t \"$CLUSTER_ID\"";
+
 const CONFIG: &str = "this command has no --config: pass --log-dir for log.dirs, \
                       --metadata-log-dir for metadata.log.dir, --node-id for node.id, and see \
                       --help for the rest";
@@ -164,11 +167,11 @@ fn kafka_storage_command(inputs: &Inputs) -> String {
         starts_with(word, "-") && !KAFKA_STORAGE_FLAGS.split(' ').any(|flag| word == flag)
     };
     let typed = if inputs.may_contain_secret() || sets_a_key || flags.clone().any(is_rejected) {
-        "-c FILE -t CLUSTER_ID".into()
+        format!("-c FILE {CLUSTER_ID_FLAG}")
     } else if has("-t") || has("--cluster-id") {
         shell_quoted(flags)
     } else {
-        shell_quoted(flags) + " -t CLUSTER_ID"
+        format!("{} {CLUSTER_ID_FLAG}", shell_quoted(flags))
     };
     format!("krabka-format kafka-storage format {typed}")
 }
