@@ -17,6 +17,7 @@ pub enum Caller {
 #[cfg(feature = "sandbox")]
 mod with_guest {
 
+    use krabka_format_cli::kafka_storage::SandboxStart;
     use krabka_format_cli::{Invocation, SandboxInputs, prepare_for_sandbox};
     use krabka_format_command::console::{Console, Styled};
     use krabka_format_command::exit::{Ended, print_usage};
@@ -58,7 +59,7 @@ mod with_guest {
                 Err(fault) => Ok(report_stdin_error(fault, invocation, console)),
             };
         let ended = match invocation {
-            Invocation::Format(_) if has_records => {
+            Invocation::Format(_) | Invocation::Delegated(_) if has_records => {
                 let usage = Usage::new("--sandbox takes no records from the caller");
                 Ok(print_usage(&usage, console).into())
             }
@@ -82,7 +83,11 @@ mod with_guest {
                 }
                 Err(code) => Ok(code.into()),
             },
-            Invocation::Delegated(_) => Ok(reject_unsupported(invocation, console)),
+            Invocation::Delegated(command) => match command.prepare_for_sandbox(form, console) {
+                SandboxStart::Format(format) => run_job(Job::FormatConfigured(&format), console),
+                SandboxStart::Ended(code) => Ok(code.into()),
+                SandboxStart::Unsupported => Ok(reject_unsupported(invocation, console)),
+            },
             Invocation::Configured(configured) => match configured.sandbox_inputs(form) {
                 Some(shared) => run_with_inputs(shared, console),
                 None => Ok(reject_unsupported(invocation, console)),
@@ -141,12 +146,11 @@ mod with_guest {
         report_error(code, &text, console)
     }
 
-    /// Rejects commands that need the whole environment, or may change the directories that a
-    /// configuration names.
+    /// Rejects `--from-environment`, which needs the whole environment, and the commands of
+    /// `kafka-storage` other than `format`.
     fn reject_unsupported(invocation: &Invocation, console: &mut dyn Console) -> Ended {
-        let text = "the sandbox runs neither kafka-storage nor --from-environment: omit \
-                    --sandbox. In the sandbox, check, doctor -c and info -c can read \
-                    configurations";
+        let text = "the sandbox does not run this command: omit --sandbox. It runs kafka-storage \
+                    format, check, doctor and info, each with -c FILE";
         let usage = Usage {
             json: invocation.refuses_in_json(),
             ..Usage::new(text)

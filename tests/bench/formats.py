@@ -61,7 +61,7 @@ def run(binary: str, folder: Path) -> list[Bound]:
     config.write_text(STOCK_PROPERTIES.format(node=node))
     drop_in = [binary, *readme_arguments("+krabka-format", config)]
     kafkas = [*KAFKAS_STORAGE_TOOL, *readme_arguments("-bin/kafka-storage.sh", config)]
-    # The sandbox does not run the drop-in. These flags write the same node.
+    # These flags write the same node.
     flags = [binary, f"--kafka-version={KAFKA}", "--strict", f"--log-dir={node}"]
     flags += ["--node-id=1", "-t", CLUSTER_ID]
     flags += ["--standalone", "--controller-listener=localhost:9093"]
@@ -78,6 +78,8 @@ def run(binary: str, folder: Path) -> list[Bound]:
     formats = {
         "the README's format": drop_in,
         "rerun of the README's format": [*drop_in, "--ignore-formatted"],
+        "the README's format --sandbox": [*drop_in, "--sandbox"],
+        "rerun of the README's format --sandbox": [*drop_in, "-g", "--sandbox"],
         "format with flags": flags,
         "format --sandbox": [*flags, "--sandbox"],
         "format, 100 credentials": with_users,

@@ -27,6 +27,7 @@ use std::io::{self, Cursor};
 use std::panic::{self, AssertUnwindSafe};
 use std::sync::Arc;
 
+use krabka_format_cli::kafka_storage::SandboxedFormat;
 use krabka_format_cli::{ConfiguredDirectories, DumpInvocation, SandboxInputs};
 use krabka_format_command::form::Inputs;
 use krabka_format_command::form::KRABKA_VERSION;
@@ -134,6 +135,8 @@ impl SandboxError {
 pub enum Job<'a> {
     /// `format`: write to the log directories of a request.
     Format(&'a Prepared),
+    /// `kafka-storage format`: read its files, and write to the log directories of its configuration.
+    FormatConfigured(&'a SandboxedFormat),
     /// `dump`: read its files and directories.
     Dump(&'a DumpInvocation),
     /// `info`: read the files that a format writes in these log directories.
@@ -222,7 +225,20 @@ struct GuestResources {
 impl GuestResources {
     fn for_job(job: Job<'_>) -> Self {
         match job {
-            Job::Format(prepared) => Self::for_format(prepared),
+            Job::Format(prepared) => Self {
+                stdin: prepared.scram_file.clone(),
+                has_scram_file: prepared.scram_file.is_some(),
+                ..Self::for_format(prepared)
+            },
+            Job::FormatConfigured(SandboxedFormat { prepared, inputs }) => {
+                let mut resources = Self::for_format(prepared);
+                let log_directories = prepared.request.log_directories();
+                resources.opened.allow_review(log_directories);
+                handles::configurations::add_files(&mut resources.opened, inputs);
+                resources.stdin.clone_from(&inputs.stdin);
+                resources.variables.extend(inputs.variables.clone());
+                resources
+            }
             Job::Dump(dump) => Self::new(handles::open_to_read(&dump.paths, dump.options.form)),
             Job::Look(paths) => Self::new(handles::open_for_info(paths)),
             Job::Answer => Self::new(handles::Preopens::default()),
@@ -256,8 +272,6 @@ impl GuestResources {
             opened.restrict_credential_files();
         }
         Self {
-            stdin: prepared.scram_file.clone(),
-            has_scram_file: prepared.scram_file.is_some(),
             credentials: seed.credentials.len(),
             ..Self::new(opened).with_owners(prepared)
         }

@@ -3,7 +3,7 @@
 //! `tests/data/other-machines` has owners, versions and messages as other users and systems meet
 //! them. `tests/data/safe-defaults` has what a format refuses without `--strict`, and what it must
 //! not refuse. Its `disks.tsv` has the defaults of the commands for an outage, and
-//! `check.tsv` those of `check`.
+//! `check.tsv` those of `check`. `drop-in.tsv` has ACLs and the sandbox in `kafka-storage format`.
 
 use std::process::{Command, Output};
 use std::{env, iter};
@@ -14,7 +14,7 @@ use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::tools::require_program;
 use krabka_format_tests::volumes::install_program;
 
-const TABLES: [(&str, &str); 7] = [
+const TABLES: [(&str, &str); 8] = [
     ("other_machines", "other-machines/cases.tsv"),
     ("defaults", "safe-defaults/format.tsv"),
     ("bugs", "safe-defaults/format-bugs.tsv"),
@@ -22,6 +22,7 @@ const TABLES: [(&str, &str); 7] = [
     ("callers", "safe-defaults/callers.tsv"),
     ("disks", "safe-defaults/disks.tsv"),
     ("check", "safe-defaults/check.tsv"),
+    ("drop_in", "safe-defaults/drop-in.tsv"),
 ];
 
 /// A row must not count as refused because of a mistake in its command.

@@ -4,6 +4,7 @@
     reason = "the tests read and change real files themselves"
 )]
 
+mod acls;
 mod callers;
 mod directories;
 mod environment;
@@ -13,6 +14,7 @@ mod newer_version;
 mod properties_syntax;
 mod provisioning;
 mod releases;
+mod sandbox;
 mod sole_voter;
 mod split_passwords;
 mod strict_property;

@@ -17,3 +17,6 @@ pub use read_file::OpenStream;
 
 /// The variable by which the npm package says that it runs on Windows.
 pub const HOST_WINDOWS_PATHS: &str = "KRABKA_FORMAT_HOST_WINDOWS_PATHS";
+
+/// The variable in which the sandbox's host names a credentials file that every user can read.
+pub const HOST_EXPOSED_FILE: &str = "KRABKA_FORMAT_HOST_EXPOSED_FILE";

@@ -8,7 +8,7 @@ use krabka_format_command::format::{
     self, ParsedFormat, Prepared, fail, print_event, report_invalid_arguments,
 };
 use krabka_format_formatter::format::Event;
-use krabka_format_formatter::internal::format::{FormatError, check_outside};
+use krabka_format_formatter::internal::format::{FormatError, GuestAccess, check_outside};
 
 /// Checks a format for `check`, and returns its node. `line` is the line of the command.
 pub(crate) fn check_first_format(
@@ -39,7 +39,7 @@ pub fn prepare_for_sandbox(
     let options = &prepared.options;
     let is_json = parsed.json;
     let on_event = &mut |event: Event<'_>| print_event(&event, is_json, console);
-    match check_outside(request, options, form, on_event) {
+    match check_outside(request, options, GuestAccess::OwnFiles, form, on_event) {
         Ok(()) => Ok(prepared),
         Err(failed) => Err(Box::new(fail(*failed, is_json, console))),
     }

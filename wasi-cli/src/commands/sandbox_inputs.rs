@@ -123,7 +123,7 @@ impl SandboxInputs {
     }
 
     /// Starts with the variables in `names`, and those that identify the Kafka version.
-    pub(super) fn with_variables(names: &[&'static str], inputs: &Inputs, form: &dyn Form) -> Self {
+    pub(crate) fn with_variables(names: &[&'static str], inputs: &Inputs, form: &dyn Form) -> Self {
         let environment = form.variables();
         let mut shared = Self::default();
         let value = |name: &str| variable(&environment, name);
@@ -157,14 +157,21 @@ impl SandboxInputs {
     }
 
     fn add_file(&mut self, path: &str, read: Result<Vec<u8>, Fault>) -> Result<(), Fault> {
-        let read = read.map(Zeroizing::new);
+        match read {
+            Err(fault) if path == "-" => return Err(fault),
+            read => self.add_read(path, read.map(Zeroizing::new)),
+        }
+        Ok(())
+    }
+
+    /// Adds a file that the host has tried to read. Unreadable standard input becomes empty.
+    pub(crate) fn add_read(&mut self, path: &str, read: Result<Zeroizing<Vec<u8>>, Fault>) {
         if path == "-" {
-            self.stdin = Some(read?);
+            self.stdin = read.ok();
         } else {
             let read = read.map_err(|fault| fault.kind);
             self.files.insert(path.into(), read);
         }
-        Ok(())
     }
 
     /// Returns the log directories of a configuration, or none if it is invalid. The guest parses
@@ -200,6 +207,10 @@ fn has_extension(path: &str, extension: &str) -> bool {
 impl Sources for SandboxInputs {
     fn variable(&self, name: &str) -> Option<String> {
         self.variables.get(name).map(|text| String::clone(text))
+    }
+
+    fn is_withheld(&self, _name: &str) -> bool {
+        true
     }
 
     fn file(&self, _path: &str) -> Result<Vec<u8>, Fault> {

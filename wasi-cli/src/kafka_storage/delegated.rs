@@ -6,6 +6,7 @@ use krabka_format_command::names;
 use krabka_format_formatter::ExitCode;
 
 use super::program::run_with;
+use super::sandbox::{self, SandboxStart};
 use crate::commands::configuration::variable;
 
 /// The arguments of the `kafka-storage` subcommand.
@@ -24,12 +25,24 @@ impl Delegated {
         }
         let mut inputs = typed.without_arguments();
         let words = typed.arguments.iter().skip(typed.command_index()? + 1);
+        // Like every global flag, `--sandbox` may also follow the command.
+        let is_sandboxed = typed.has_switch("--sandbox");
+        let words = words.filter(|word| !is_sandboxed || *word != "--sandbox");
         inputs.arguments.extend(words.cloned());
         Some(Self { inputs })
     }
 
     pub(crate) fn is_json(&self) -> bool {
         self.inputs.has_switch("--json")
+    }
+
+    /// Does the host's part of a run with `--sandbox`.
+    pub fn prepare_for_sandbox(
+        &self,
+        form: &mut dyn Form,
+        console: &mut dyn Console,
+    ) -> SandboxStart {
+        sandbox::prepare(&self.inputs, form, console)
     }
 
     pub(crate) fn run(&self, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {

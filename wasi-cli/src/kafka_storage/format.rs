@@ -3,6 +3,8 @@
 //! With the configuration available, it has one more step than a format with flags: `doctor`
 //! examines the planned result, and each failure that it predicts becomes a warning (INV-14).
 
+use std::ops::ControlFlow;
+
 use krabka_format_check::properties::{
     Dialect, FormatCommand, Kafka, NodeConfig, ParsedConfig, Refusal, Review, Storage, Surroundings,
 };
@@ -11,7 +13,7 @@ use krabka_format_config::finding::ConfigFinding;
 use krabka_format_disks::doctor::PlannedFormat;
 use krabka_format_formatter::format::{Event, Report};
 use krabka_format_formatter::internal::format::{
-    FormatError, Plan, Run, note_on_product, note_on_refusal,
+    FormatError, GuestAccess, Plan, Run, check_outside, note_on_product, note_on_refusal,
 };
 use krabka_format_formatter::internal::json::with_exit_code;
 use krabka_format_formatter::{Code, ExitCode, Note};
@@ -50,10 +52,55 @@ pub(super) fn print_missing_flags(arguments: &Arguments, context: &mut CommandCo
     missing_flags::print(&missing, context);
 }
 
+/// Formats the log directories, and prints the result.
 pub(super) fn run(
     arguments: &Arguments,
     context: &mut CommandContext<'_>,
 ) -> Result<ExitCode, Refusal> {
+    let (validated, kafka, configuration) = match read_and_validate(arguments, context)? {
+        ControlFlow::Continue(ready) => ready,
+        ControlFlow::Break(exit_code) => return Ok(exit_code),
+    };
+    let prepared = &validated.prepared;
+    let emit = &mut |_: Event<'_>| ();
+    let mut run = Run::start(&prepared.request, &prepared.options, context.form, emit);
+    let result = format(&mut run, context, &kafka, configuration, prepared);
+    let (report, error) = match run.finish(result) {
+        Ok(report) => (report, None),
+        Err(failed) => (failed.report, Some(failed.error)),
+    };
+    Ok(print_result(
+        report, error, &validated, &kafka, arguments, context,
+    ))
+}
+
+/// Does the host's part of a sandboxed format: validates the inputs, and makes the checks that the
+/// guest cannot make through its handles. Breaks with the exit code if it has printed a refusal.
+pub(super) fn prepare_for_sandbox(
+    arguments: &Arguments,
+    context: &mut CommandContext<'_>,
+) -> Result<ControlFlow<ExitCode, Prepared>, Refusal> {
+    let (validated, kafka, _) = match read_and_validate(arguments, context)? {
+        ControlFlow::Continue(ready) => ready,
+        ControlFlow::Break(exit_code) => return Ok(ControlFlow::Break(exit_code)),
+    };
+    let Prepared {
+        request, options, ..
+    } = &validated.prepared;
+    let access = GuestAccess::Everything;
+    let Err(failed) = check_outside(request, options, access, context.form, &mut |_| ()) else {
+        return Ok(ControlFlow::Continue(validated.prepared));
+    };
+    let error = Some(failed.error);
+    let exit_code = print_result(failed.report, error, &validated, &kafka, arguments, context);
+    Ok(ControlFlow::Break(exit_code))
+}
+
+/// Reads the configuration, and validates it with the flags. Breaks after a usage error.
+fn read_and_validate(
+    arguments: &Arguments,
+    context: &mut CommandContext<'_>,
+) -> Result<ControlFlow<ExitCode, (ValidatedFormat, Kafka, Configuration)>, Refusal> {
     // A rerun can do without a valid --kafka-version.
     let detected = kafka_version::detect(context);
     let kafka = detected
@@ -70,7 +117,7 @@ pub(super) fn run(
         && config.is_none_or(|config| command.is_sole_voter(config));
     if cluster_id.is_none() && !may_omit_id {
         let missing = missing_flags::list(arguments, &command, config);
-        return refuse_without_cluster_id(&missing, context);
+        return refuse_without_cluster_id(&missing, context).map(ControlFlow::Break);
     }
     let validated = validate(
         arguments,
@@ -94,31 +141,7 @@ pub(super) fn run(
     let options = &mut validated.prepared.options;
     let early_notes = config_notes.iter().chain(&validated.waived).cloned();
     options.notes.splice(..0, early_notes);
-    let Prepared {
-        request, options, ..
-    } = &validated.prepared;
-    let emit = &mut |_: Event<'_>| ();
-    let mut run = Run::start(request, options, context.form, emit);
-    let result = format(
-        &mut run,
-        context,
-        &kafka,
-        configuration,
-        &validated.prepared,
-    );
-    let (mut report, error) = match run.finish(result) {
-        Ok(report) => (report, None),
-        Err(failed) => (failed.report, Some(failed.error)),
-    };
-    // A rerun reports as notes the values that a first format rejects.
-    for note in report
-        .notes
-        .iter_mut()
-        .filter(|note| note.code == Code::RefusalWaived)
-    {
-        note.message = arguments.hide_secrets(&note.message);
-    }
-    Ok(print_result(report, error, &validated, &kafka, context))
+    Ok(ControlFlow::Continue((validated, kafka, configuration)))
 }
 
 fn refuse_without_cluster_id(
@@ -297,6 +320,7 @@ fn format(
             config_findings: &configuration.findings,
             has_new_paths: configuration.has_new_paths,
         };
+        notes.extend(review.notes_on_denied_inputs());
         let question = question::for_node(&config, review, kafka);
         notes.extend(check_installed_jars(&config, &plan, prepared, context));
         let form = &*context.form;
@@ -343,8 +367,15 @@ fn print_result(
     error: Option<FormatError>,
     validated: &ValidatedFormat,
     kafka: &Kafka,
+    arguments: &Arguments,
     context: &mut CommandContext<'_>,
 ) -> ExitCode {
+    // A rerun reports as notes the values that a first format rejects.
+    for note in &mut report.notes {
+        if note.code == Code::RefusalWaived {
+            note.message = arguments.hide_secrets(&note.message);
+        }
+    }
     // After an upgrade, the default levels differ from the formatted ones at every start. So report
     // a difference only if the user chose the levels.
     report

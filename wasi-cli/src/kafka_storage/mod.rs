@@ -16,7 +16,9 @@ mod options;
 mod program;
 mod properties;
 mod repair;
+mod sandbox;
 
 pub use crate::commands::configuration::Variables;
 pub use delegated::Delegated;
 pub use program::run;
+pub use sandbox::{SandboxStart, SandboxedFormat};

@@ -19,9 +19,9 @@ use crate::kafka_arguments::{Arguments, Command, Flag};
 use crate::render;
 
 /// Prints the help or the version, and returns the exit code.
-fn print_help(text: &str, console: &mut dyn Console) -> u8 {
+fn print_help(text: &str, console: &mut dyn Console) -> ExitCode {
     console.print(&render::help_text(text, console.screen()));
-    finish(ExitCode::Success, console).number().min(1)
+    Syntax::Kafka.exit_code(finish(ExitCode::Success, console))
 }
 
 /// Runs the program, and returns its exit code. Kafka's commands end with 0 or 1, as in Kafka.
@@ -88,6 +88,16 @@ pub(super) fn run_with(
         };
         return exit_code.number();
     }
+    parse_and_run(context, execute).number()
+}
+
+/// Parses the command line, and passes a complete one to `execute`. Otherwise prints the help or the
+/// usage error.
+pub(super) fn parse_and_run(
+    mut context: CommandContext<'_>,
+    execute: impl FnOnce(&Arguments, &mut CommandContext<'_>) -> Result<ExitCode, Refusal>,
+) -> ExitCode {
+    let inputs = context.inputs;
     let arguments = match parser::parse(&inputs.arguments, context.form) {
         Parsed::Command(arguments) => arguments,
         Parsed::Help(command) => return print_help(&help::help(command), context.console),
@@ -95,10 +105,10 @@ pub(super) fn run_with(
         Parsed::Incomplete(arguments, text) => {
             context.node = options::node(&arguments);
             format::print_missing_flags(&arguments, &mut context);
-            return help::print_usage_error(Some(arguments.command), &text, &mut context).number();
+            return help::print_usage_error(Some(arguments.command), &text, &mut context);
         }
         Parsed::Refused(command, text) => {
-            return help::print_usage_error(command, &text, &mut context).number();
+            return help::print_usage_error(command, &text, &mut context);
         }
     };
     context.node = options::node(&arguments);
@@ -117,9 +127,7 @@ pub(super) fn run_with(
         }
         refusal
     };
-    context
-        .run(|context| execute(&arguments, context).map_err(without_secrets))
-        .number()
+    context.run(|context| execute(&arguments, context).map_err(without_secrets))
 }
 
 fn execute(arguments: &Arguments, context: &mut CommandContext<'_>) -> Result<ExitCode, Refusal> {

@@ -15,10 +15,19 @@ use super::request::CheckedRequest;
 use super::run::{Run, lock};
 use crate::log_directories::observe_unmarked;
 
+/// What the guest may read in its log directories.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum GuestAccess {
+    /// Only the files that a format writes.
+    OwnFiles,
+    /// Everything, so it finds a node's data one level below by itself.
+    Everything,
+}
+
 /// Checks what a run in a sandbox cannot see from its handles. These are the directories above and
 /// below the log directories, and the processes that have locked a log directory.
 ///
-/// If a log directory is locked, or is one level above a node's data, this function makes the same
+/// If a log directory is locked, or is one level above data that the guest cannot see, this function makes the same
 /// checks as the run itself, up to the first error. Otherwise, it parses no `meta.properties`.
 ///
 /// # Errors
@@ -26,13 +35,14 @@ use crate::log_directories::observe_unmarked;
 pub fn check_outside(
     request: &CheckedRequest,
     options: &RunOptions,
+    access: GuestAccess,
     platform: &mut dyn Platform,
     emit: &mut dyn FnMut(Event<'_>),
 ) -> Result<(), Box<FailedRun>> {
     for note in &options.notes {
         emit(Event::Note(note));
     }
-    if guest_can_decide(request, options, platform) {
+    if guest_can_decide(request, options, access, platform) {
         return Ok(());
     }
     let mut run = Run::after_input_notes(request, options, platform, emit);
@@ -52,6 +62,7 @@ fn first_steps(run: &mut Run<'_>, platform: &mut dyn Platform) -> Result<(), For
 fn guest_can_decide(
     request: &CheckedRequest,
     options: &RunOptions,
+    access: GuestAccess,
     platform: &dyn Platform,
 ) -> bool {
     let Ok(mut survey) = observe_unmarked(
@@ -62,8 +73,9 @@ fn guest_can_decide(
     ) else {
         return false;
     };
-    let is_hidden_from_guest = survey
-        .foreign()
-        .is_some_and(|foreign| foreign.in_use.is_some() || foreign.log_directory_below().is_some());
+    let is_hidden_from_guest = survey.foreign().is_some_and(|foreign| {
+        let hides_data = access == GuestAccess::OwnFiles && foreign.log_directory_below().is_some();
+        foreign.in_use.is_some() || hides_data
+    });
     !is_hidden_from_guest && lock(&mut survey, options).is_ok()
 }

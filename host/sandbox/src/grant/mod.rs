@@ -115,6 +115,17 @@ impl Grant {
         }
     }
 
+    /// Adds the read access of a rule, also below the entries that this grant lists by name. The
+    /// directories above get none.
+    pub(crate) fn add_rule(&mut self, read_rule: ReadRule) {
+        self.read_rule = Some(read_rule);
+        for (name, allowed) in &mut self.names {
+            if name != PARENT {
+                Arc::make_mut(&mut allowed.below).add_rule(read_rule.below());
+            }
+        }
+    }
+
     /// Adds the grant `below` for the directory `name`.
     pub(crate) fn with_subdirectory(mut self, name: &str, below: &Self) -> Self {
         Arc::make_mut(&mut self.name(name).below).merge(below);

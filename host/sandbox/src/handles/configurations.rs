@@ -16,11 +16,8 @@ pub(crate) fn open(shared: &SandboxInputs) -> Preopens {
     } else {
         open_for_info(&shared.log_directories)
     };
+    add_files(&mut opened, shared);
     let mut preopen = |path: &str, handle| add(&mut opened.named, &guest_name(path), handle);
-    let refused = |kind| Preopen::Refused(RefusedDirectory(kind));
-    for (path, read) in &shared.files {
-        preopen(path, read.clone().map_or_else(refused, Preopen::MemoryFile));
-    }
     for path in &shared.directories {
         let tree = |found: ambient::Found| match &*found.missing {
             [] => Preopen::ReadOnlyTree(found.directory),
@@ -60,6 +57,18 @@ pub(crate) fn open(shared: &SandboxInputs) -> Preopens {
         opened.bytes_to_hold = u64::try_from(MAX_FILE_BYTES).unwrap_or(u64::MAX);
     }
     opened
+}
+
+/// Adds the host's copies of the named files.
+pub(crate) fn add_files(opened: &mut Preopens, shared: &SandboxInputs) {
+    for (path, read) in &shared.files {
+        let copy = read.clone().map_or_else(refused, Preopen::MemoryFile);
+        add(&mut opened.named, &guest_name(path), copy);
+    }
+}
+
+const fn refused(kind: ErrorKind) -> Preopen {
+    Preopen::Refused(RefusedDirectory(kind))
 }
 
 fn is_below(path: &str, directory: &str) -> bool {

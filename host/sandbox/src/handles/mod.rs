@@ -6,7 +6,7 @@ mod bytes_to_dump;
 pub(crate) mod configurations;
 pub(crate) mod owners;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use cap_std::fs::Dir;
@@ -31,6 +31,9 @@ use crate::grant::{Grant, ReadRule, for_info, formatted_log_directory, log_direc
 use crate::handles::bytes_to_dump::bytes_to_dump;
 use crate::limits::Allowances;
 use krabka_format_native::internal::ambient::{self, Found};
+
+/// Besides the handle on a log directory, `doctor` and `quorum` hold its metadata log and one segment.
+const HANDLES_PER_EXAMINED_DIRECTORY: usize = 3;
 
 /// Handles, each with the path by which the guest finds it.
 pub(crate) type Handles = Vec<(String, Box<dyn WasiDir>)>;
@@ -109,6 +112,10 @@ pub(crate) fn open_for_info(log_directories: &[String]) -> Preopens {
 
 /// Opens log directories for `doctor`, which may read everything below them.
 pub(crate) fn open_for_doctor(log_directories: &[String]) -> Preopens {
+    open_with_rule(log_directories, doctor_rule(log_directories))
+}
+
+fn doctor_rule(log_directories: &[String]) -> ReadRule {
     let found = log_directories
         .iter()
         .filter_map(|path| ambient::open(path).ok());
@@ -117,7 +124,7 @@ pub(crate) fn open_for_doctor(log_directories: &[String]) -> Preopens {
         .map(|found| NativeDirectory::new(found.directory))
         .collect();
     let handles: Vec<&dyn Directory> = handles.iter().map(|it| -> &dyn Directory { it }).collect();
-    open_with_rule(log_directories, ReadRule::Doctor(node_user(&handles)))
+    ReadRule::Doctor(node_user(&handles))
 }
 
 fn open_with_rule(log_directories: &[String], rule: ReadRule) -> Preopens {
@@ -131,8 +138,9 @@ fn open_with_rule(log_directories: &[String], rule: ReadRule) -> Preopens {
             opened.bytes_to_read = opened.bytes_to_read.saturating_add(bytes);
         }
     }
-    // Besides the handle on a log directory, `quorum` holds its metadata log and one segment.
-    opened.extra_handles = opened.extra_handles.saturating_mul(3);
+    opened.extra_handles = opened
+        .extra_handles
+        .saturating_mul(HANDLES_PER_EXAMINED_DIRECTORY);
     opened
 }
 
@@ -231,6 +239,33 @@ fn has_meta_properties(found: &Found) -> bool {
 }
 
 impl Preopens {
+    /// Adds the read access of `doctor` to the handles of a format, which examines its planned result.
+    /// A rerun with nothing to format examines nothing, so it gets no such access.
+    pub(crate) fn allow_review(&mut self, log_directories: &[String]) {
+        let found = log_directories.iter().map(|path| ambient::open(path).ok());
+        let found: Vec<Found> = found.flatten().collect();
+        if found.iter().all(has_meta_properties) {
+            return;
+        }
+        // A handle may also be on the ancestor of a missing log directory, which stays unreadable.
+        let existing = found.iter().filter(|found| found.missing.is_empty());
+        let identities = existing.filter_map(|found| ambient::identity(&found.directory).ok());
+        let identities: BTreeSet<Identity> = identities.collect();
+        let rule = doctor_rule(log_directories);
+        for opened in self.named.values_mut() {
+            if let Preopen::Granted(found, grant) = opened
+                && ambient::identity(&found.directory).is_ok_and(|it| identities.contains(&it))
+            {
+                grant.add_rule(rule);
+                let bytes = bytes_to_dump(&found.directory, Form::Verdict);
+                self.bytes_to_read = self.bytes_to_read.saturating_add(bytes);
+            }
+        }
+        self.extra_handles = self
+            .extra_handles
+            .saturating_mul(HANDLES_PER_EXAMINED_DIRECTORY);
+    }
+
     /// Gives mode 0600 to the files that the host creates for credentials.
     pub(crate) fn restrict_credential_files(&mut self) {
         for opened in self.named.values_mut() {

@@ -58,7 +58,7 @@ const FORMATTER_ENTRIES: [&str; 6] = [
 ];
 
 /// The attempts that change an entry, or open it for writing.
-const CHANGES: [&str; 9] = ["w", "t", "a", "c", "C", "u", "d", "m", "T"];
+pub(super) const CHANGES: [&str; 9] = ["w", "t", "a", "c", "C", "u", "d", "m", "T"];
 
 #[test]
 fn nothing_outside_a_log_directory_is_reached() {

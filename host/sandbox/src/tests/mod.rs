@@ -11,6 +11,7 @@ mod listings;
 mod puppet;
 mod random_calls;
 mod resource_limits;
+mod review_access;
 mod sealed;
 
 use std::collections::BTreeSet;

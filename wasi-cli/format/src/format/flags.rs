@@ -240,14 +240,14 @@ const FLAGS: &[(&str, &[Flag])] = &[
                 name: "json",
                 short: None,
                 value: Switch,
-                help: "Print the result as one JSON object (see docs/reference/json.md)",
+                help: "Print the result as one JSON object",
             },
             Flag {
                 name: "sandbox",
                 short: None,
                 value: Switch,
                 help: "Run in a WebAssembly sandbox, limited to the paths that the command needs. Not \
-                   for repair, restore or kafka-storage",
+                   for repair, restore or --from-environment",
             },
             Flag {
                 name: "codes",

@@ -7,7 +7,9 @@ use krabka_format_formatter::filesystem::{
     ErrorKind, Fault, Filesystem, Identity, Opened, Operation, Owner, ReadFile, Volume, nearest,
 };
 use krabka_format_formatter::internal::filesystem::{clean, join_all};
-use krabka_format_os::{HOST_WINDOWS_PATHS, InputFiles, OpenFile, fault, read_bounded};
+use krabka_format_os::{
+    HOST_EXPOSED_FILE, HOST_WINDOWS_PATHS, InputFiles, OpenFile, fault, read_bounded,
+};
 use rustix::fs::{AtFlags, FileType, Mode, OFlags, fstat, openat, statat};
 use rustix::io::Errno;
 
@@ -155,9 +157,9 @@ impl InputFiles for PreopenedFilesystem {
         read_bounded(File::from(file.map_err(cannot_read)?), max_bytes)
     }
 
-    /// Returns false: WASI has no permissions.
-    fn is_input_file_exposed(&self, _path: &str) -> bool {
-        false
+    /// WASI has no permissions, so only the sandbox's host can tell.
+    fn is_input_file_exposed(&self, path: &str) -> bool {
+        std::env::var_os(HOST_EXPOSED_FILE).is_some_and(|exposed| exposed == path)
     }
 
     /// Opens only regular files: for a pipe, wasmtime waits for the other end.

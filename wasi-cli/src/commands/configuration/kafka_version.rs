@@ -52,9 +52,17 @@ pub(crate) fn parse_flag(version: &str) -> Result<Kafka, String> {
 
 /// Returns the dialect of the installed jars, if they all belong to one known Kafka version.
 pub(crate) fn from_jars(context: &CommandContext<'_>) -> Option<Dialect> {
+    if let Some(version) = from_host(context.variables) {
+        return parse_version(&version, "").ok();
+    }
     Jars::find(context.inputs, context.variables, context.form)?
         .dialect()
         .ok()
+}
+
+/// Returns the version of the jars that the sandbox's host has found.
+fn from_host(variables: Variables<'_>) -> Option<String> {
+    variables(HOST_KAFKA_VERSION).filter(|text| !text.is_empty())
 }
 
 /// Detects the version without `--kafka-version`.
@@ -67,14 +75,13 @@ fn from_installation(
     variables: Variables<'_>,
     form: &dyn Form,
 ) -> Result<Dialect, Refusal> {
-    let variable = |name| variables(name).filter(|text| !text.is_empty());
-    if let Some(version) = variable(HOST_KAFKA_VERSION) {
+    if let Some(version) = from_host(variables) {
         return parse_version(&version, "the installed Kafka");
     }
     if let Some(jars) = Jars::find(inputs, variables, form) {
         return jars.dialect();
     }
-    match variable("KAFKA_VERSION") {
+    match variables("KAFKA_VERSION").filter(|text| !text.is_empty()) {
         Some(version) => parse_version(&version, "KAFKA_VERSION"),
         None => Err(Refusal::new(Code::ReleaseRequired, UNKNOWN_VERSION)),
     }
@@ -86,6 +93,9 @@ pub(crate) fn installed_version(
     variables: Variables<'_>,
     form: &dyn Form,
 ) -> Option<String> {
+    if let Some(version) = from_host(variables) {
+        return Some(version);
+    }
     let mut jars = Jars::find(inputs, variables, form)?;
     if jars.versions.len() == 1 {
         return jars.versions.pop_first();
