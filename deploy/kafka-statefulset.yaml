@@ -2,16 +2,12 @@
 # container formats its volume. If the volume is formatted already, this changes nothing. The ordinal
 # of the pod is the node id. docs/guide/kubernetes.md lists what to replace.
 #
-# Run this once, just before the first apply. After an hour, empty volumes cannot start a new cluster:
+# Run this once, just before the first apply. The pods wait for both objects.
+# After an hour, empty volumes cannot start a new cluster:
 #
 #   kubectl create configmap kafka-founding --from-literal=until="$(date -u -d '+1 hour' +%FT%TZ)"
-apiVersion: v1
-kind: Secret
-metadata:
-  name: kafka-users
-stringData:
-  scram: SCRAM-SHA-512=[name=admin,password="change me"]
----
+#   echo "SCRAM-SHA-512=[name=admin,password=$(head -c 18 /dev/urandom | base64)]" |
+#     kubectl create secret generic kafka-users --from-file=scram=/dev/stdin
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -2,19 +2,15 @@
 # container formats its volume. If the volume is formatted already, this changes nothing. The ordinal
 # of the pod is the node id. docs/guide/kubernetes.md lists what to replace.
 #
-# Run this once, just before the first apply. After an hour, empty volumes cannot start a new cluster:
+# Run this once, just before the first apply. The pods wait for both objects.
+# After an hour, empty volumes cannot start a new cluster:
 #
 #   kubectl create configmap controller-founding --from-literal=until="$(date -u -d '+1 hour' +%FT%TZ)"
+#   echo "SCRAM-SHA-512=[name=admin,password=$(head -c 18 /dev/urandom | base64)]" |
+#     kubectl create secret generic kafka-first-users --from-file=scram=/dev/stdin
 #
 # The listeners ask for no login. The first user is for a SASL listener, which needs the broker's
 # --config-file instead of --listen-addr and --advertised-listener.
-apiVersion: v1
-kind: Secret
-metadata:
-  name: kafka-first-users
-stringData:
-  scram: SCRAM-SHA-512=[name=admin,password="change me"]
----
 # Gives each pod the host name that it has in --initial-controllers. A pod has this name even before
 # it is ready, because a controller becomes ready only after it has reached other controllers.
 apiVersion: v1

@@ -1,21 +1,17 @@
 # Runs one node of Apache Kafka. Its init container is the WASI program, in crun with WasmEdge.
-# docs/guide/kubernetes.md lists what to replace, and what to change for runwasi.
+# docs/guide/kubernetes.md lists what to replace, and docs/reference/runtimes.md what runwasi needs.
 #
-# Run this once, just before the first apply. After an hour, an empty volume cannot start a new cluster:
+# Run this once, just before the first apply. The pods wait for both objects.
+# After an hour, an empty volume cannot start a new cluster:
 #
 #   kubectl create configmap kafka-founding --from-literal=until="$(date -u -d '+1 hour' +%FT%TZ)"
+#   echo "SCRAM-SHA-512=[name=admin,password=$(head -c 18 /dev/urandom | base64)]" |
+#     kubectl create secret generic kafka-users --from-file=scram=/dev/stdin
 apiVersion: node.k8s.io/v1
 kind: RuntimeClass
 metadata:
   name: crun
 handler: crun
----
-apiVersion: v1
-kind: Secret
-metadata:
-  name: kafka-users
-stringData:
-  scram: SCRAM-SHA-512=[name=admin,password="change me"]
 ---
 apiVersion: v1
 kind: ConfigMap

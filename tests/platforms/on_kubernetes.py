@@ -58,10 +58,12 @@ def deploy(
     """Starts a cluster, and then lets the time for founding pass."""
     control_plane.enter(namespace)
     run(f"{pages.first_comment(manifest)}kubectl apply -f {manifest}")
+    _, show_user = pages.blocks("kubernetes.md", "Deploy")
+    (password,) = re.findall(r"password=(.*)]", run(show_user))
     wait_ready(nodes)
     servers = ",".join(f"kafka-{node}.kafka.{namespace}.svc:9092" for node in nodes)
     cluster = Cluster(
-        servers, "change me", tool, lambda: f"kafka-0.kafka.{namespace}.svc:9094"
+        servers, password, tool, lambda: f"kafka-0.kafka.{namespace}.svc:9094"
     )
     cluster.begin(nodes)
     past = json.dumps({"data": {"until": "2020-01-01T00:00:00Z"}})
@@ -147,6 +149,17 @@ def image_names() -> None:
         ((version, kind),) = re.findall(r"format-([\d.]+)(.*)-image", archive.name)
         name = f"docker.io/library/krabka-format{kind}:{version}"
         expect(name in listed, f"{name} is not among {listed}")
+
+
+def without_secret() -> None:
+    """The manifest has no password, so the pod has to wait for the user's."""
+    control_plane.enter("no-secret")
+    deadline = pages.first_comment("wasm-pod.yaml").splitlines()[0]
+    run(f"{deadline}\nkubectl apply -f wasm-pod.yaml")
+    missing = 'secret "kafka-users" not found'
+    wait("the missing Secret", lambda: missing in run("kubectl get events"))
+    expect(get("pod kafka-0")["status"]["phase"] == "Pending", "the pod has started")
+    run("kubectl delete statefulset kafka")
 
 
 def first_start() -> None:
@@ -295,6 +308,7 @@ def wasm() -> None:
 
 SCENARIOS: dict[str, Callable[[], None]] = {
     "image-names": image_names,
+    "without-secret": without_secret,
     "wasm": wasm,
     "first-start": first_start,
     "deleted-pod": deleted_pod,

@@ -13,6 +13,8 @@ ARGUMENTS = (
     " --cluster-id 5L6g3nShT-eMCtK--X86sw --standalone --controller-listener localhost:9093"
     " --add-scram SCRAM-SHA-512=[name=admin,password=secret]"
 )
+FUTURE = "2100-01-01T00:00:00Z"
+PAST = "2020-01-01T00:00:00Z"
 BROKER = """[Service]
 User=krabka
 RootDirectory=/kafka
@@ -56,13 +58,14 @@ def tool(command: str) -> str:
     )
 
 
-def set_arguments(arguments: str) -> None:
-    guest.run("cat >/etc/krabka/format.args", f"ARGS={arguments}\n".encode())
+def set_arguments(arguments: str, deadline: str = FUTURE) -> None:
+    text = f"ARGS={arguments}\nFOUND_UNTIL={deadline}\n"
+    guest.run("cat >/etc/krabka/format.args", text.encode())
 
 
-def expect_refusal(arguments: str, reason: str) -> None:
+def expect_refusal(arguments: str, reason: str, deadline: str = FUTURE) -> None:
     guest.run("systemctl stop krabka")
-    set_arguments(arguments)
+    set_arguments(arguments, deadline)
     expect(guest.attempt("systemctl start krabka").code != 0, "the node has started")
     expect_in("inactive", guest.attempt("systemctl is-active krabka").output)
     expect_in(reason, guest.run("journalctl --sync; journalctl -I -u krabka-format"))
@@ -71,7 +74,8 @@ def expect_refusal(arguments: str, reason: str) -> None:
 def package() -> None:
     guest.put(guest.released("*_amd64.deb"), "/tmp/krabka-format_X_amd64.deb")
     guest.put(REPOSITORY / "deploy/krabka-format.service", "/tmp/krabka-format.service")
-    guest.run("cat >/tmp/format.args", f'ARGS="{ARGUMENTS}"\n'.encode())
+    arguments = f'ARGS="{ARGUMENTS}"\nFOUND_UNTIL={FUTURE}\n'
+    guest.run("cat >/tmp/format.args", arguments.encode())
     (install,) = pages.blocks("compose-systemd.md", "systemd")
     # The second time is an upgrade, which finds the user.
     guest.run(f"cd /tmp\n{install}{install}systemctl start krabka")
@@ -85,12 +89,17 @@ def package() -> None:
     marker = "stat -c '%U %i %y' /var/lib/krabka/data/meta.properties"
     before = guest.run(marker)
     expect(before.startswith("krabka "), f"the owner is wrong: {before}")
+    expect_in("700", guest.run("stat -c %a /var/lib/krabka"))
 
+    empty_disk = ARGUMENTS.replace("/data", "/empty")
+    expect_refusal(empty_disk, "--replaced-nodes lacks node 1", PAST)
+    guest.run("echo REPLACED_NODE=1 >>/etc/krabka/format.args")
+    guest.run("systemctl start krabka-format; ls /var/lib/krabka/empty/meta.properties")
     expect_refusal(ARGUMENTS.replace("5L6g", "6L6g"), "5L6g3nShT-eMCtK--X86sw")
     guest.run("install -d -o krabka /srv/disk")
     expect_refusal(ARGUMENTS.replace("/var/lib/krabka", "/srv/disk"), "ReadWritePaths=")
 
-    set_arguments(ARGUMENTS)
+    set_arguments(ARGUMENTS, PAST)
     guest.run("systemctl start krabka")
     cluster.wait_in_sync({1})
     cluster.check()

@@ -2,11 +2,7 @@
 //! Each case edits a valid file with a sed script.
 
 use crate::support::Expected::{Error, NotChecked, Pass};
-use crate::support::assert_after_edits;
-
-const KAFKA_YAML: &str = include_str!("../../../deploy/kafka-statefulset.yaml");
-const KRABKA_YAML: &str = include_str!("../../../deploy/statefulset.yaml");
-const WASM_POD: &str = include_str!("../../../deploy/wasm-pod.yaml");
+use crate::support::{KAFKA_YAML, KRABKA_YAML, WASM_POD, assert_after_edits};
 
 const COMPOSE: &str = "\
 services:

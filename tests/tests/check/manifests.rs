@@ -2,11 +2,9 @@
 
 use krabka_format_tests::storage::KafkaHome;
 
-use crate::support::summary;
+use crate::support::{KAFKA_YAML, KRABKA_YAML, summary};
 
 const MANIFEST: &str = include_str!("../../data/manifests/kafka.yaml");
-const KAFKA_YAML: &str = include_str!("../../../deploy/kafka-statefulset.yaml");
-const KRABKA_YAML: &str = include_str!("../../../deploy/statefulset.yaml");
 
 fn project() -> KafkaHome {
     let home = KafkaHome::without_jars();

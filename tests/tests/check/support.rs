@@ -68,3 +68,17 @@ pub(crate) fn assert_after_edits(valid: &str, cases: &[(&str, Expected)]) {
         assert_after_edit(&home, edit, "k.yaml", *expected);
     }
 }
+
+/// A manifest of `deploy/`, followed by the Secret that its user creates.
+macro_rules! deployed {
+    ($file:literal) => {
+        concat!(
+            include_str!(concat!("../../../deploy/", $file)),
+            include_str!("../../data/manifests/first-users.yaml")
+        )
+    };
+}
+
+pub(crate) const KAFKA_YAML: &str = deployed!("kafka-statefulset.yaml");
+pub(crate) const KRABKA_YAML: &str = deployed!("statefulset.yaml");
+pub(crate) const WASM_POD: &str = deployed!("wasm-pod.yaml");

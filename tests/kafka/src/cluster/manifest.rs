@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use serde::Deserialize as _;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::ports;
 use crate::release::repository;
@@ -29,6 +29,26 @@ pub fn objects(file: &str) -> Vec<Value> {
     yaml_serde::Deserializer::from_str(&text)
         .map(|document| Value::deserialize(document).expect("a manifest is YAML"))
         .collect()
+}
+
+/// Returns the Secret that the commands in the manifest's first comment create.
+fn create_secret(file: &str) -> Value {
+    let manifest = fs::read_to_string(repository().join("deploy").join(file));
+    let manifest = manifest.expect("the manifest was read before");
+    let commands = manifest
+        .lines()
+        .filter_map(|line| line.strip_prefix("#   "));
+    let kubectl = r#"kubectl() { [ "$2" != secret ] || { echo "$@"; cat; }; }"#;
+    let script: Vec<&str> = [kubectl].into_iter().chain(commands).collect();
+    let output = Command::new("sh")
+        .args(["-ec", &script.join("\n")])
+        .output();
+    let output = String::from_utf8(output.expect("sh starts").stdout).expect("it is UTF-8");
+    let (name, content) = output
+        .strip_prefix("create secret generic ")
+        .and_then(|rest| rest.split_once(" --from-file=scram=/dev/stdin\n"))
+        .expect("the comment creates a Secret");
+    json!({"kind": "Secret", "metadata": {"name": name}, "stringData": {"scram": content}})
 }
 
 /// A `StatefulSet`, and the other objects of its manifest.
@@ -65,6 +85,7 @@ impl StatefulSet {
             replaced_pod: Cell::default(),
         };
         set.found_until = set.read_bootstrap_deadline(file);
+        set.objects.push(create_secret(file));
         set.assert_pods_find_each_other();
         for _ in 0..set.spec["replicas"].as_u64().expect("a number") {
             let declared = list(&set.main()["ports"]).iter();
@@ -99,6 +120,14 @@ impl StatefulSet {
         time.expect("the command creates that ConfigMap")
             .trim()
             .into()
+    }
+
+    /// Returns the generated password of the first user.
+    pub fn password(&self) -> &str {
+        let secret = self.objects.last().expect("the Secret was added last");
+        let credential = text(&secret["stringData"]["scram"]).split_once("password=");
+        let (_, password) = credential.expect("the credential has a password");
+        password.trim_end_matches([']', '\n'])
     }
 
     /// Moves the `--found-until` deadline into the past.

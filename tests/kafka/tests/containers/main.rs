@@ -140,8 +140,11 @@ fn start_kafka(pod: &Pod) {
         "bootstrap.servers": set.address(FIRST, "9092"),
         "security.protocol": "SASL_PLAINTEXT",
         "sasl.mechanism": "SCRAM-SHA-512",
-        "sasl.jaas.config": "org.apache.kafka.common.security.scram.ScramLoginModule required \
-                             username=\"admin\" password=\"change me\";",
+        "sasl.jaas.config": format!(
+            "org.apache.kafka.common.security.scram.ScramLoginModule required \
+             username=\"admin\" password=\"{}\";",
+            set.password()
+        ),
     });
     let mut client = Client::start(RELEASE, &scratch);
     until("the broker", || {

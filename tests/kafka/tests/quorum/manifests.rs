@@ -42,7 +42,7 @@ fn the_pods_of_kafka_form_a_quorum_and_keep_a_record_when_they_restart() {
     let nodes = [0, 1, 2].map(start).map(Node::ready);
 
     let mut client = Client::start(RELEASE, context.dir());
-    let admin = login(&set, "change me");
+    let admin = login(&set, set.password());
     assert_quorum(&set, &mut client, &admin);
     let topic = json!({"topic": "orders", "assignment": [[0, 1, 2]]});
     client.succeed(&admin, "createTopic", topic);
