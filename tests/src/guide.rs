@@ -108,7 +108,13 @@ fn script(context: &Context, steps: &[Step]) -> String {
         let Step { host, command, .. } = step;
         context.create(host);
         if let Some(file) = step.command.strip_prefix("cat ") {
-            context.write(&format!("{host}/{file}"), step.expected.join("\n") + "\n");
+            // A later step may show another version of the file.
+            context.write(
+                &format!("out/{number}.file"),
+                step.expected.join("\n") + "\n",
+            );
+            let copy = format!(r#"cp "$ROOT/out/{number}.file" "$ROOT/{host}/{file}""#);
+            writeln!(script, "{copy}").expect("a string write");
         }
         writeln!(
             script,

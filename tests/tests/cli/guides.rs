@@ -43,6 +43,7 @@ fn create_disks(context: &Context, name: &str) {
                 &context.dir().join("old-node"),
             );
         }
+        "format" => shell("mkdir k1 k2 k3", context.dir()),
         "restore" => {
             unpack("restores/stale-restart-4.1.1.tar.gz", context.dir());
             let place =

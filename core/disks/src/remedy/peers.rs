@@ -53,8 +53,8 @@ impl Peers {
 
 const DROP_LOG: &str = "Then move __cluster_metadata-0 out of the log directory.";
 
-const FORMAT: &str = "Format the new disk with --ignore-formatted (plus --no-initial-controllers in a \
-    dynamic quorum), and never with --standalone or --initial-controllers.";
+const FORMAT: &str = "Format the new disk with --ignore-formatted and the node's id in --replaced-nodes. \
+    In a dynamic quorum, add --no-initial-controllers, or use a start script whose --found-until has passed.";
 
 const REPLACE_VOTER: &str = "If it is a new disk, wait until the node is running and the other \
                              voters have a leader. Then replace the voter with \

@@ -140,6 +140,17 @@ pub(super) fn main_class(release: Release, directory: &Path, main: &str) -> Comm
     command
 }
 
+/// Returns a shell script that runs Kafka's main class `main` with its own arguments, as the scripts in
+/// Kafka's `bin` directory do.
+pub(super) fn launcher(release: Release, directory: &Path, main: &str) -> String {
+    let command = main_class(release, directory, main);
+    let words = [command.get_program()]
+        .into_iter()
+        .chain(command.get_args());
+    let quoted: Vec<String> = words.map(|word| format!("'{}'", word.display())).collect();
+    format!("#!/bin/sh\nexec {} \"$@\"\n", quoted.join(" "))
+}
+
 /// Starts `command`, and appends its log to the file `log`.
 pub(super) fn spawn(command: &mut Command, log: &Path) -> Child {
     let file = OpenOptions::new()

@@ -1,8 +1,9 @@
 //! Starts, stops and kills a Kafka node in its own process, and reads its log.
 
 use std::io::Write as _;
+use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Stdio};
+use std::process::{Child, Command, Stdio};
 use std::{fs, thread};
 
 use super::wait::{TIMEOUT, until, wait_for_exit};
@@ -92,6 +93,38 @@ impl Node {
             log: log.to_owned(),
             log_start: 0,
             name: format!("Kafka {release} with {arguments:?}"),
+        }
+    }
+
+    /// Runs a start script that ends by executing `kafka-server-start.sh` of `KAFKA_HOME`. Installs
+    /// that directory beside the log. Does not wait until the node is ready.
+    pub fn start_script(release: Release, script: &mut Command, log: &Path) -> Self {
+        fs::write(log, "").expect("the log is emptied");
+        let directory = log.parent().expect("the log lies in a directory");
+        let home = directory.join("kafka");
+        if !home.exists() {
+            fs::create_dir_all(home.join("bin")).expect("a directory is made");
+            symlink(release.jars(), home.join("libs")).expect("a link is made");
+            // Another thread's child could inherit a handle for writing, which makes a script busy.
+            let launcher = java::launcher(release, directory, "kafka.Kafka");
+            let install = r#"printf %s "$1" >"$0"; chmod +x "$0""#;
+            let mut shell = Command::new("sh");
+            shell
+                .args(["-ec", install])
+                .arg(home.join("bin/kafka-server-start.sh"));
+            assert!(shell.arg(launcher).status().expect("sh starts").success());
+        }
+        script
+            .env("KAFKA_HOME", home)
+            .stdin(Stdio::piped())
+            .stdout(Stdio::null());
+        Self {
+            process: java::spawn(script, log),
+            release,
+            properties: directory.join("server.properties"),
+            log: log.to_owned(),
+            log_start: 0,
+            name: format!("Kafka {release} in {}", directory.display()),
         }
     }
 

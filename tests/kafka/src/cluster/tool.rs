@@ -10,6 +10,9 @@ use crate::release::Release;
 /// `kafka-metadata-quorum`.
 pub const METADATA_QUORUM: &str = "org.apache.kafka.tools.MetadataQuorumCommand";
 
+/// `kafka-topics`.
+pub const TOPICS: &str = "org.apache.kafka.tools.TopicCommand";
+
 /// `kafka-acls`.
 pub const ACLS: &str = "org.apache.kafka.tools.AclCommand";
 

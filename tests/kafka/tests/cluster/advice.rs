@@ -28,7 +28,7 @@ enum Step {
 }
 
 /// Every sentence of the advice about other nodes.
-const SENTENCES: [(&str, Step); 23] = [
+const SENTENCES: [(&str, Step); 24] = [
     ("Keep this node down", Step::Nothing),
     (
         "If the other nodes run, wait until kafka-topics --describe shows another leader for each \
@@ -70,9 +70,13 @@ const SENTENCES: [(&str, Step); 23] = [
         Step::CopyLog,
     ),
     (
-        "Format the new disk with --ignore-formatted (plus --no-initial-controllers in a dynamic \
-         quorum), and never with --standalone or --initial-controllers",
+        "Format the new disk with --ignore-formatted and the node's id in --replaced-nodes",
         Step::Format,
+    ),
+    (
+        "In a dynamic quorum, add --no-initial-controllers, or use a start script whose --found-until \
+         has passed",
+        Step::Nothing,
     ),
     (
         "If it is a new disk, wait until the node is running and the other voters have a leader",
@@ -236,11 +240,14 @@ impl Operator<'_> {
         self.cluster.home.bash(&script).assert_output(0, "");
     }
 
-    /// Runs the code block of the restore guide that begins with `prefix`, on this node's paths.
+    /// Runs the code block of the guides that begins with `prefix`, on this node's paths.
     fn run_from_guide(&self, prefix: &str) {
-        let page = guide::read("restore");
-        let section = guide::section(&page, "Bring back one node");
-        let mut blocks = section
+        let sections = [
+            guide::section(&guide::read("restore"), "Bring back one node"),
+            guide::section(&guide::read("format"), "Replace a lost disk"),
+        ]
+        .concat();
+        let mut blocks = sections
             .split("```")
             .filter_map(|block| block.strip_prefix("sh\n"));
         let block = blocks
@@ -254,6 +261,7 @@ impl Operator<'_> {
             .replace("var/lib/kafka/data", &format!("n{node}/d1"))
             .replace("var/lib/kafka", &format!("n{node}"))
             .replace("server.properties", &format!("node-{node}.properties"))
+            .replace("--replaced-nodes 3", &format!("--replaced-nodes {node}"))
             .replace("$CLUSTER_ID", CLUSTER_ID)
             .replace("4.3.1", self.cluster.release.version());
         if self.cluster.quorum == Quorum::Static {

@@ -4,165 +4,364 @@
     reason = "the test reads the configuration that Kafka gets"
 )]
 
-use std::fs;
+use std::process::Command;
+use std::{env, fs};
 
 use krabka_format_kafka_tests::cluster::{Client, Node, ports, tool, until};
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::forms::Form;
+use krabka_format_tests::forms::{Form, binary};
+use krabka_format_tests::golden::shell;
 use krabka_format_tests::guide::{self, WORKSTATION};
 use krabka_format_tests::suite::Context;
 use serde_json::{Value, json};
 
-const RELEASE: Release = Release::V4_3_1;
+const HOSTS: [&str; 3] = ["k1", "k2", "k3"];
+const OPEN: &str = "A three-node cluster";
+const SECURED: &str = "A secured cluster";
+const LOST_DISK: &str = "Replace a lost disk";
+const TOPIC: &str = "orders";
 
 pub(super) fn free_address() -> String {
     format!("127.0.0.1:{}", ports::free())
 }
 
-/// Returns the guide with every listener on a free local port.
-fn local_guide(client_address: &str) -> String {
-    let mut page = guide::read("format");
-    for address in ["localhost:9092", "b4:9092"] {
-        page = page.replace(address, client_address);
-    }
-    for address in ["localhost:9093", "c1:9093", "c2:9093", "c3:9093", "b4:9094"] {
-        page = page.replace(address, &free_address());
-    }
-    // The controllers' format notes that other machines cannot reach these addresses.
-    page.replace(
-        "--add-scram-file users.scram\n",
-        "--add-scram-file users.scram\n    Note: …127.0.0.1…\n",
-    )
+/// The hosts of the guide as directories, and a ledger of the acknowledged records.
+struct Cluster {
+    client: Client,
+    context: Context,
+    release: Release,
+    /// The guide, with every listener on a free local port.
+    page: String,
+    first_address: String,
+    is_secured: bool,
+    ledger: Vec<String>,
 }
 
-fn start(context: &Context, host: &str, log: &str) -> Node {
-    let config = fs::read_to_string(context.path(&format!("{host}/server.properties"))).unwrap();
-    let root = context.path(host);
-    let file = format!("{host}/absolute.properties");
-    context.write(
-        &file,
-        config.replace("var/lib/", &format!("{root}/var/lib/")),
+impl Cluster {
+    /// Writes the files of a section, and copies them to the hosts.
+    fn prepare(release: Release, heading: &str) -> Self {
+        let context = Context::new(Form::Native);
+        let first_address = free_address();
+        let mut page = guide::read("format").replace("k1:9092", &first_address);
+        for address in ["k2:9092", "k3:9092", "k1:9093", "k2:9093", "k3:9093"] {
+            page = page.replace(address, &free_address());
+        }
+        for host in HOSTS {
+            context.create(host);
+        }
+        guide::run_guide(&context, guide::section(&page, heading), "");
+        Self {
+            client: Client::start(release, context.dir()),
+            context,
+            release,
+            page,
+            first_address,
+            is_secured: heading == SECURED,
+            ledger: Vec::new(),
+        }
+    }
+
+    fn read(&self, path: &str) -> String {
+        fs::read_to_string(self.context.path(path)).expect(path)
+    }
+
+    /// Returns the first line of a section that begins with `start`.
+    fn line(&self, heading: &str, start: &str) -> &str {
+        let mut lines = guide::section(&self.page, heading).lines().map(str::trim);
+        lines.find(|line| line.starts_with(start)).expect(start)
+    }
+
+    /// Runs a command line that starts the node of a host.
+    fn spawn(&self, host: &str, line: &str) -> Node {
+        let directory = self.context.dir().join(host);
+        let programs = binary().with_file_name("");
+        let mut script = Command::new("sh");
+        script
+            .args(["-c", &format!("exec env {line}")])
+            .current_dir(&directory)
+            .env(
+                "PATH",
+                format!("{}:{}", programs.display(), env::var("PATH").unwrap()),
+            );
+        Node::start_script(self.release, &mut script, &directory.join("kafka.log"))
+    }
+
+    fn start(&self, host: &str) -> Node {
+        self.spawn(host, self.line(OPEN, "sh start.sh"))
+    }
+
+    fn start_all(&self) -> [Node; 3] {
+        HOSTS.map(|host| self.start(host)).map(Node::ready)
+    }
+
+    fn edit_on_all_hosts(&self, script: &str) {
+        for host in HOSTS {
+            shell(script, &self.context.dir().join(host));
+        }
+    }
+
+    fn pass_the_deadline(&self) {
+        self.edit_on_all_hosts("echo FOUND_UNTIL=2026-01-31T12:00:00Z >>cluster.env");
+    }
+
+    /// Returns the guide's client keys for a user, or none if the cluster has no login.
+    fn login(&self, user: &str) -> String {
+        if !self.is_secured {
+            return String::new();
+        }
+        let users = self.read(&format!("{WORKSTATION}/users.scram"));
+        let (_, rest) = users.split_once(&format!("name={user},password=")).unwrap();
+        let (password, _) = rest.split_once(']').unwrap();
+        let (_, keys) = self.page.split_once("```properties\n").unwrap();
+        let (keys, _) = keys.split_once("```").unwrap();
+        keys.replace("USER", user).replace("PASSWORD", password)
+    }
+
+    fn config(&self, user: &str) -> Value {
+        let mut config = json!({"bootstrap.servers": self.first_address});
+        for line in self.login(user).lines() {
+            let (key, value) = line.split_once('=').unwrap();
+            config[key] = value.into();
+        }
+        config
+    }
+
+    fn call(&mut self, user: &str, call: &str, members: Value) -> Result<Value, String> {
+        let config = self.config(user);
+        let result = self.client.call(&config, call, members);
+        result.map_err(|error| error.error)
+    }
+
+    /// Runs a command of the guide with one of Kafka's tools, on node 3.
+    fn run_tool(&self, line: &str) -> String {
+        self.context
+            .write("k3/admin.properties", self.login("admin"));
+        let mut words: Vec<&str> = line.split(' ').collect();
+        let main = match words.remove(0) {
+            "kafka-topics.sh" => tool::TOPICS,
+            "kafka-metadata-quorum.sh" => tool::METADATA_QUORUM,
+            other => panic!("{other} is not known"),
+        };
+        if self.is_secured && !words.contains(&"--command-config") {
+            words.splice(..0, ["--command-config", "admin.properties"]);
+        }
+        tool::succeed(self.release, &self.context.dir().join("k3"), main, &words)
+    }
+
+    /// Creates the topic, with node 3 as its leader, and writes the first record.
+    fn begin(&mut self) {
+        let quorum = self.run_tool(self.line(OPEN, "kafka-metadata-quorum.sh"));
+        let counts = ["Leader", "Follower"].map(|role| quorum.matches(role).count());
+        assert_eq!(counts, [1, 2], "{quorum}");
+        let topic = json!({"topic": TOPIC, "assignment": [[3, 1, 2]]});
+        self.call("admin", "createTopic", topic).unwrap();
+        self.wait_in_sync(3);
+        self.check_ledger();
+    }
+
+    fn wait_in_sync(&mut self, count: usize) {
+        until("the replicas", || {
+            let topic = self
+                .call("admin", "describeTopic", json!({"topic": TOPIC}))
+                .ok()?;
+            (topic[0]["isr"].as_array()?.len() == count).then_some(())
+        });
+    }
+
+    /// Writes one more record, and reads all of them.
+    fn check_ledger(&mut self) {
+        let value = format!("record-{}", self.ledger.len());
+        self.call("app", "produce", json!({"topic": TOPIC, "values": [value]}))
+            .unwrap();
+        self.ledger.push(value);
+        let all = json!({"topic": TOPIC, "count": self.ledger.len()});
+        assert_eq!(self.call("app", "consume", all), Ok(json!(self.ledger)));
+    }
+
+    fn directory_id(&self) -> String {
+        self.context.meta_properties("k3/var/lib/kafka/data")["directory.id"].clone()
+    }
+
+    /// Kills node 3, erases its disk, and follows steps 1 and 2.
+    fn replace_disk(&mut self, third: Node) -> Node {
+        third.kill();
+        fs::remove_dir_all(self.context.path("k3/var")).unwrap();
+        self.pass_the_deadline();
+        let refusal = self.start("k3").failed();
+        assert!(
+            refusal.contains("--replaced-nodes lacks node 3"),
+            "{refusal}"
+        );
+        assert!(!self.context.dir().join("k3/var").exists());
+
+        self.wait_in_sync(2);
+        let topics = self.run_tool(self.line(LOST_DISK, "kafka-topics.sh"));
+        assert!(topics.contains(TOPIC), "{topics}");
+        assert!(
+            !topics.contains("Leader: 3") && !topics.contains("Leader: none"),
+            "{topics}"
+        );
+        self.check_ledger();
+        let third = self
+            .spawn("k3", self.line(LOST_DISK, "REPLACED_NODE="))
+            .ready();
+        self.wait_in_sync(3);
+        third
+    }
+
+    fn wait_for_new_voter(&mut self) {
+        let id = self.directory_id();
+        until("the vote of the new disk", || {
+            let quorum = self.call("admin", "describeQuorum", json!({})).ok()?;
+            (quorum["voters"]["3"] == id).then_some(())
+        });
+    }
+
+    /// Stops node 3, and starts it with one more log directory.
+    fn add_disk(&self, third: Node) -> Node {
+        third.stop();
+        let append = "sed -i '/^log.dirs=/s|$|,var/disk2/data|' server.properties";
+        shell(append, &self.context.dir().join("k3"));
+        self.spawn("k3", self.line(LOST_DISK, "REPLACED_NODE="))
+            .ready()
+    }
+
+    /// Starts a fourth node that is only a broker.
+    fn add_broker(&self) -> Node {
+        let config = self.read("k1/server.properties");
+        let listeners = format!("listeners=PLAINTEXT://{}", free_address());
+        let lines = config
+            .lines()
+            .map(|line| match line.split_once('=').unwrap() {
+                ("process.roles", _) => "process.roles=broker",
+                ("node.id", _) => "node.id=4",
+                ("listeners", _) => &listeners,
+                ("controller.quorum.auto.join.enable", _) => "",
+                _ => line,
+            });
+        let config = lines.collect::<Vec<_>>().join("\n");
+        self.context.write("k4/server.properties", config);
+        shell("cp k1/start.sh k1/cluster.env k4", self.context.dir());
+        self.spawn("k4", "REPLACED_NODE=4 sh start.sh").ready()
+    }
+}
+
+#[test]
+fn the_start_script_survives_a_lost_disk_and_takes_new_ones() {
+    let mut cluster = Cluster::prepare(Release::V4_3_1, OPEN);
+    let [_first, _second, third] = cluster.start_all();
+    cluster.begin();
+
+    let third = cluster.replace_disk(third);
+    cluster.wait_for_new_voter();
+    cluster.check_ledger();
+
+    let _third = cluster.add_disk(third);
+    let _fourth = cluster.add_broker();
+    let topic = json!({"topic": "later", "assignment": [[3, 4]]});
+    cluster.call("admin", "createTopic", topic).unwrap();
+    for partition in ["k3/var/disk2/data/later-0", "k4/var/lib/kafka/data/later-0"] {
+        until(partition, || {
+            cluster.context.dir().join(partition).is_dir().then_some(())
+        });
+    }
+    cluster.check_ledger();
+}
+
+#[test]
+fn the_secured_cluster_enforces_its_acls_and_survives_a_lost_disk() {
+    let mut cluster = Cluster::prepare(Release::V4_3_1, SECURED);
+    let [first, second, third] = cluster.start_all();
+    cluster.begin();
+    assert_acls_are_enforced(&mut cluster);
+
+    cluster.edit_on_all_hosts("rm users.scram");
+    let third = cluster.replace_disk(third);
+    cluster.wait_for_new_voter();
+    cluster.check_ledger();
+
+    // A clean stop needs a quorum, which the last node would wait for in vain.
+    for node in [first, second, third] {
+        node.kill();
+    }
+    cluster.edit_on_all_hosts("echo export NODE_PASSWORD=another >>cluster.env");
+    let _nodes = cluster.start_all();
+    cluster.wait_in_sync(3);
+    cluster.check_ledger();
+}
+
+fn assert_acls_are_enforced(cluster: &mut Cluster) {
+    let other = json!({"topic": "other", "partitions": 1});
+    let denied = Err("TopicAuthorizationException".to_owned());
+    assert_eq!(cluster.call("app", "createTopic", other.clone()), denied);
+    cluster.call("admin", "createTopic", other).unwrap();
+    let record = json!({"topic": "other", "values": ["one"]});
+    assert_eq!(cluster.call("app", "produce", record), denied);
+    let mut read_in = |group: &str| {
+        let mut config = cluster.config("app");
+        config["group.id"] = group.into();
+        let first = json!({"topic": TOPIC, "count": 1});
+        let read = cluster.client.call(&config, "consume", first);
+        read.map_err(|error| error.error)
+    };
+    assert_eq!(read_in("billing"), Ok(json!(["record-0"])));
+    assert_eq!(read_in("other"), Err("GroupAuthorizationException".into()));
+}
+
+/// Kafka 3.9 does not know `controller.quorum.auto.join.enable`.
+#[test]
+fn the_voter_of_a_lost_disk_is_replaced_by_hand_with_a_login() {
+    let mut cluster = Cluster::prepare(Release::V3_9_1, SECURED);
+    let [_first, _second, third] = cluster.start_all();
+    cluster.begin();
+    let old_id = cluster.directory_id();
+    let _third = cluster.replace_disk(third);
+
+    shell(
+        cluster.line(LOST_DISK, "cat "),
+        &cluster.context.dir().join("k3"),
     );
-    Node::start_with(
-        RELEASE,
-        &[context.path(&file)],
-        &context.dir().join(host).join(log),
-    )
-}
-
-/// Runs the guide's `kafka-metadata-quorum.sh` command for an action.
-fn quorum_tool(context: &Context, page: &str, action: &str) -> String {
-    let mut commands = page
+    let lines = guide::section(&cluster.page, LOST_DISK)
         .lines()
-        .filter_map(|line| line.strip_prefix("kafka-metadata-quorum.sh "));
-    let command = commands
-        .find(|line| line.contains(action))
-        .expect(action)
-        .replace(
-            "admin.properties",
-            &context.path(&format!("{WORKSTATION}/admin.properties")),
-        )
-        .replace("server.properties", &context.path("c3/absolute.properties"));
-    let arguments: Vec<&str> = command.split(' ').collect();
-    tool::succeed(RELEASE, context.dir(), tool::METADATA_QUORUM, &arguments)
-}
-
-/// Gives the stopped controller 3 a new disk, and makes it a voter again.
-fn replace_controller(context: &Context, page: &str, client: &mut Client, config: &Value) {
-    let directory_id = || context.meta_properties("c3/var/lib/kafka/data")["directory.id"].clone();
-    let page = page.replace("OLD_ID", &directory_id());
-    fs::remove_dir_all(context.path("c3/var")).unwrap();
-    let format = page
-        .split("\n### ")
-        .find(|part| part.starts_with("Format the broker"))
-        .unwrap();
-    guide::run_guide(context, &format.replace("b4$", "c3$"), "");
-    let _controller = start(context, "c3", "second.log").ready();
-    until("the new observer", || {
-        let quorum = client.call(config, "describeQuorum", json!({})).ok()?;
-        quorum["observers"].get("3").cloned()
-    });
-    quorum_tool(context, &page, "remove-controller");
-    quorum_tool(context, &page, "add-controller");
-    let quorum = client.succeed(config, "describeQuorum", json!({}));
-    assert_eq!(quorum["voters"]["3"], directory_id());
-}
-
-fn produce(client: &mut Client, config: &Value, topic: &str) {
-    client.succeed(
-        config,
-        "createTopic",
-        json!({"topic": topic, "partitions": 1}),
-    );
-    client.succeed(
-        config,
-        "produce",
-        json!({"topic": topic, "values": [topic]}),
-    );
-}
-
-fn assert_consumes(client: &mut Client, config: &Value, topic: &str) {
-    let records = client.succeed(config, "consume", json!({"topic": topic, "count": 1}));
-    assert_eq!(records, json!([topic]));
+        .map(str::trim);
+    for line in lines.filter(|line| line.starts_with("kafka-metadata-quorum.sh")) {
+        cluster.run_tool(&line.replace("OLD_ID", &old_id));
+    }
+    cluster.wait_for_new_voter();
+    cluster.check_ledger();
 }
 
 #[test]
 fn the_single_node_serves_records() {
+    let release = Release::V4_3_1;
     let context = Context::new(Form::Native);
     let address = free_address();
-    guide::run_guide(
-        &context,
-        guide::section(&local_guide(&address), "A single node"),
-        "",
-    );
-    let _node = start(&context, WORKSTATION, "first.log").ready();
-    let mut client = Client::start(RELEASE, context.dir());
+    let page = guide::read("format")
+        .replace("localhost:9092", &address)
+        .replace("localhost:9093", &free_address());
+    guide::run_guide(&context, guide::section(&page, "A single node"), "");
+    let directory = context.dir().join(WORKSTATION);
+    let mut script = Command::new("sh");
+    script
+        .args([
+            "-c",
+            r#"exec "$KAFKA_HOME/bin/kafka-server-start.sh" server.properties"#,
+        ])
+        .current_dir(&directory);
+    let _node = Node::start_script(release, &mut script, &directory.join("kafka.log")).ready();
+
+    let mut client = Client::start(release, context.dir());
     let config = json!({"bootstrap.servers": address});
-    produce(&mut client, &config, "first");
-    assert_consumes(&mut client, &config, "first");
-}
-
-#[test]
-fn the_cluster_admits_its_user_and_takes_new_disks() {
-    let context = Context::new(Form::Native);
-    let address = free_address();
-    let page = local_guide(&address);
-    guide::run_guide(
-        &context,
-        guide::section(&page, "Three controllers and a broker"),
-        "",
+    client.succeed(
+        &config,
+        "createTopic",
+        json!({"topic": TOPIC, "partitions": 1}),
     );
-    let [_first, _second, third] = ["c1", "c2", "c3"]
-        .map(|host| start(&context, host, "first.log"))
-        .map(Node::ready);
-    let broker = start(&context, "b4", "first.log").ready();
-
-    let login = context.path(&format!("{WORKSTATION}/admin.properties"));
-    let quorum = quorum_tool(&context, &page, "describe");
-    let counts = ["Leader", "Follower", "Observer"].map(|role| quorum.matches(role).count());
-    assert_eq!(counts, [1, 2, 1], "{quorum}");
-
-    let mut config = json!({"bootstrap.servers": address});
-    for line in fs::read_to_string(&login).unwrap().lines() {
-        let (key, value) = line.split_once('=').unwrap();
-        config[key] = value.into();
-    }
-    let mut client = Client::start(RELEASE, context.dir());
-    produce(&mut client, &config, "before");
-
-    broker.stop();
-    guide::run_guide(&context, guide::section(&page, "Add a disk"), "");
-    let _broker = start(&context, "b4", "second.log").ready();
-    produce(&mut client, &config, "after");
-    assert!(
-        context
-            .dir()
-            .join("b4/var/lib/kafka/disk2/data/after-0")
-            .is_dir()
+    client.succeed(
+        &config,
+        "produce",
+        json!({"topic": TOPIC, "values": ["one"]}),
     );
-
-    third.stop();
-    replace_controller(&context, &page, &mut client, &config);
-    assert_consumes(&mut client, &config, "before");
-    assert_consumes(&mut client, &config, "after");
+    let records = client.succeed(&config, "consume", json!({"topic": TOPIC, "count": 1}));
+    assert_eq!(records, json!(["one"]));
 }
