@@ -436,7 +436,8 @@ pub(super) const QUORUM_FINDINGS: Section = Section {
             codes: &[Code::EmptyMajority],
             meaning: "The voters with empty logs can elect a leader among themselves. Do not \
                       start them.",
-            help: "[Restore the cluster](../guide/restore.md) from the voters that have records.",
+            help: "[Restore the cluster](../guide/restore.md) from the voters that have records: see \
+                   `restore --help`.",
         },
         ExplainedCodes {
             codes: &[Code::ReportUnusable],

@@ -57,7 +57,10 @@ pub(super) const NOTES: Section = Section {
             codes: &[Code::FoundingOver],
             meaning: "The `--found-until` deadline has passed, so an empty directory was \
                       formatted to join the existing quorum.",
-            help: "See [lost volumes](../guide/kubernetes.md#lost-volumes).",
+            help: "Take the node off `--replaced-nodes` once it is in sync. Without \
+                   `controller.quorum.auto.join.enable`, [replace a controller's old \
+                   voter](../guide/format.md#replace-a-lost-disk) with `kafka-metadata-quorum`: \
+                   `remove-controller`, then `add-controller`.",
         },
         ExplainedCodes {
             codes: &[Code::StartNotChecked],

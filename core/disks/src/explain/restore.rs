@@ -35,7 +35,7 @@ pub(super) const RESTORE: Section = Section {
         ExplainedCodes {
             codes: &[Code::NoPlan],
             meaning: "A flag or a node is missing, or the disks allow no safe restore.",
-            help: "See [the refusals](restore.md#refusals).",
+            help: "Add the flag, or collect the node, that [the refusal](restore.md#refusals) names.",
         },
         ExplainedCodes {
             codes: &[Code::LossNotAccepted],
@@ -121,7 +121,8 @@ pub(super) const RESTORE: Section = Section {
         ExplainedCodes {
             codes: &[Code::ReplicasLost],
             meaning: "A note: these partitions have no intact replica left from their ISR.",
-            help: "See [what is lost](restore.md#what-is-lost).",
+            help: "`forecast.txt` in the kit lists [what is lost](restore.md#what-is-lost). If another disk has \
+                   survived, collect it and plan again.",
         },
         ExplainedCodes {
             codes: &[Code::ReplicasNotCompared],
@@ -134,7 +135,8 @@ pub(super) const RESTORE: Section = Section {
             codes: &[Code::TopicKept, Code::TopicNotKept],
             meaning: "A note: a survivor has partitions that are missing from the source's \
                       metadata.",
-            help: "See [topics that the source lacks](restore.md#topics-missing-from-the-source).",
+            help: "The note says whether the plan [keeps the topic](restore.md#topics-missing-from-the-source). \
+                   Keep your backup of the survivors until you have checked its records.",
         },
     ],
 };

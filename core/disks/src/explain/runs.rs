@@ -21,7 +21,8 @@ pub(super) const COMMAND_LINE: Section = Section {
         ExplainedCodes {
             codes: &[Code::InvalidCredential, Code::ScramFileInvalid],
             meaning: "A SCRAM credential, or the named line of the file, is malformed.",
-            help: "See [Credentials](format.md#scram-credentials).",
+            help: "Write each [credential](format.md#scram-credentials) as \
+                   `SCRAM-SHA-512=[name=NAME,password=SECRET]`. Put a value with a comma in double quotes.",
         },
         ExplainedCodes {
             codes: &[Code::ScramFileUnreadable],
@@ -36,7 +37,9 @@ pub(super) const COMMAND_LINE: Section = Section {
         ExplainedCodes {
             codes: &[Code::InvalidAccessControlEntry],
             meaning: "An ACL is malformed.",
-            help: "See the [ACL syntax](format.md#acls).",
+            help: "Write each [ACL](format.md#acls) as \
+                   `principal=User:NAME,host=*,operation=Read,permission=Allow,resource=Topic:NAME`. \
+                   Append `:Prefixed` to match a prefix.",
         },
         ExplainedCodes {
             codes: &[Code::UnknownRelease, Code::UnknownFeature],
@@ -183,8 +186,11 @@ pub(super) const LOG_DIRECTORIES: Section = Section {
             codes: &[Code::NodeNotReplaced],
             meaning: "A log directory is empty after the `--found-until` deadline, and the node \
                       is not in `--replaced-nodes`. Nothing was written.",
-            help: "Read [lost volumes](../guide/kubernetes.md#lost-volumes) before you list the node in \
-                   `--replaced-nodes`.",
+            help: "If a disk is only unmounted, mount it. To [replace a lost \
+                   disk](../guide/format.md#replace-a-lost-disk), check with `kafka-topics --describe` that \
+                   the cluster has all its topics, and that other nodes lead this node's partitions. If not, \
+                   keep the node down, and see `restore --help`. Otherwise start it with its id in \
+                   `--replaced-nodes`, as you would a new node or disk. Remove the id once the node is in sync.",
         },
         ExplainedCodes {
             codes: &[Code::MisplacedMetadataLog],

@@ -168,7 +168,7 @@ pub enum FormatError {
         "Log directory {} is empty, --found-until has passed, and --replaced-nodes lacks node \
          {node_id}. If the node is new, or other running nodes lead all its partitions, add \
          {node_id} to that list until it is in sync. Otherwise keep it down, since it can erase \
-         the other replicas: see docs/guide/restore.md.",
+         the other replicas: see krabka-format explain node-not-replaced.",
         Shown(path)
     )]
     NodeNotReplaced {

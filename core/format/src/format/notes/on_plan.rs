@@ -25,7 +25,7 @@ use crate::seed::ScramFileError;
 use crate::shown::{Shown, noun};
 
 const MOUNT_THE_METADATA_DISK: &str = "Mount the disk that has the metadata log, or correct the paths. \
-    If that disk is lost, see docs/guide/restore.md.";
+    If that disk is lost, see krabka-format restore --help.";
 
 declare_notes! {
     /// A data directory holds a metadata log, which stops the node.
