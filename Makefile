@@ -55,7 +55,7 @@ For a release:
 Now and then:
   make test-tools         fetch the external programs that the tests need into target/runtimes
   make test-programs      build the programs that `cargo test` runs
-  make reference          regenerate the reference pages of flags, codes, warnings and rules
+  make reference          regenerate the pages of flags, codes and warnings, and the list of rules
   make bench              measure times and memory, also of Apache Kafka, or one SUITE=…
   make size               list what the .wasm and the binary consist of
   make wasm               copy the guest that the binary embeds to $(TARGET)/krabka-format.wasm
@@ -73,7 +73,7 @@ help:
 ifeq ($(filter --sandbox%,$(ARGS)),)
 RUN_FEATURES := --no-default-features --exclude krabka-format-consumer --exclude krabka-format-kafka-tests
 endif
-EXAMPLE_ARGS := --kafka-version 4.3.1 --strict --ignore-formatted --log-dir $(TARGET)/node-1 --node-id 1 \
+EXAMPLE_ARGS := --kafka-version 4.3.1 --ignore-formatted --log-dir $(TARGET)/node-1 --node-id 1 \
 	--standalone --controller-listener localhost:9093
 run:
 	@$(if $(RUN_FEATURES),,$(WASM_TARGET))
@@ -176,7 +176,7 @@ reference:
 	$(CARGO) build --profile test $(SHARED) --bin kafka-storage --example flags --example troubleshooting --example rules --example warnings
 	$(TARGET)/debug/examples/flags > docs/reference/flags.md
 	$(TARGET)/debug/examples/troubleshooting > docs/reference/codes.md
-	$(TARGET)/debug/examples/rules > docs/reference/rules.md
+	$(TARGET)/debug/examples/rules > tests/data/rule-names.md
 	$(TARGET)/debug/examples/warnings > docs/reference/warnings.md
 
 bench: build

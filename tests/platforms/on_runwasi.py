@@ -46,7 +46,7 @@ def platform() -> Iterator[None]:
         installed = "/usr/local/bin/containerd-shim-wasmtime-v1"
         guest.put(Path(SHIM), installed)
         say(guest.run(f"chmod +x {installed}; {installed} -v"))
-        (convert_manifest,) = pages.blocks("kubernetes.md", "runwasi")
+        (convert_manifest,) = pages.blocks("../reference/runtimes.md", "runwasi")
         on_kubernetes.follow(convert_manifest)
         yield
 
@@ -178,7 +178,7 @@ def tool_in_own_pod(command: str) -> str:
 
 
 def expect_documented_limits() -> None:
-    """Fails if a limit that docs/guide/kubernetes.md lists does not apply to this shim."""
+    """Fails if a limit that docs/reference/runtimes.md lists does not apply to this shim."""
     expect_in("directories cannot be synced", run("kubectl logs kafka-0 -c format"))
     mode = on_volume(0, "stat -c '%a %u' node/bootstrap.checkpoint").strip()
     expect(mode == "644 1000", f"the credentials' mode and owner are {mode}")

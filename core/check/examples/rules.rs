@@ -1,4 +1,4 @@
-//! Prints `docs/reference/rules.md`: see `make reference`.
+//! Prints `tests/data/rule-names.md`: see `make reference`.
 
 use std::io::{self, Write as _};
 

@@ -157,14 +157,10 @@ register! {
 
 const RULES_PAGE_HEADER: &str = "\
 <!-- Generated from the rule declarations by `make reference`. -->
-# Check rules
+# Rule names
 
-These are the rules of `krabka-format check`. To [ignore a finding](../guide/ci.md#ignore-a-finding), pass
-`--ignore` its rule name, or its [code](codes.md), which covers a group of rules. Names and codes
-are stable across releases. `krabka-format explain RULE` describes a rule and how to fix its finding.
-
-Under the code of a note, a rule is marked if it [fails the check](check.md#results): \"error\" and \"needs a version\"
-always do, and \"strict\" does with `--strict`.
+Users pass these names to `--ignore`, so a release must keep them, and their codes. A mark says when a rule with the code of a note
+fails the check.
 
 | Code | Rules |
 |---|---|
@@ -314,7 +310,7 @@ Any other [finding about the disks](codes.md) is a warning too if the node fails
 ## kafka-storage format
 
 `kafka-storage format` has the node's configuration, and examines the planned result as `doctor -c` would. Each
-finding that is `degraded` or worse is a warning, including each error of the [rules](rules.md) about one node. Two findings
+finding that is `degraded` or worse is a warning, including each error of [`check`](check.md) about one node. Two findings
 are unsafe: `disk-missing` and `partition-missing`, if no other replica is in sync. `--replaced-nodes` accepts both.
 
 These rules are also warnings, or are unsafe. *Unsafe in a path* applies only to the keys of the log directories, and not to

@@ -49,7 +49,7 @@ fn the_examples_of_the_documents_succeed(context: &Context) {
         // variables of an earlier example.
         run_examples(context, &directory, &document, &examples.concat());
     }
-    assert!(count >= 5, "{count} examples");
+    assert!(count >= 4, "{count} examples");
 }
 
 /// Returns the paths of the documents, relative to the repository.

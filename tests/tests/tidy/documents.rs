@@ -38,7 +38,7 @@ pub(crate) fn every_code_is_explained() {
         "run make reference"
     );
     assert!(
-        text(Path::new("docs/reference/rules.md")) == krabka_format_check::registry::rule_list(),
+        text(Path::new("tests/data/rule-names.md")) == krabka_format_check::registry::rule_list(),
         "run make reference, and rename no rule that a release has"
     );
     let rows = document.lines().filter_map(|line| line.strip_prefix("| `"));

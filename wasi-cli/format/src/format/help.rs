@@ -24,17 +24,17 @@ In the metadata log directory:
 
 Examples:
   The only controller of a new Kafka cluster:
-    krabka-format --kafka-version 4.3.1 --strict --log-dir /data/node \\
+    krabka-format --kafka-version 4.3.1 --log-dir /data/node \\
       --node-id 1 --standalone --controller-listener host1:9093
   One of several initial controllers. Pass the same list to each:
-    krabka-format --kafka-version 4.3.1 --strict --log-dir /data/node \\
+    krabka-format --kafka-version 4.3.1 --log-dir /data/node \\
       --node-id 1 --cluster-id \"$CLUSTER_ID\" --initial-controllers \"$VOTERS\"
   A broker, or a controller that joins later, from an init container:
-    krabka-format --kafka-version 4.3.1 --strict --log-dir /data/node \\
+    krabka-format --kafka-version 4.3.1 --log-dir /data/node \\
       --node-id 4 --cluster-id \"$CLUSTER_ID\" --no-initial-controllers \\
       --ignore-formatted
   A krabka node with a static quorum, whose voters are in its configuration:
-    krabka-format --krabka-version 1.0 --strict --log-dir /data/1,/data/2 \\
+    krabka-format --krabka-version 1.0 --log-dir /data/1,/data/2 \\
       --node-id 1
 
 For Kafka, leave out the quorum flag only if server.properties sets \

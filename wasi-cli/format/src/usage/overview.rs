@@ -10,7 +10,7 @@ use crate::names;
 pub const OVERVIEW: &str = "\
 Format a node, here the only controller of a new Kafka cluster:
   krabka-format --kafka-version 4.3.1 --log-dir /data/node --node-id 1 \\
-    --standalone --controller-listener host1:9093 --strict
+    --standalone --controller-listener host1:9093
 
       --kafka-version VERSION          For Kafka; krabka takes --krabka-version
       --log-dir DIR                    Log directories, comma-separated
