@@ -39,8 +39,9 @@ async function use(page) {
     'krabka-format check: exit code 0', 'Dry run 1: exit code 0', 'Dry run 2: exit code 0',
   ]);
 
+  // A format refuses a path that ends in a quotation mark, unless that warning is ignored.
   const quoted = await check(String.raw`# 'a comment
-krabka-format --node-id 7 --log-dir "/a \"b\"",'/c #d',/e\ f\
+krabka-format --ignore pasted-text --node-id 7 --log-dir "/a \"b\"",'/c #d',/e\ f\
 g --dry-run # and "another`);
   assert.equal(quoted.length, 4, quoted.join('\n'));
   for (const directory of ['/a "b"', '/c #d', '/e fg']) {
