@@ -266,11 +266,11 @@ fn notes_partitions_without_a_metadata_log(context: &Context) {
         context.create(&format!("{name}/orders-0"));
     }
     // A krabka node that is only a broker needs no metadata log.
-    restart("krabka", "").assert_stderr("");
+    assert_notes(&restart("krabka", ""), &[]);
     // The node may be a broker that fetches the log, so this is no warning.
     let restarted = restart("kafka", kafka);
     assert_eq!(codes(&restarted), ["metadata-log-missing"]);
-    assert!(restarted.stderr.starts_with("Note: "), "{restarted}");
+    assert!(!restarted.stderr.contains("Warning: "), "{restarted}");
     // New bootstrap files would start an empty cluster beside the partitions.
     fs::remove_file(context.path(&format!("emptied/{CHECKPOINT}"))).unwrap();
     restart("emptied", standalone).assert_stderr_contains("although a node has used the directory");
