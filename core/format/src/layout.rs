@@ -35,6 +35,8 @@ pub const OBSERVER: &str = "observer";
 /// The snapshot at offset 0 and epoch 0 (KIP-630's naming): the zero
 /// checkpoint.
 pub const ZERO_CHECKPOINT: &str = "00000000000000000000-0000000000.checkpoint";
+/// The segment of the metadata log that a node creates at its first start.
+pub const FIRST_SEGMENT: &str = "00000000000000000000.log";
 /// The prefix and suffix of the temporary name that Kafka's formatter gives the zero checkpoint.
 /// Between them is a random number.
 const UNFINISHED_ZERO_CHECKPOINT: [&str; 2] =

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use crate::features::Feature;
 use crate::filesystem::{Directory, Entry, ErrorKind, Fault};
 use crate::layout::{
-    BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, METADATA_PARTITION,
+    BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, FIRST_SEGMENT, METADATA_PARTITION,
     ZERO_CHECKPOINT, is_snapshot_or_segment, is_unfinished_zero_checkpoint,
 };
 use crate::records::kafka::snapshot::{Snapshot, SnapshotError, SnapshotRecords};
@@ -246,7 +246,6 @@ impl BootstrapFiles {
 
 /// Returns whether a metadata log has only an empty first segment, and no later snapshot.
 fn is_empty_log(partition: &dyn Directory, entries: &[Entry]) -> bool {
-    const FIRST_SEGMENT: &str = "00000000000000000000.log";
     let mut log_files = entries
         .iter()
         .map(|entry| entry.name.as_str())

@@ -34,6 +34,8 @@ pub(crate) enum Operation {
     Read,
     /// Read only the first bytes of the regular file. They show whether an unfinished run left it.
     ReadPrefix,
+    /// Inspect and open the regular file while it is empty. Bytes that it gets later cannot be read.
+    OpenIfEmpty,
     /// Sync the regular file or the directory.
     Sync,
     /// Ask whether the directory is writable, and how much space is free. A dry run and `doctor`
@@ -66,7 +68,13 @@ impl Operation {
     const fn is_read_only(self) -> bool {
         matches!(
             self,
-            Self::Inspect | Self::List | Self::Enter | Self::Read | Self::ReadPrefix | Self::Probe
+            Self::Inspect
+                | Self::List
+                | Self::Enter
+                | Self::Read
+                | Self::ReadPrefix
+                | Self::OpenIfEmpty
+                | Self::Probe
         )
     }
 

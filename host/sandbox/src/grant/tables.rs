@@ -5,15 +5,15 @@ use krabka_format_disks::doctor;
 use krabka_format_disks::dump::{Form, reads_directory, reads_file};
 use krabka_format_formatter::internal::filesystem::NodeUser;
 use krabka_format_formatter::internal::layout::{
-    BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, METADATA_PARTITION,
+    BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, FIRST_SEGMENT, METADATA_PARTITION,
     ZERO_CHECKPOINT,
 };
 use krabka_format_formatter::internal::meta_properties::TEMPORARY_FILE_NAME;
 use krabka_format_formatter::meta_properties::FILE_NAME;
 
 use super::Operation::{
-    self, Create, CreateDirectory, Enter, Inspect, List, Lock, Probe, QuerySpace, Read, ReadPrefix,
-    Remove, RemoveDirectory, RenameFrom, RenameTo, Seal, Sync,
+    self, Create, CreateDirectory, Enter, Inspect, List, Lock, OpenIfEmpty, Probe, QuerySpace,
+    Read, ReadPrefix, Remove, RemoveDirectory, RenameFrom, RenameTo, Seal, Sync,
 };
 use super::{Grant, ITSELF, PARENT};
 
@@ -55,8 +55,13 @@ const FORMATTED_LOG_DIRECTORY: [Row; 6] = [
     (METADATA_PARTITION, &[Inspect, Enter]),
 ];
 
-/// The directory of the metadata log, in a log directory that has a `meta.properties`.
-const FORMATTED_METADATA_LOG: [Row; 2] = [(ITSELF, &[List]), (ZERO_CHECKPOINT, &FILE_TO_READ)];
+/// The directory of the metadata log, in a log directory that has a `meta.properties`. While the
+/// first segment is empty, the voters of the zero checkpoint still hold, and the guest compares them.
+const FORMATTED_METADATA_LOG: [Row; 3] = [
+    (ITSELF, &[List]),
+    (ZERO_CHECKPOINT, &FILE_TO_READ),
+    (FIRST_SEGMENT, &[OpenIfEmpty]),
+];
 
 /// The operations on a missing directory above a log directory. A refused run removes it again.
 const MISSING_ANCESTOR: [Operation; 4] = [Inspect, Enter, CreateDirectory, RemoveDirectory];

@@ -4,7 +4,7 @@ use krabka_format_disks::dump::Form;
 
 use super::*;
 
-const ALL: [Operation; 16] = [
+const ALL: [Operation; 17] = [
     Operation::OwnerOnly,
     Operation::Inspect,
     Operation::List,
@@ -12,6 +12,7 @@ const ALL: [Operation; 16] = [
     Operation::Lock,
     Operation::Read,
     Operation::ReadPrefix,
+    Operation::OpenIfEmpty,
     Operation::Sync,
     Operation::QuerySpace,
     Operation::Create,
@@ -92,7 +93,9 @@ fn a_formatted_log_directory_may_lose_only_its_temporary_file() {
     let checkpoint = "00000000000000000000-0000000000.checkpoint";
     assert_eq!(allowed(&partition, "."), [List]);
     assert_eq!(allowed(&partition, checkpoint), [Inspect, Read]);
-    assert_eq!(partition.names.len(), 2);
+    let segment = allowed(&partition, "00000000000000000000.log");
+    assert_eq!(segment, [Operation::OpenIfEmpty]);
+    assert_eq!(partition.names.len(), 3);
 }
 
 /// Asserts that the guest may read only `meta.properties` above a log directory. This

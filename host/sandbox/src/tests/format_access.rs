@@ -2,11 +2,13 @@
 //! change nothing. The host stops a guest that passes too many buffers in one call.
 
 use super::fixture::Fixture;
+use super::puppet::{AS_DIRECTORY, Puppet, READ, RESULT, TO_READ, WRITE, number};
 use super::*;
 
 const SUCCESS: u8 = 0;
 const BAD_DESCRIPTOR: u8 = 8;
 const EXISTS: u8 = 20;
+const FILE_TOO_LARGE: i32 = 22;
 const NOT_FOUND: u8 = 44;
 const NOT_SUPPORTED: u8 = 58;
 const NOT_PERMITTED: u8 = 63;
@@ -116,6 +118,25 @@ fn partitions_and_foreign_files_are_neither_read_nor_changed() {
             assert_refused(&fixture, directory, &["s", path, "meta.properties.tmp"]);
         }
     }
+}
+
+#[test]
+fn an_empty_first_segment_is_opened_but_its_later_records_are_not_read() {
+    const SEGMENT: &str = "00000000000000000000.log";
+    const LOG_DIRECTORY: u64 = 3;
+    let fixture = Fixture::new();
+    let path = format!("node/__cluster_metadata-0/{SEGMENT}");
+    fixture.write(&path, "");
+    let mut puppet = Puppet::for_format(&[fixture.path("node")]);
+    let log = puppet.open(LOG_DIRECTORY, "__cluster_metadata-0", AS_DIRECTORY, READ);
+    let log = log.expect("the metadata log can be entered");
+    assert!(puppet.open(log, SEGMENT, 0, WRITE).is_err());
+    let segment = puppet.open(log, SEGMENT, 0, READ).expect("it is empty");
+
+    fixture.write(&path, "record");
+    let arguments = [segment, number(TO_READ), 1, number(RESULT)];
+    assert_eq!(puppet.call_errno("fd_read", &arguments), FILE_TOO_LARGE);
+    assert!(puppet.open(log, SEGMENT, 0, READ).is_err());
 }
 
 #[test]

@@ -261,7 +261,8 @@ impl GuestDirectory {
     /// publishes a directory, it checks that no other run has replaced its files.
     fn open_to_read(&self, name: &str, handle: OpenHandle) -> Result<GuestFile, Error> {
         let whole = self.grant.allows(name, Operation::Read);
-        if !whole {
+        let as_empty = !whole && self.is_granted_as_empty(name);
+        if !whole && !as_empty {
             self.require(name, Operation::ReadPrefix)?;
         }
         let file = open_regular(&self.directory, name, FsOperation::Read);
@@ -273,8 +274,15 @@ impl GuestDirectory {
         Ok(if whole {
             file.with_forward_seek(self.grant.allows(name, Operation::Probe))
         } else {
-            file.with_read_limit(TELLING_BYTES)
+            file.with_read_limit(if as_empty { 0 } else { TELLING_BYTES })
         })
+    }
+
+    /// Returns whether [`Operation::OpenIfEmpty`] is granted for an entry, and applies to it now.
+    fn is_granted_as_empty(&self, name: &str) -> bool {
+        self.grant.allows(name, Operation::OpenIfEmpty)
+            && (self.directory.symlink_metadata(name))
+                .is_ok_and(|entry| entry.is_file() && entry.len() == 0)
     }
 
     /// Returns the error for opening an existing entry for writing, which is never allowed.
@@ -365,7 +373,9 @@ impl GuestDirectory {
         };
         let entered = self.enter_each(names)?;
         let directory = entered.as_ref().unwrap_or(self);
-        directory.require_known(last, Operation::Inspect)?;
+        if !directory.is_granted_as_empty(last) {
+            directory.require_known(last, Operation::Inspect)?;
+        }
         let metadata = directory.directory.symlink_metadata(last);
         Ok(filestat(&metadata.map_err(error)?))
     }
