@@ -38,6 +38,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             takes_a_list_of_directories,
             an_operand_may_equal_the_value_of_a_flag,
             a_tip_names_only_flags_of_its_command,
+            the_tip_for_a_configuration_keeps_the_sandbox,
             suggests_the_intended_command,
             dump_state_refuses_a_data_directory,
             dump_lists_the_topics,
@@ -283,6 +284,18 @@ fn a_tip_names_only_flags_of_its_command(context: &Context) {
         let stderr = &refusal.assert_code(2).stderr;
         assert!(stderr.contains("unexpected argument"), "{refusal}");
         assert!(!stderr.contains(foreign_advice), "{refusal}");
+    }
+}
+
+fn the_tip_for_a_configuration_keeps_the_sandbox(context: &Context) {
+    let program = match context.form() {
+        Form::Sandboxed => "krabka-format --sandbox",
+        _ => "krabka-format",
+    };
+    for (typed, repeated) in [("-c s", "-c s"), ("-c s -q", "-c FILE")] {
+        run(context, typed)
+            .assert_code(2)
+            .assert_stderr_contains(&format!("{program} kafka-storage format {repeated} "));
     }
 }
 

@@ -132,7 +132,7 @@ pub(crate) const ROWS: &[Row] = &[
     bare("short_help", 0, &["-h"]),
     bare("version", 0, &["-V"]),
     bare("no_arguments", 2, &[]),
-    bare("unknown_flag", 2, &["--config", "server.properties"]),
+    bare("unknown_flag", 2, &["--voters", "1@localhost:9093"]),
     bare("stray_argument", 2, &["d"]),
     bare("control_characters_in_a_flag", 2, &["--\u{1b}[31m\u{7f}"]),
     bare("no_node_id", 2, &["--log-dir", "d"]),

@@ -173,7 +173,13 @@ fn kafka_storage_command(inputs: &Inputs) -> String {
     } else {
         format!("{} {CLUSTER_ID_FLAG}", shell_quoted(flags))
     };
-    format!("krabka-format kafka-storage format {typed}")
+    // The suggested command must not have more authority than the typed one.
+    let sandbox = if inputs.has_switch("--sandbox") {
+        "--sandbox "
+    } else {
+        ""
+    };
+    format!("krabka-format {sandbox}kafka-storage format {typed}")
 }
 
 /// Quotes words for a shell. A character that could harm a terminal is escaped.
