@@ -18,7 +18,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     cases_in!(
         suite,
         &[Form::Native],
-        "the sandbox does not run kafka-storage",
+        "the sandbox does not run kafka-storage properties",
         [
             drop_in_help_wraps_in_a_pipe,
             the_example_of_properties_writes_the_file,

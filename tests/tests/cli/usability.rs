@@ -31,6 +31,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             a_conflict_of_dump_flags_prints_the_usage_of_dump,
             quorum_reads_a_directory_of_reports,
             format_lists_all_missing_flags,
+            a_format_words_version_errors_as_the_drop_in,
             reads_a_directory_of_manifests,
             repeats_no_secret_in_its_advice,
             short_help_fits_one_screen,
@@ -50,12 +51,6 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         "it compares with a native program",
         "prints_the_same_as_kafka_storage",
         prints_the_same_as_kafka_storage,
-    )
-    .case_in(
-        &[Form::Native],
-        "the sandbox does not run kafka-storage",
-        "a_format_words_version_errors_as_the_drop_in",
-        a_format_words_version_errors_as_the_drop_in,
     )
 }
 

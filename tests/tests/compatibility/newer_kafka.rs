@@ -31,8 +31,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         newer_kafka_is_not_restored,
     )
     .case_in(
-        &[Form::Native],
-        "the sandbox does not run kafka-storage",
+        &[Form::Native, Form::Sandboxed],
+        "no directory is preopened for the relative paths of the configuration",
         "newer_kafka_restarts_with_kafka_storage",
         newer_kafka_restarts_with_kafka_storage,
     )
