@@ -149,8 +149,8 @@ mod with_guest {
     /// Rejects `--from-environment`, which needs the whole environment, and the commands of
     /// `kafka-storage` other than `format`.
     fn reject_unsupported(invocation: &Invocation, console: &mut dyn Console) -> Ended {
-        let text = "the sandbox does not run this command: omit --sandbox. It runs kafka-storage \
-                    format, check, doctor and info, each with -c FILE";
+        let text = "the sandbox does not run this command: omit --sandbox. It has no \
+                    --from-environment, and of kafka-storage it runs only format";
         let usage = Usage {
             json: invocation.refuses_in_json(),
             ..Usage::new(text)
