@@ -291,7 +291,8 @@ fn the_secured_cluster_enforces_its_acls_and_survives_a_lost_disk() {
 }
 
 fn assert_acls_are_enforced(cluster: &mut Cluster) {
-    let other = json!({"topic": "other", "partitions": 1});
+    // A single replica could land on the disk that is lost later.
+    let other = json!({"topic": "other", "assignment": [[1, 2, 3]]});
     let denied = Err("TopicAuthorizationException".to_owned());
     assert_eq!(cluster.call("app", "createTopic", other.clone()), denied);
     cluster.call("admin", "createTopic", other).unwrap();
