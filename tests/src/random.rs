@@ -24,8 +24,8 @@ impl Random {
     /// Returns 16 bytes, the size of an id.
     pub fn bytes(&mut self) -> [u8; 16] {
         let mut bytes = [0; 16];
-        for half in bytes.chunks_exact_mut(8) {
-            half.copy_from_slice(&self.next_u64().to_be_bytes());
+        for half in bytes.as_chunks_mut().0 {
+            *half = self.next_u64().to_be_bytes();
         }
         bytes
     }

@@ -162,7 +162,7 @@ impl Allowance {
         let order = Ordering::Relaxed;
         let taken = self
             .remaining
-            .fetch_update(order, order, |remaining| remaining.checked_sub(amount));
+            .try_update(order, order, |remaining| remaining.checked_sub(amount));
         match taken {
             Ok(_) => Ok(()),
             Err(_) => Err(Error::trap(self.limit.into())),

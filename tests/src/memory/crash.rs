@@ -294,7 +294,6 @@ thread_local! {
     static SEED_PRINTED: Cell<bool> = const { Cell::new(false) };
 }
 
-#[expect(clippy::print_stderr, reason = "whoever sees a failure needs the seed")]
 fn print_seed_once(max: usize, seed: u64) {
     if !SEED_PRINTED.replace(true) {
         eprintln!("more than {max} crash states: drawing that many with {SEED_VARIABLE}={seed}");

@@ -265,7 +265,6 @@ fn failing_trial(name: String, reason: &str) -> Trial {
     Trial::test(name, move || Err(failed))
 }
 
-#[expect(clippy::print_stderr, reason = "skipped forms are always reported")]
 fn print_skipped(forms: &BTreeMap<Form, Result<(), Unavailable>>) {
     for (form, available) in forms {
         if let Err(unavailable) = available {
@@ -274,7 +273,6 @@ fn print_skipped(forms: &BTreeMap<Form, Result<(), Unavailable>>) {
     }
 }
 
-#[expect(clippy::print_stderr, reason = "a sample is always reported")]
 fn print_omitted(omitted: usize) {
     if omitted > 0 {
         eprintln!(

@@ -199,7 +199,7 @@ fn assert_agrees_with_compose(cases: &[String]) {
     let Some(compose) = compose_binary() else {
         return;
     };
-    assert!(!cases.is_empty());
+    assert!(!cases.is_empty(), "there are no cases");
     let cases = cases.iter().zip(["yaml", "json"].into_iter().cycle());
     let differences = cases.filter_map(|(text, format)| difference(&compose, text, format));
     let differences: Vec<String> = differences.collect();

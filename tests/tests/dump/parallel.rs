@@ -212,6 +212,6 @@ fn small_batches_take_one_core() {
     let file = || MemoryFile::new(log.clone());
     let [(code, one), (code_of_two, two)] = on_one_core_and_two(file, &Options::default());
     assert_eq!((code, code_of_two), (0, 0));
-    assert!(one.text == two.text);
+    assert!(one.text == two.text, "the texts differ");
     assert_eq!(one.end_line_calls, two.end_line_calls);
 }

@@ -60,7 +60,10 @@ fn assert_same_records(context: &Context, directory: &str, other: &str) {
 fn bootstraps_as_usual_before_the_deadline(context: &Context) {
     let flags = voters_flag();
     format(context, "plain", &flags);
-    assert!(format(context, "limited", &format!("{flags} {}", future())).is_empty());
+    assert_eq!(
+        format(context, "limited", &format!("{flags} {}", future())),
+        [""; 0]
+    );
     assert_same_records(context, "limited", "plain");
     assert_eq!(
         context.meta_properties(&context.path("limited"))["directory.id"],
@@ -68,7 +71,10 @@ fn bootstraps_as_usual_before_the_deadline(context: &Context) {
     );
 
     let before = context.tree();
-    assert!(format(context, "limited", &format!("{flags} {}", past())).is_empty());
+    assert_eq!(
+        format(context, "limited", &format!("{flags} {}", past())),
+        [""; 0]
+    );
     context.assert_unchanged(&before);
 }
 
@@ -87,7 +93,7 @@ fn formats_as_a_joining_node_after_the_deadline(context: &Context) {
             assert_same_records(context, &directory, &joiner);
             let written = context.meta_properties(&context.path(&directory));
             assert_ne!(written["directory.id"], VOTER_ID);
-            assert!(format(context, &directory, &flags).is_empty());
+            assert_eq!(format(context, &directory, &flags), [""; 0]);
         }
     }
 }
@@ -114,7 +120,10 @@ fn refuses_an_empty_volume_unless_its_node_is_replaced(context: &Context) {
             .assert_stderr_contains("add 1 to that list");
         assert_eq!(codes(&run), ["node-not-replaced"]);
     }
-    assert!(format(context, "early", &format!("{late} --replaced-nodes=")).is_empty());
+    assert_eq!(
+        format(context, "early", &format!("{late} --replaced-nodes=")),
+        [""; 0]
+    );
     context.assert_unchanged(&before);
 
     format(context, "joiner", "-N");

@@ -148,10 +148,7 @@ impl Setup {
     fn create(&self, context: &Context) {
         let Self { owner, mode, .. } = self;
         let both = "kafka ours";
-        let acl = self
-            .acl
-            .map(|entry| entry.command(both))
-            .unwrap_or_default();
+        let acl = self.acl.map_or_default(|entry| entry.command(both));
         let script = format!(
             "rm -rf {both}; mkdir {both}; chown {owner} {both}; chmod {mode} {both}; {acl}"
         );

@@ -67,7 +67,10 @@ fn recorded_versions() -> BTreeSet<String> {
 #[test]
 fn each_compared_version_has_recorded_results() {
     let versions = recorded_versions();
-    assert!(!KafkaRelease::LATEST.tool().compared_patches.is_empty());
+    assert!(
+        !KafkaRelease::LATEST.tool().compared_patches.is_empty(),
+        "no patch release was compared"
+    );
     for release in KafkaRelease::all() {
         for patch in release.tool().compared_patches {
             let version = format!("{}.{patch}", release.name());

@@ -142,7 +142,10 @@ fn undoes_an_interrupted_apply_and_applies_again() {
                 );
             }
             assert_eq!(restore(&disk, &case.command).0, 0);
-            assert!(visible(&disk.contents(), "/n") == visible(&case.after, "/n"));
+            assert!(
+                visible(&disk.contents(), "/n") == visible(&case.after, "/n"),
+                "the node's files differ"
+            );
         }
     }
 }
@@ -182,7 +185,10 @@ fn collects_into_a_kit_that_another_run_has_just_created() {
     });
     assert_eq!(restore(&disk, STEPS[0]).0, 0);
     assert!(disk.steps().contains(&"create_directory /kit".to_owned()));
-    assert!(visible(&disk.contents(), "/kit") == visible(&STAGES[1], "/kit"));
+    assert!(
+        visible(&disk.contents(), "/kit") == visible(&STAGES[1], "/kit"),
+        "the kit's files differ"
+    );
 }
 
 #[test]
@@ -245,7 +251,10 @@ fn changes_nothing_unless_every_disk_can_take_its_files() {
         prepared().unchangeable("/new/n2", ErrorKind::ReadOnly),
     ] {
         assert_eq!(restore(&disk, STEPS[5]).0, 4);
-        assert!(visible(&disk.contents(), "/n") == visible(&prepared().contents(), "/n"));
+        assert!(
+            visible(&disk.contents(), "/n") == visible(&prepared().contents(), "/n"),
+            "the node's files differ"
+        );
     }
     // The second disk gets no segment, so it needs no spare blocks.
     assert_eq!(
@@ -257,7 +266,10 @@ fn changes_nothing_unless_every_disk_can_take_its_files() {
         .file("/new/n2/.lock", "")
         .unchangeable("/new/n2", ErrorKind::ReadOnly);
     assert_eq!(restore(&disk, &format!("{} --undo", STEPS[5])).0, 4);
-    assert!(visible(&disk.contents(), "/n") == visible(&STAGES[6], "/n"));
+    assert!(
+        visible(&disk.contents(), "/n") == visible(&STAGES[6], "/n"),
+        "the node's files differ"
+    );
 }
 
 #[test]

@@ -55,7 +55,7 @@ impl Cluster {
                 let isr = state["topics"][topic]["partitions"][index]["isr"]
                     .as_array()
                     .unwrap();
-                assert!(!isr.is_empty());
+                assert!(!isr.is_empty(), "no replica is in sync");
                 // A follower fetches only from its end on.
                 let has_later = replica
                     .range(record..)

@@ -190,7 +190,7 @@ fn starts_with_a_new_disk_after_a_crash() {
     disk.crash_at(1);
     create(&disk, "f", b"text").unwrap_err();
     for state in disk.crash_states() {
-        assert!(state.disk.operations().is_empty());
+        assert!(state.disk.operations().is_empty(), "the disk is not new");
         assert_eq!(state.disk.crash_states().len(), 1, "all of it is durable");
         assert!(state.disk.snapshot().values().all(|node| node.changed == 0));
         create(&state.disk, "g", b"text").unwrap();

@@ -332,7 +332,7 @@ fn finding(finding: &Finding, repeats: Option<String>, layout: CheckLayout) -> L
         message,
         ..
     } = finding;
-    let repeats = repeats.map(|text| format!(" ({text})")).unwrap_or_default();
+    let repeats = repeats.map_or_default(|text| format!(" ({text})"));
     let message = &match &finding.rule {
         Some(rule) if layout.names_rules => format!("{message}{repeats} [{rule}]"),
         _ => format!("{message}{repeats}"),

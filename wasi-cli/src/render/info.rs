@@ -54,8 +54,7 @@ pub(crate) fn meta_properties(directory: &DirectoryInfo) -> Option<String> {
     let cluster_id = directory.cluster_id.as_ref()?;
     let directory_id = directory
         .directory_id
-        .map(|id| format!("directory.id={id}, "))
-        .unwrap_or_default();
+        .map_or_default(|id| format!("directory.id={id}, "));
     let cluster_id = Shown(cluster_id);
     let node_id = directory.node_id?;
     Some(if directory.version == Some(0) {

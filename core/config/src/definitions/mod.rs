@@ -157,8 +157,6 @@ impl Definitions {
 
 #[cfg(test)]
 mod tests {
-    use alloc::string::ToString as _;
-
     use super::*;
 
     fn release(major: u16, minor: u16) -> Definitions {

@@ -218,7 +218,7 @@ impl<'a> Quorum<'a> {
             .voter_source
             .map(|voter_source| voter_source.replica)
             .or(self.most_up_to_date());
-        node.map(voter_ids_of).unwrap_or_default()
+        node.map_or_default(voter_ids_of)
     }
 
     /// Returns the entries of the latest `VotersRecord`. Empty for a static quorum.

@@ -13,7 +13,7 @@ use krabka_format_config::node::Configuration;
 
 /// Returns an entry for each finding. `start` is `None` if the disks could not be opened.
 pub(super) fn entries(configuration: &Configuration, start: Option<&Startup<'_>>) -> Vec<Entry> {
-    let history = start.map(cluster_facts::from_disks).unwrap_or_default();
+    let history = start.map_or_default(cluster_facts::from_disks);
     let suspicions = configuration.suspicions.iter().cloned();
     let mut found = configuration.found.clone();
     found.extend(suspicions.filter_map(|suspicion| suspicion.resolve(&history)));

@@ -185,7 +185,7 @@ impl Scan<'_> {
             match open_metadata_partition(directory) {
                 Ok(Some(partition)) if partition.names.iter().any(|name| is_segment(name)) => {
                     let first = partition.names.iter().find(|name| is_segment(name));
-                    let first = first.map(String::as_str).unwrap_or_default();
+                    let first = first.map_or_default(String::as_str);
                     return self.follow(&partition_path, partition.directory.as_ref(), first, wait);
                 }
                 Ok(_) if wait() => {}

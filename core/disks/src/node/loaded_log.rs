@@ -97,7 +97,7 @@ impl LoadedLog {
     ) -> Self {
         let mut log = Self::list(folder);
         let latest = log.snapshots.last();
-        let mut records = LogReplay::new(scope, latest.map(|file| file.end).unwrap_or_default());
+        let mut records = LogReplay::new(scope, latest.map_or_default(|file| file.end));
         log.snapshot = latest.and_then(|file| records.read_snapshot(folder, &file.name, output));
         records.end = log.start();
         for (base, name) in &log.files.segments {

@@ -73,9 +73,7 @@ impl Candidate<'_> {
     }
 
     fn holes(&self) -> OffsetSet {
-        self.damage()
-            .map(|damage| damage.holes.clone())
-            .unwrap_or_default()
+        self.damage().map_or_default(|damage| damage.holes.clone())
     }
 
     fn has_holes(&self) -> bool {

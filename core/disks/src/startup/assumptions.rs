@@ -95,10 +95,9 @@ impl<'a> Startup<'a> {
         let sources: [Vec<i32>; 5] = [
             recorded.map(|voter| voter.voter_id).collect(),
             configured.into(),
-            election.map(QuorumState::voters).unwrap_or_default(),
+            election.map_or_default(QuorumState::voters),
             self.log
-                .map(|log| log.history().last_election_voters().into())
-                .unwrap_or_default(),
+                .map_or_default(|log| log.history().last_election_voters().into()),
             initial_voters
                 .into_iter()
                 .flatten()

@@ -298,9 +298,7 @@ impl LogLoadChecker<'_> {
             let finding = Degraded.at(&self.log.path, gap?.continuing_without_records());
             return Some(finding.with(replace_log_remedy(self.startup)));
         };
-        let gap = gap
-            .map(|gap| format!(". The log {}", gap.text()))
-            .unwrap_or_default();
+        let gap = gap.map_or_default(|gap| format!(". The log {}", gap.text()));
         let path = &record.path;
         let offset = record.offset;
         let conflict = &record.conflict;

@@ -44,7 +44,7 @@ pub(super) fn check(startup: &Startup<'_>, log: &LoadedLog) -> Option<Finding> {
 
 /// Returns the voters that the node last ran with.
 pub(super) fn last_voters(log: &LoadedLog) -> BTreeSet<i32> {
-    let elected = log.election().map(QuorumState::voters).unwrap_or_default();
+    let elected = log.election().map_or_default(QuorumState::voters);
     let stored = if elected.is_empty() {
         log.history().last_election_voters()
     } else {

@@ -112,6 +112,6 @@ mod tests {
         file.skip(2999).unwrap();
         assert_eq!(file, [7]);
         file.skip(2).unwrap();
-        assert!(file.is_empty());
+        assert!(file.is_empty(), "{file:?} is unread");
     }
 }

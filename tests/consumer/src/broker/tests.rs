@@ -74,7 +74,7 @@ fn starts_a_formatted_node() {
     let (node, log) = disks.start(["a"]).unwrap();
     assert_eq!(node.cluster_id.to_string(), CLUSTER_ID);
     assert_eq!(node.node_id.get(), 1);
-    assert!(node.unusable.is_empty());
+    assert!(node.unusable.is_empty(), "{:?}", node.unusable);
     assert_eq!(node.durability, Durability::Durable);
     let ids: Vec<_> = node
         .directories

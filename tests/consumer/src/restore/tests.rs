@@ -81,7 +81,7 @@ fn restores_topics_credentials_and_acl_entries() {
     let (levels, rest): (Vec<_>, Vec<_>) = read
         .into_iter()
         .partition(|record| matches!(record, MetadataRecord::FeatureLevel(_)));
-    assert!(!levels.is_empty());
+    assert!(!levels.is_empty(), "no feature has a level");
     let topics = as_krabka_keeps_them(records(&topics()));
     assert_eq!(topics.len(), 5);
     let (restored, seeded) = rest.split_at(topics.len());

@@ -56,7 +56,7 @@ impl Image {
     }
 
     fn texts(&self, key: &str) -> Vec<String> {
-        let values = self.config.get(key).map(list).unwrap_or_default();
+        let values = self.config.get(key).map_or_default(list);
         values.iter().map(|value| text(value).to_owned()).collect()
     }
 }

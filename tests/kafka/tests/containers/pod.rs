@@ -82,7 +82,6 @@ impl Pod {
     }
 
     /// Compares the resident size with the limit, since the container has no control group here.
-    #[expect(clippy::print_stdout, reason = "the documents state this figure")]
     fn assert_within_limit(&self, measured: &str) {
         let limit = text(&self.set.init()["resources"]["limits"]["memory"]);
         let limit_mib = limit.strip_suffix("Mi").and_then(|mib| mib.parse().ok());

@@ -280,7 +280,7 @@ fn a_dry_run_lists_the_levels_that_are_written(context: &Context) {
         if flags.contains(&"-N") {
             written.push("kraft.version=1".to_owned());
         }
-        assert!(!written.is_empty());
+        assert!(!written.is_empty(), "no feature was written");
         assert_eq!(features(&listed), written, "\n{listed}");
 
         let again = dry_run(context, &[&name, "data"], &[flags, &["-g"]].concat());

@@ -264,7 +264,6 @@ const UNSAFE_WITHOUT_LOCKS: [(&str, &str); 1] = [(
      directory",
 )];
 
-#[expect(clippy::print_stdout, reason = "the test reports how much it explored")]
 fn report(pair: &Pair, exploration: &Exploration) {
     let states = exploration.states.len();
     let violations = exploration.violations.len();

@@ -67,7 +67,6 @@ fn slow_finishes_every_kind_of_run_after_a_crash_at_any_step() {
 }
 
 /// Checks each crash state of the selected runs, and returns the number of states.
-#[expect(clippy::print_stdout, reason = "`--nocapture` shows the counts")]
 fn visit_crash_states(is_selected: impl Fn(usize) -> bool) -> usize {
     let mut visited = 0;
     let runs = runs::all_with_kafka_storage().into_iter().enumerate();

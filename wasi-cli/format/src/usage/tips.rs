@@ -186,9 +186,7 @@ fn kafka_storage_command(inputs: &Inputs) -> String {
 pub fn shell_quoted<'a>(words: impl Iterator<Item = &'a OsString>) -> String {
     let quoted = words.map(|word| {
         let word = Shown(&word.to_string_lossy()).to_string();
-        shlex::try_quote(&word)
-            .map(String::from)
-            .unwrap_or_default()
+        shlex::try_quote(&word).map_or_default(String::from)
     });
     quoted.collect::<Vec<String>>().join(" ")
 }

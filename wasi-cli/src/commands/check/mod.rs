@@ -48,8 +48,10 @@ pub struct CheckInvocation {
     /// A directory, a server.properties, a compose file, Kubernetes manifests, a flag file, or -
     /// for standard input
     #[arg(value_name = "FILE", default_value = ".")]
-    #[arg(default_value_if("compose_files", ArgPredicate::IsPresent, ""))]
-    #[arg(default_value_if(CONFIG_FILES, ArgPredicate::IsPresent, ""))]
+    #[arg(default_value_ifs([
+        ("compose_files", ArgPredicate::IsPresent, ""),
+        (CONFIG_FILES, ArgPredicate::IsPresent, ""),
+    ]))]
     pub file: String,
 
     #[arg(value_name = "FILE", hide = true)]

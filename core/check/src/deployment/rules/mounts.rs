@@ -80,7 +80,7 @@ fn check_hidden_files(
         return None;
     }
     let mount_point = components(target);
-    let scripts = Some(&traits.scripts).filter(|_| container.config_source == ConfigSource::Script);
+    let scripts = (container.config_source == ConfigSource::Script).then_some(&traits.scripts);
     let mut needed = scripts.into_iter().chain(traits.installation);
     let hidden = needed.find(|path| {
         let path = components(path);

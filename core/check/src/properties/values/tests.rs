@@ -122,7 +122,7 @@ fn resolves_a_provider_only_on_the_node() {
         &[PROVIDER[0], PROVIDER[1], "num.partitions=${e:DATA}"],
     );
     let elsewhere = run_rules(&file, &Surroundings::default());
-    assert!(elsewhere.reported.is_empty());
+    assert!(elsewhere.reported.is_empty(), "{:?}", elsewhere.reported);
     assert!(
         elsewhere
             .not_checked

@@ -71,9 +71,7 @@ pub(super) fn each_line(outer: &Line<'_>, matcher: &Matcher, visit: &mut dyn FnM
         });
     };
     let name = field(&object, &LEVEL_FIELDS).or_else(|| field(object.get("log")?, &LEVEL_FIELDS));
-    let mut text = name
-        .map(|name| [&name.to_ascii_uppercase(), " "].concat())
-        .unwrap_or_default();
+    let mut text = name.map_or_default(|name| [&name.to_ascii_uppercase(), " "].concat());
     text.push_str(field(&object, &MESSAGE_FIELDS).unwrap_or_default());
     add_exception_fields(&object, &mut text);
     let time = time_of(&object);

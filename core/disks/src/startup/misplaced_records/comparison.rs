@@ -65,7 +65,7 @@ pub(super) fn compare_with_log<'a>(
 ) -> Result<ComparisonResult, NotRead> {
     let live_dirs = logs.live_dirs(log)?;
     let live_dir = live_dirs.first().map(|live_dir| &**live_dir);
-    let mut served = live_dir.map(FoundDirectory::segments).unwrap_or_default();
+    let mut served = live_dir.map_or_default(FoundDirectory::segments);
     let misplaced: BTreeSet<&Target> = found_files
         .iter()
         .map(|found_file| &found_file.file)
