@@ -19,7 +19,7 @@ use crate::node::{LogEnd, NO_EPOCH, ReplicaLists};
 pub(crate) const NO_LEADER: i32 = -1;
 
 /// A list of node ids, stored inline because a restore may process a million partitions.
-pub(crate) type NodeIds = SmallVec<[i32; 6]>;
+pub(crate) type NodeIds = SmallVec<i32, 6>;
 
 /// The leader and the election candidates of a partition after a restore.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -57,7 +57,7 @@ impl NewLeadership {
         let leader = mem::replace(&mut self.leader, NO_LEADER);
         if has_eligible_leaders {
             self.eligible = mem::take(&mut self.isr);
-            self.last_known = NodeIds::from_slice(&[leader]);
+            self.last_known = NodeIds::from(&[leader]);
         }
     }
 }
@@ -132,7 +132,7 @@ impl LeaderChooser<'_> {
     fn choose_by_log_end(&self, end: LogEnd) -> NewLeadership {
         let is_assigned =
             |replica: &SurvivingReplica| self.lists.replicas.contains(&replica.node_id);
-        let mut latest: SmallVec<[&SurvivingReplica; 6]> = self
+        let mut latest: SmallVec<&SurvivingReplica, 6> = self
             .on_disk
             .iter()
             .filter(|replica| replica.end == end)
@@ -165,7 +165,7 @@ impl LeaderChooser<'_> {
         let isr = if loss.is_none() && narrow_to(&mut latest, can_take_over) {
             ids(&latest)
         } else {
-            NodeIds::from_slice(&[best])
+            NodeIds::from(&[best])
         };
         let leader = self.leader_among(&isr);
         NewLeadership {
@@ -253,7 +253,7 @@ impl LeaderChooser<'_> {
 /// Keeps only the preferred replicas and returns true, or keeps all and returns false if none is
 /// preferred.
 fn narrow_to(
-    replicas: &mut SmallVec<[&SurvivingReplica; 6]>,
+    replicas: &mut SmallVec<&SurvivingReplica, 6>,
     is_preferred: impl Fn(&SurvivingReplica) -> bool,
 ) -> bool {
     let is_found = replicas.iter().any(|replica| is_preferred(replica));

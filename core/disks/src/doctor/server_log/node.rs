@@ -138,7 +138,7 @@ impl Node {
 
     /// Adds the pattern fragments and the marks in a line to the current entry and start attempt.
     fn match_fragments(&mut self, line_number: u64, line: &Line<'_>, matcher: &Matcher) {
-        let mut found = SmallVec::<[(usize, usize); 4]>::new();
+        let mut found = SmallVec::<(usize, usize), 4>::new();
         matcher.search(line.message, self.entry.is_error(), &mut |id, at| {
             found.push((id, at));
         });

@@ -50,7 +50,7 @@ pub(crate) struct Partition {
     pub(crate) since_election: SinceElection,
     /// All lists in a row, each as its length followed by its elements. Trailing empty lists may be
     /// omitted. Three replicas with their directories fit without a heap allocation.
-    pub(super) packed: SmallVec<[i32; 12]>,
+    pub(super) packed: SmallVec<i32, 12>,
 }
 
 impl Partition {

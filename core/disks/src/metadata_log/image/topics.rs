@@ -293,7 +293,7 @@ impl Packer {
                 front.copy_from_slice(used);
                 rest.fill(0);
             }
-            None => partition.packed = SmallVec::from_slice(used),
+            None => partition.packed = SmallVec::from(used),
         }
         partition.epoch = partition.epoch.wrapping_add(1);
         self.scratch = packed;

@@ -31,7 +31,7 @@ impl Packer {
     pub(super) fn add(&mut self, bytes: &[u8]) {
         let length = u64::try_from(bytes.len()).unwrap_or(u64::MAX);
         self.size = self.size.saturating_add(length);
-        let part = lz4_flex::compress_prepend_size(bytes);
+        let part = lz4_flex::block::compress_prepend_size(bytes);
         self.parts.push(part.as_slice().into());
     }
 
@@ -64,7 +64,7 @@ impl ReadFile for Unpacker {
             let Some(part) = self.packed.parts.get(self.next_part) else {
                 return Ok(0);
             };
-            self.part = lz4_flex::decompress_size_prepended(part)
+            self.part = lz4_flex::block::decompress_size_prepended(part)
                 .or(Err(Fault::new(Operation::Read, ErrorKind::InputOutput)))?;
             self.next_part = self.next_part.saturating_add(1);
             self.position = 0;

@@ -195,8 +195,8 @@ impl Topics<'_> {
         held: &[SurvivingReplica],
     ) -> Result<(), EncodeError> {
         let list = |list| logged.partition.map_or(&[][..], |old| old.list(list));
-        let mut replicas = NodeIds::from_slice(logged.lists.replicas);
-        replicas.extend_from_slice(&next.added);
+        let mut replicas = NodeIds::from(logged.lists.replicas);
+        replicas.extend(&next.added);
         self.directories.clear();
         for (place, id) in replicas.iter().enumerate() {
             let on_disk = held.iter().find(|held| held.node_id == *id);
