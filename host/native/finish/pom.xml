@@ -10,7 +10,7 @@
     <dependency>
       <groupId>org.eclipse.jdt</groupId>
       <artifactId>ecj</artifactId>
-      <version>3.37.0</version>
+      <version>3.47.0</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
@@ -25,7 +25,7 @@
     <dependency>
       <groupId>com.puppycrawl.tools</groupId>
       <artifactId>checkstyle</artifactId>
-      <version>10.12.4</version>
+      <version>14.6.0</version>
     </dependency>
   </dependencies>
 </project>

@@ -48,7 +48,7 @@ final class GroupCatalog {
         }
     }
 
-    @SuppressWarnings({"deprecation", "removal"})
+    @SuppressWarnings("removal")
     private void listBeforeKafka4(LiveCluster cluster) {
         Calls.get(cluster.admin.listConsumerGroups().all(), "the list of groups")
                 .forEach(group -> consumerGroups.add(group.groupId()));
