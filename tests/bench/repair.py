@@ -58,7 +58,9 @@ def after_fsck(folder: Path, big_log: BigLog, partitions: int, segments: int) ->
 
 def repair(binary: str, node: str, *flags: str) -> str:
     """Runs the command that `doctor` prints, and returns its output."""
-    diagnosis = subprocess.run([binary, "doctor", "--json", node], capture_output=True)
+    diagnosis = subprocess.run(
+        [binary, "doctor", "--json", node], capture_output=True, check=False
+    )
     command = json.loads(diagnosis.stdout).get("command")
     if not command:
         sys.exit(f"bench: doctor offers no repair of {node}")

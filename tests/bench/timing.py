@@ -49,7 +49,10 @@ def call(command: list[str] | Refused, prefix: Iterable[str] = ()) -> str:
     if isinstance(command, Refused):
         code, words, command = command.exit_code, command.words, command.command
     done = subprocess.run(
-        [*prefix, *command], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE
+        [*prefix, *command],
+        stdout=subprocess.DEVNULL,
+        stderr=subprocess.PIPE,
+        check=False,
     )
     errors = done.stderr.decode(errors="replace")
     if done.returncode != code or words not in errors:

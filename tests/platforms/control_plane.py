@@ -24,6 +24,7 @@ def attempt(script: str, given: str = "") -> Ended:
         cwd=WORK,
         env={"PATH": path, "KUBECONFIG": str(KUBECONFIG), "HOME": str(WORK)},
         input=given,
+        check=False,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,

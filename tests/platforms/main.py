@@ -77,7 +77,7 @@ def main() -> int:
         try:
             if scenarios:
                 run_platform(name, scenarios, results)
-        except Exception:
+        except Exception:  # noqa: BLE001 The other platforms still run.
             traceback.print_exc()
             failed = True
     for title, result in results.items():

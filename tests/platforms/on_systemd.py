@@ -81,8 +81,9 @@ def package() -> None:
     guest.run(f"cd /tmp\n{install}{install}systemctl start krabka")
     wait(
         "the node",
-        lambda: guest.attempt("journalctl -u krabka -g 'Kafka Server started'").code
-        == 0,
+        lambda: (
+            guest.attempt("journalctl -u krabka -g 'Kafka Server started'").code == 0
+        ),
     )
     cluster = Cluster("localhost:9092", "secret", tool, lambda: "localhost:9094")
     cluster.begin({1})

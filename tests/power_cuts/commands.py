@@ -25,6 +25,7 @@ def attempt(*command: Word) -> Result:
         capture_output=True,
         text=True,
         timeout=TIMEOUT_SECONDS,
+        check=False,
     )
 
 
