@@ -130,11 +130,11 @@ test-power-cuts: test-tools
 	$(CARGO) build --locked -p krabka-format-command --target wasm32-wasip2
 	tests/power_cuts/run "$(TARGET)"
 
-# tests/krabka is a workspace of its own. krabka's crates declare a newer Rust than they need.
+# tests/krabka is a workspace of its own.
 # clippy compiles the tests, since a run of its own would go through all dependencies again.
 test-krabka:
 	RUSTC_WORKSPACE_WRAPPER=clippy-driver $(CARGO) test --manifest-path tests/krabka/Cargo.toml \
-		--locked --ignore-rust-version --target-dir $(TARGET)/krabka
+		--locked --target-dir $(TARGET)/krabka
 
 # The rehearsal gets copies, since another run of cargo may replace the originals. It packs them faster
 # without their symbols.
