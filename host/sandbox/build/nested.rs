@@ -26,7 +26,7 @@ const MANIFESTS: [&str; 9] = [
 ];
 
 /// The compiler flag that selects hash functions with loops. These functions are smaller than
-/// unrolled ones, and wasmtime 36 compiles them better.
+/// unrolled ones, and wasmtime compiles them better.
 const COMPACT_HASHES: &str = "--cfg=sha2_backend_soft=\"compact\"";
 
 /// Builds the guest, tells cargo which files the guest depends on, and returns the guest's path.
@@ -119,11 +119,11 @@ fn require_target() -> Result<()> {
 fn guest_target_directory(out: &Path) -> Result<PathBuf> {
     // Cargo tags a target directory that it creates. A target directory that existed
     // before, such as a mounted volume, has no tag. It is found by its layout:
-    // target[/triple]/profile/build/package/out.
+    // target[/triple]/profile/build/package/hash/out.
     let tagged = out
         .ancestors()
         .find(|ancestor| ancestor.join("CACHEDIR.TAG").exists());
-    let above_the_profile = out.ancestors().nth(4).unwrap_or(out);
+    let above_the_profile = out.ancestors().nth(5).unwrap_or(out);
     let by_layout = match above_the_profile.parent() {
         Some(parent) if above_the_profile.ends_with(variable("TARGET")?) => parent,
         _ => above_the_profile,

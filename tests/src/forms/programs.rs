@@ -15,7 +15,7 @@ pub const BINARY_VARIABLE: &str = "KRABKA_FORMAT_BIN";
 pub const GUEST_VARIABLE: &str = "KRABKA_FORMAT_WASM";
 
 /// The oldest supported major version of Node.js.
-const MIN_NODE_MAJOR: u32 = 20;
+const MIN_NODE_MAJOR: u32 = 26;
 
 /// Returns the path of the native binary. [`BINARY_VARIABLE`] can set this path. The
 /// default is the binary that was built beside the test.
@@ -191,8 +191,8 @@ fn repository() -> PathBuf {
 /// Returns the directory of the profile that the test was built with.
 fn profile_directory() -> PathBuf {
     let test = env::current_exe().expect("a test has a path");
-    // target/<profile>/deps/<test>
-    let profile = test.ancestors().nth(2).expect("a profile directory");
+    // target/<profile>/build/<package>/<hash>/out/<test>
+    let profile = test.ancestors().nth(5).expect("a profile directory");
     profile.to_owned()
 }
 

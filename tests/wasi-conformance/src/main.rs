@@ -14,7 +14,6 @@ mod guest {
 }
 
 #[cfg(target_os = "wasi")]
-#[expect(clippy::print_stdout, reason = "it is a program")]
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     use krabka_format_formatter::conformance::check_with_links;
     use krabka_format_formatter::filesystem::Operation;
