@@ -178,10 +178,6 @@ fn newer_kafka_restarts_with_kafka_storage(context: &Context) {
          listeners=PLAINTEXT://:9092,C://:9093\ncontroller.quorum.voters=1@localhost:9093\n",
     );
     let format = "kafka-storage format -c server.properties -g --strict -t";
-    let info = match context.form() {
-        Form::Sandboxed => "info",
-        _ => "kafka-storage info",
-    };
     for name in DISKS {
         unpack_disk(context, name);
         let before = context.tree();
@@ -193,7 +189,10 @@ fn newer_kafka_restarts_with_kafka_storage(context: &Context) {
             run_line(context, &format!("{format} 4L6g3nShT-eMCtK--X86sw {flags}")).assert_code(0);
             run_line(context, &format!("{format} other {flags}")).assert_code(1);
         }
-        run_line(context, &format!("{info} -c server.properties")).assert_code(0);
+        // Of the commands of `kafka-storage`, the sandbox runs only `format`.
+        if context.form() == Form::Native {
+            run_line(context, "kafka-storage info -c server.properties").assert_code(0);
+        }
         context.assert_unchanged(&before);
     }
 }
