@@ -14,6 +14,14 @@ jobs:
         with:
           # The checks compare with the latest release.
           fetch-depth: 0
+      - uses: actions/setup-python@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
       - uses: mamba-org/setup-micromamba@v2
       - uses: actions/cache@v5
         with:
@@ -31,6 +39,14 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
+      - uses: actions/setup-python@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
       - uses: mamba-org/setup-micromamba@v2
       - run: sudo --preserve-env=PATH,HOME make check-release
   dist:
@@ -39,6 +55,10 @@ jobs:
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
+      - uses: actions/setup-python@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - run: sudo apt-get update && sudo apt-get install --yes gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-user skopeo
       - run: make dist
       - run: sudo --preserve-env=PATH make check-dist
@@ -74,6 +94,9 @@ jobs:
           sparse-checkout: |
             packaging
             tests/data/compose
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - uses: actions/download-artifact@v4
         with:
           name: npm-package

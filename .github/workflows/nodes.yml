@@ -24,5 +24,9 @@ jobs:
         suite: ${{ fromJSON(needs.suites.outputs.names) }}
     steps:
       - uses: actions/checkout@v7
-      - run: sudo scripts/install-debian-packages javac=default-jdk-headless mvn=maven
+      - uses: actions/setup-python@v6
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
       - run: sudo --preserve-env=PATH,HOME make test-nodes SUITE=${{ matrix.suite }}
