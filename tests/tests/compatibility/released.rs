@@ -9,7 +9,7 @@ use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
 /// Each archive in `tests/data/released`, with the number of formats in its `runs.tsv`.
-const ARCHIVES: [(&str, usize); 10] = [
+const ARCHIVES: [(&str, usize); 11] = [
     ("directories", 13),
     ("838b5b4f", 8),
     ("e6c78285", 8),
@@ -20,6 +20,7 @@ const ARCHIVES: [(&str, usize); 10] = [
     ("ccbd76de", 13),
     ("7e4ab0f9", 13),
     ("be153bcb", 13),
+    ("282a5efc", 13),
 ];
 
 pub(crate) fn cases(mut suite: Suite) -> Suite {
@@ -59,7 +60,7 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
 
 fn assert_partition_repairs(context: &Context, state: &str, results: &[&str]) {
     for release in [
-        "e69b76dc", "bb833c8b", "37354a14", "ccbd76de", "7e4ab0f9", "be153bcb",
+        "e69b76dc", "bb833c8b", "37354a14", "ccbd76de", "7e4ab0f9", "be153bcb", "282a5efc",
     ] {
         assert_partition_repair(context, release, state, results);
         shell("rm -rf ./*", context.dir());
@@ -93,8 +94,9 @@ fn assert_partition_repair(context: &Context, release: &str, state: &str, result
     for result in results {
         run_saved_repair(context, result);
         for directory in ["d1", "d2"] {
-            let compare =
-                format!("diff -r -x undo.sh {release}-repair/finished/{directory} {directory}");
+            let compare = format!(
+                "diff -r -x undo.sh -x partial-1 {release}-repair/finished/{directory} {directory}"
+            );
             shell(&compare, context.dir());
         }
     }

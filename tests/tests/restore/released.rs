@@ -5,8 +5,8 @@ use krabka_format_tests::storage::KafkaHome;
 
 use crate::Cluster;
 
-const RELEASES: [&str; 6] = [
-    "e69b76dc", "bb833c8b", "37354a14", "ccbd76de", "7e4ab0f9", "be153bcb",
+const RELEASES: [&str; 7] = [
+    "e69b76dc", "bb833c8b", "37354a14", "ccbd76de", "7e4ab0f9", "be153bcb", "282a5efc",
 ];
 
 /// Unpacks the kit and the nodes in the given state, and the finished restore as `expected`.
@@ -27,7 +27,8 @@ fn apply_and_compare(cluster: &Cluster) {
             cmp -s $f expected/$f || sed -i 's/^{/{"version":1,/' expected/$f
         done"#,
     );
-    cluster.shell("for node in n0 n1 n2; do diff -r expected/$node $node; done");
+    // An unfinished copy stays in the repair folder, as everything that a restore sets aside.
+    cluster.shell("for node in n0 n1 n2; do diff -r -x 'partial-*' expected/$node $node; done");
 }
 
 #[test]
