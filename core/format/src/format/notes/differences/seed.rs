@@ -1,6 +1,6 @@
 //! Compares the requested credentials, ACLs and records with the bootstrap records on disk.
 
-use alloc::collections::BTreeSet;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -12,7 +12,6 @@ use crate::format::caller_records;
 use crate::format::request::Seed;
 use crate::ids::Uuid;
 use crate::records::{MetadataRecord, ScramCredential, krabka};
-use crate::seed::ScramSpecification;
 
 /// The choice whether to compare the requested passwords with the stored keys. Each comparison
 /// derives a key, which takes seconds in a WASI interpreter.
@@ -70,21 +69,17 @@ fn compare_credentials(
     stored: &[MetadataRecord],
     passwords: Passwords,
 ) -> Vec<Note> {
-    let find_stored = |specification: &ScramSpecification| -> Option<&ScramCredential> {
-        let credentials = stored.iter().rev().filter_map(|record| match record {
-            MetadataRecord::ScramCredential(credential) => Some(credential),
-            _ => None,
-        });
-        let key = specification.whose();
-        let mut matching = credentials
-            .filter(|credential| key == (credential.user.as_str(), credential.mechanism));
-        matching.next()
-    };
+    let credentials = stored.iter().filter_map(|record| match record {
+        MetadataRecord::ScramCredential(it) => Some(((it.user.as_str(), it.mechanism), it)),
+        _ => None,
+    });
+    let stored: BTreeMap<_, &ScramCredential> = btree::collect(credentials);
     let mut missing = Vec::new();
     let mut differing = Vec::new();
     for ((user, mechanism), specification) in requested.counting_credentials() {
+        let found = stored.get(&(user, mechanism));
         let user = format!("{user} ({})", mechanism.name());
-        match find_stored(specification) {
+        match found {
             None => missing.push(user),
             Some(_) if passwords == Passwords::Skip => {}
             Some(credential) if !specification.matches_credential(credential) => {
