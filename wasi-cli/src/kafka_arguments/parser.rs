@@ -308,7 +308,9 @@ impl Parser<'_> {
             .iter()
             .map(|given| given.flag)
             .filter(|other| other.is_quorum_mode());
-        if let Some(other) = modes.find(|other| flag.is_quorum_mode() && *other != flag) {
+        if flag.is_quorum_mode()
+            && let Some(other) = modes.find(|other| *other != flag)
+        {
             return Err(format!(
                 "{}: not allowed with {}",
                 flag.error_label(),
