@@ -43,16 +43,16 @@ const METADATA_LOG: [Row; 2] = [(ITSELF, &[List, Sync]), (ZERO_CHECKPOINT, &LEFT
 /// The operations on a file that this run creates, and that an unfinished run may have left.
 const LEFTOVER: [Operation; 4] = [Inspect, ReadPrefix, Create, Remove];
 
-/// A log directory that has a `meta.properties`. The only change there is to remove
-/// `meta.properties.tmp`, if an unfinished run left it. The guest compares the other files with the
-/// command line. It lists the directory, so that it never advises emptying one that holds data.
+/// A log directory that has a `meta.properties`. The only changes there are to remove a leftover
+/// `meta.properties.tmp`, and `__cluster_metadata-0` if it is empty. The guest compares the other files
+/// with the command line. It lists the directory, so that it never advises emptying one that holds data.
 const FORMATTED_LOG_DIRECTORY: [Row; 6] = [
     (ITSELF, &[List, Sync]),
     (FILE_NAME, &[Inspect, Read, Sync]),
     (TEMPORARY_FILE_NAME, &[Inspect, ReadPrefix, Remove]),
     (BOOTSTRAP_CHECKPOINT, &FILE_TO_READ),
     (BOOTSTRAP_RECORDS, &FILE_TO_READ),
-    (METADATA_PARTITION, &[Inspect, Enter]),
+    (METADATA_PARTITION, &[Inspect, Enter, RemoveDirectory]),
 ];
 
 /// The directory of the metadata log, in a log directory that has a `meta.properties`. While the

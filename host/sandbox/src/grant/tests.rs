@@ -72,8 +72,8 @@ fn each_name_in_a_log_directory_has_its_own_operations() {
 }
 
 #[test]
-fn a_formatted_log_directory_may_lose_only_its_temporary_file() {
-    use Operation::{Enter, Inspect, List, Read, ReadPrefix, Remove, Sync};
+fn a_formatted_log_directory_may_lose_only_its_temporary_file_and_an_empty_log() {
+    use Operation::{Enter, Inspect, List, Read, ReadPrefix, Remove, RemoveDirectory, Sync};
     let grant = formatted_log_directory();
     for (name, expected) in [
         (".", &[List, Sync][..]),
@@ -83,7 +83,7 @@ fn a_formatted_log_directory_may_lose_only_its_temporary_file() {
         ("bootstrap.records.bin", &[Inspect, Read]),
         ("bootstrap.json", &[]),
         ("bootstrap.checkpoint", &[Inspect, Read]),
-        ("__cluster_metadata-0", &[Inspect, Enter]),
+        ("__cluster_metadata-0", &[Inspect, Enter, RemoveDirectory]),
         ("orders-0", &[]),
     ] {
         assert_eq!(allowed(&grant, name), expected, "{name}");

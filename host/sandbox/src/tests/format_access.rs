@@ -10,6 +10,7 @@ const BAD_DESCRIPTOR: u8 = 8;
 const EXISTS: u8 = 20;
 const FILE_TOO_LARGE: i32 = 22;
 const NOT_FOUND: u8 = 44;
+const NOT_EMPTY: u8 = 55;
 const NOT_SUPPORTED: u8 = 58;
 const NOT_PERMITTED: u8 = 63;
 
@@ -153,7 +154,13 @@ fn a_formatted_directory_is_read_and_never_changed() {
     }
     for name in FORMATTER_ENTRIES.into_iter().chain(["new"]) {
         for how in CHANGES {
-            assert_refused(&fixture, "node", &[how, name]);
+            // The guest may remove an empty metadata log, and the system keeps any other.
+            if (how, name) == ("d", "__cluster_metadata-0") {
+                let code = intrude(&fixture, &["node"], &[how, name]).expect("it ends by itself");
+                assert_eq!(code, NOT_EMPTY);
+            } else {
+                assert_refused(&fixture, "node", &[how, name]);
+            }
         }
         for target in ["meta.properties", "meta.properties.tmp", "new"] {
             assert_refused(&fixture, "node", &["n", name, target]);
