@@ -174,7 +174,7 @@ check-release:
 reference:
 	@$(WASM_TARGET)
 	$(CARGO) build --profile test $(SHARED) --bin kafka-storage --example flags --example troubleshooting --example rules --example warnings
-	$(TARGET)/debug/examples/flags > docs/reference/flags.md
+	KRABKA_FORMAT_BIN=$(abspath $(TARGET))/debug/krabka-format $(TARGET)/debug/examples/flags > docs/reference/flags.md
 	$(TARGET)/debug/examples/troubleshooting > docs/reference/codes.md
 	$(TARGET)/debug/examples/rules > tests/data/rule-names.md
 	$(TARGET)/debug/examples/warnings > docs/reference/warnings.md
