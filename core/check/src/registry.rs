@@ -138,6 +138,7 @@ register! {
     crate::properties::security::authorizer,
     crate::properties::security::classes,
     crate::properties::security::bootstrap_users,
+    crate::properties::security::literal_passwords,
     crate::properties::security::principals,
     crate::properties::security::sasl,
     crate::properties::security::tls,
@@ -310,8 +311,7 @@ Any other [finding about the disks](codes.md) is a warning too if the node fails
 ## kafka-storage format
 
 `kafka-storage format` has the node's configuration, and examines the planned result as `doctor -c` would. Each
-finding that is `degraded` or worse is a warning, including each error of [`check`](check.md) about one node. Two findings
-are unsafe: `disk-missing` and `partition-missing`, if no other replica is in sync. `--replaced-nodes` accepts both.
+finding that is `degraded` or worse is a warning, including each error of [`check`](check.md) about one node.
 
 These rules are also warnings, or are unsafe. *Unsafe in a path* applies only to the keys of the log directories, and not to
 a path on which the node has run.
@@ -343,6 +343,7 @@ pub fn warning_list() -> String {
         Refuses::NoFormat => "",
         Refuses::AnyFormat => " (unsafe)",
         Refuses::NewPath => " (unsafe in a path)",
+        Refuses::NewNode => " (unsafe in a first format)",
     };
     page.push_str(&rows_by_code(all_rules().filter(is_listed), mark));
     page

@@ -55,8 +55,9 @@ pub mod filesystem {
 pub mod format {
     pub use crate::format::consent::{IGNORE_VARIABLE, how_to_accept, parse_ignore_variable};
     pub use crate::format::deferred::NeededFor;
+    pub use crate::format::disk_proof::{DiskEvidence, Inventory, NoDiskMissing, Unproven};
     pub use crate::format::error::FormatError;
-    pub use crate::format::host_check::{GuestAccess, check_outside};
+    pub use crate::format::host_check::{GuestAccess, check_on_host, check_outside};
     pub use crate::format::notes::{
         Declaration, declared_warnings, foreign_link, joined_argument, note_on_later_krabka,
         note_on_product, note_on_refusal, note_on_refused_text, note_on_sample_id, note_on_syntax,
@@ -65,7 +66,7 @@ pub mod format {
     pub use crate::format::plan::{IdSource, Plan, PlannedFile, plan, voter_record};
     pub use crate::format::report::{QuorumMode, RefusedRun, SCHEMA, Seeded, SeededCredential};
     pub use crate::format::request::{
-        CheckedRequest, ConfiguredRole, KafkaSupport, Quorum, RawSettings,
+        CheckedRequest, ConfiguredRole, KafkaSupport, Quorum, RawSettings, ScramUse,
     };
     pub use crate::format::run::{Run, run_checked};
 }

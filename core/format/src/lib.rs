@@ -75,6 +75,7 @@ mod exit_code;
 pub mod features;
 pub mod filesystem;
 pub mod format;
+mod heap_sort;
 pub mod ids;
 #[doc(hidden)]
 pub mod internal;

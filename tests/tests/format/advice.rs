@@ -69,7 +69,11 @@ fn advice_warns_of_a_new_cluster_beside_partitions(context: &Context) {
         ("--node-id=1 -N", &[]),
     ] {
         let context = context_in_state(context, "metadata-disk-replaced");
-        let expected = [&["new-directory"], expected].concat();
+        // `--replaced-nodes` is no cure for a sole voter, so its refusal must not offer that flag.
+        let expected = match expected {
+            _ if expected == NEW_CLUSTER => expected.to_vec(),
+            _ => [&["new-directory"], expected].concat(),
+        };
         run_line(&context, &format!("{RERUN} {flags}")).assert_code(3);
         let line = format!("{RERUN} {flags} --ignore {}", expected.join(","));
         assert_eq!(codes(run_line(&context, &line).assert_code(0)), expected);

@@ -15,6 +15,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             bootstraps_as_usual_before_the_deadline,
             formats_as_a_joining_node_after_the_deadline,
             refuses_an_empty_volume_unless_its_node_is_replaced,
+            consent_expires_at_its_deadline,
             refuses_an_invalid_or_ineffective_deadline,
         ]
     )
@@ -117,7 +118,7 @@ fn refuses_an_empty_volume_unless_its_node_is_replaced(context: &Context) {
         let line = format!("-g --node-id=1 -r4.3 -t {CLUSTER} {flags}");
         let run = run_line(context, &line);
         run.assert_code(3)
-            .assert_stderr_contains("add 1 to that list");
+            .assert_stderr_contains("pass --replaced-nodes 1, or 1@TIME");
         assert_eq!(codes(&run), ["node-not-replaced"]);
     }
     assert_eq!(
@@ -130,6 +131,26 @@ fn refuses_an_empty_volume_unless_its_node_is_replaced(context: &Context) {
     let notes = format(context, "named", &format!("{late} --replaced-nodes=2,1"));
     assert_eq!(notes, ["founding-over"]);
     assert_same_records(context, "named", "joiner");
+}
+
+fn consent_expires_at_its_deadline(context: &Context) {
+    let late = format!("-g --node-id=1 -r4.3 -t {CLUSTER} -N {}", past());
+    let run = |entries: &str| {
+        run_line(
+            context,
+            &format!("{late} --log-dir=@/d --replaced-nodes={entries}"),
+        )
+    };
+    let [expired, valid] = [deadline::past(), deadline::future()];
+    for entries in [format!("1@{expired}"), format!("2@{valid},1@{expired}")] {
+        assert_eq!(codes(run(&entries).assert_code(3)), ["node-not-replaced"]);
+    }
+    // A mistyped deadline must not count as consent without one.
+    for entries in ["1@", "1@tomorrow", "1@2999-01-01T00:00"] {
+        assert_ne!(run(entries).code, 0, "{entries}");
+    }
+    assert_eq!(context.tree().paths(), [""; 0]);
+    run(&format!("1@{expired},2@{expired},1@{valid}")).assert_code(0);
 }
 
 fn refuses_an_invalid_or_ineffective_deadline(context: &Context) {

@@ -247,11 +247,10 @@ fn warns_about_a_new_directory_of_a_used_node(context: &Context) {
     let data_disk = format!("{KAFKA} --log-dir @/d1,@/mount-point");
     run_line(context, &format!("{data_disk} --strict --replaced-nodes 2")).assert_code(3);
     assert_warns(context, &data_disk, "new-directory");
-    assert_warns(
-        context,
-        &format!("{KAFKA} --log-dir @/metadata,@/d2"),
-        "new-directory,metadata-log-missing",
-    );
+    let metadata_disk = format!("{KAFKA} --log-dir @/metadata,@/d2 --strict");
+    run_line(context, &metadata_disk)
+        .assert_code(3)
+        .assert_stderr_contains("KRABKA_FORMAT_IGNORE=new-directory,metadata-log-missing");
     let line = format!("{KAFKA} --log-dir @/d1,@/d2,@/d3 --replaced-nodes 1");
     assert_no_warning(context, &line);
 

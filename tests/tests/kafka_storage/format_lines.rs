@@ -168,18 +168,20 @@ fn no_advice_names_a_flag_that_the_command_lacks() {
 fn strict_refuses_an_empty_metadata_log_beside_unformatted_partitions() {
     let voters = "-I 1@c1:9093:hV1n8sJ2R0eK4pL6tC9zXg,2@c2:9093:b7Qe2mT4SxW1y8Kc3NfUdw";
     let broker = "process.roles=broker\nnode.id=2\nlisteners=PLAINTEXT://:9092\n";
-    for (lines, flags, is_refused) in [
-        (&[DYNAMIC][..], voters, true),
-        (&[STATIC, broker], "", true),
-        (&[DYNAMIC, broker], "--no-initial-controllers", false),
+    for (lines, flags, codes) in [
+        (&[DYNAMIC][..], voters, "replaced-voter"),
+        (
+            &[STATIC, broker],
+            "",
+            "directory-id-changed,metadata-log-missing",
+        ),
+        (&[DYNAMIC, broker], "-N", "directory-id-changed"),
     ] {
         let home = node(lines);
         home.bash("mkdir -p d1/orders-0; touch d1/orders-0/00000000000000000000.log")
             .assert_output(0, "");
-        let output = home.bash(&format!("{FORMAT} --strict {flags}"));
-        let is_warned = output.stderr.contains("metadata-log-missing or with");
-        assert_eq!(is_warned, is_refused, "{output:#?}");
-        assert_eq!(output.exit, i64::from(is_refused), "{output:#?}");
+        home.bash(&format!("{FORMAT} --strict {flags}"))
+            .assert_output(1, &format!("--ignore {codes} or with"));
     }
 }
 

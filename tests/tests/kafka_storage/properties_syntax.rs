@@ -13,10 +13,8 @@ fn misreads_a_path_as_kafka_does_only_with_consent() {
         ("log.dirs=dé", "dÃ©", "ISO-8859-1"),
     ] {
         let home = node(&[STATIC, line]);
-        // A name in another encoding may be what the node has always used.
-        let exit = i64::from(note != "ISO-8859-1");
         home.bash(&format!("{FORMAT} --dry-run"))
-            .assert_output(exit, note);
+            .assert_output(1, note);
         home.bash(&format!("{FORMAT} --ignore value-as-typed,pasted-text"))
             .assert_output(0, note)
             .assert_output(0, "server.properties:7:");

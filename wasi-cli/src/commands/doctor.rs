@@ -8,7 +8,9 @@ use krabka_format_command::form::{Form, Inputs};
 use krabka_format_command::names;
 use krabka_format_command::usage::Usage;
 use krabka_format_disks::doctor::{self, Examination, Question, examine};
+use krabka_format_formatter::internal::format::DiskEvidence;
 use krabka_format_formatter::internal::layout::Layout;
+use krabka_format_formatter::internal::log_directories::Survey;
 use krabka_format_formatter::{Code, ExitCode, Note};
 
 use super::configuration::{ConfigurationArguments, NodeOptions, kafka_version, variable};
@@ -265,7 +267,19 @@ pub fn examine_node(
     )
 }
 
-/// Revises the notes on a plan with what `doctor` predicts for its result.
+/// Compares the directories of a format with the node's metadata log.
+pub(crate) fn compare_disks(
+    question: &Question,
+    survey: &Survey,
+    form: &dyn Form,
+    console: &mut dyn Console,
+) -> DiskEvidence {
+    let open = |path: &str| form.open_input_file(path);
+    let progress = &mut Printer::new(form, console);
+    doctor::compare_disks(question, survey, form.filesystem(), &open, progress)
+}
+
+/// Completes the notes on a plan with what `doctor` predicts for its result.
 pub(crate) fn review_format(
     question: &Question,
     format: doctor::PlannedFormat<'_>,

@@ -91,7 +91,9 @@ fn set_replaced_nodes(arguments: &Arguments, options: &mut RunOptions) -> Result
         .get(Flag::ReplacedNodes)
         .map(found_until::parse_replaced);
     let refused = |why| Usage::bare(format!("argument --replaced-nodes: {why}"));
-    options.replaced_nodes = parsed.transpose().map_err(refused)?.map(|nodes| nodes.0);
+    if let Some(nodes) = parsed.transpose().map_err(refused)? {
+        nodes.apply(options);
+    }
     Ok(())
 }
 

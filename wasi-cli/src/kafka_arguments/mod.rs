@@ -342,6 +342,11 @@ impl Arguments {
     /// Replaces each value that may be a secret by its position. Kafka's messages repeat the values
     /// that they reject, or the parts of `NAME=LEVEL`.
     pub(crate) fn hide_secrets(&self, message: &str) -> String {
+        self.secret_hider()(message)
+    }
+
+    /// Returns [`Self::hide_secrets`] for many messages. It scans the arguments only once.
+    pub(crate) fn secret_hider(&self) -> impl Fn(&str) -> String {
         // A shorter text would also match Kafka's own words and numbers.
         const MIN_LENGTH: usize = 4;
         let mut parts = Vec::new();
@@ -355,11 +360,13 @@ impl Arguments {
         }
         // Once a short part is replaced, a longer one that contains it would no longer be found.
         parts.sort_by_key(|(part, _)| Reverse(part.len()));
-        let mut message = message.to_owned();
-        for (part, hidden) in parts {
-            message = message.replace(&Shown(part).to_string(), &hidden.to_string());
+        move |message| {
+            let mut message = message.to_owned();
+            for (part, hidden) in &parts {
+                message = message.replace(&Shown(part).to_string(), &hidden.to_string());
+            }
+            message
         }
-        message
     }
 
     /// Returns the credentials that were given to another flag, and the values after a secret that

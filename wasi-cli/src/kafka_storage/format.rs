@@ -3,29 +3,35 @@
 //! With the configuration available, it has one more step than a format with flags: `doctor`
 //! examines the planned result, and each failure that it predicts becomes a warning (INV-14).
 
+use std::ffi::OsString;
 use std::ops::ControlFlow;
 
 use krabka_format_check::properties::{
-    Dialect, FormatCommand, Kafka, NodeConfig, ParsedConfig, Refusal, Review, Storage, Surroundings,
+    Dialect, FormatCommand, Kafka, NodeConfig, ParsedConfig, Refusal, Review, Sources, Storage,
+    Surroundings,
 };
+use krabka_format_command::form::{Form, MAX_INPUT_BYTES};
 use krabka_format_command::format::{Prepared, finish_success, has_meta_properties, hint, prepare};
 use krabka_format_config::finding::ConfigFinding;
 use krabka_format_disks::doctor::PlannedFormat;
+use krabka_format_formatter::filesystem::Fault;
 use krabka_format_formatter::format::{Event, Report};
 use krabka_format_formatter::internal::format::{
-    FormatError, GuestAccess, Plan, Run, check_outside, note_on_product, note_on_refusal,
+    FormatError, GuestAccess, Plan, Run, check_on_host, check_outside, note_on_product,
+    note_on_refusal,
 };
 use krabka_format_formatter::internal::json::with_exit_code;
+use krabka_format_formatter::internal::pasted::is_garbled;
 use krabka_format_formatter::{Code, ExitCode, Note};
 
 use super::format_output::{error_message, lines};
 use super::{help, missing_flags};
 use crate::commands::configuration::question;
-use crate::commands::configuration::{CommandContext, environment, kafka_version, load};
+use crate::commands::configuration::{CommandContext, environment, kafka_version, load, variable};
 use crate::commands::doctor;
 use crate::commands::drop_in_options::{self, flags};
 use crate::kafka_arguments::{Arguments, Command, Flag};
-use crate::render;
+use crate::render::{self, Line};
 
 /// A run whose settings have passed all checks.
 struct ValidatedFormat {
@@ -79,21 +85,67 @@ pub(super) fn run(
 pub(super) fn prepare_for_sandbox(
     arguments: &Arguments,
     context: &mut CommandContext<'_>,
+    environment: &[(OsString, OsString)],
 ) -> Result<ControlFlow<ExitCode, Prepared>, Refusal> {
-    let (validated, kafka, _) = match read_and_validate(arguments, context)? {
+    let (validated, kafka, configuration) = match read_and_validate(arguments, context)? {
         ControlFlow::Continue(ready) => ready,
         ControlFlow::Break(exit_code) => return Ok(ControlFlow::Break(exit_code)),
     };
     let Prepared {
         request, options, ..
     } = &validated.prepared;
-    let access = GuestAccess::Everything;
-    let Err(failed) = check_outside(request, options, access, context.form, &mut |_| ()) else {
+    let mut refusals = literal_passwords(&configuration, context, kafka.dialect, environment)?;
+    refusals.retain(|note| options.refuses(note.code, note.severity()));
+    let checked = if refusals.is_empty() {
+        let access = GuestAccess::Everything;
+        check_outside(request, options, access, context.form, &mut |_| ())
+    } else {
+        let mut options = options.clone();
+        options.argument_notes.extend(refusals);
+        check_on_host(request, &options, context.form, &mut |_| ())
+    };
+    let Err(failed) = checked else {
         return Ok(ControlFlow::Continue(validated.prepared));
     };
     let error = Some(failed.error);
     let exit_code = print_result(failed.report, error, &validated, &kafka, arguments, context);
     Ok(ControlFlow::Break(exit_code))
+}
+
+/// Returns the warnings about passwords whose config provider has no value on the host. The guest
+/// is not given the variables and files of providers, so it cannot find them.
+fn literal_passwords(
+    configuration: &Configuration,
+    context: &CommandContext<'_>,
+    dialect: Dialect,
+    environment: &[(OsString, OsString)],
+) -> Result<Vec<Note>, Refusal> {
+    let (Ok(config), Some(_)) = (&configuration.parsed.config, &configuration.review) else {
+        return Ok(Vec::new());
+    };
+    let form = &*context.form;
+    let host = HostSources { environment, form };
+    let file = load::properties(context, dialect)?.file.with_sources(&host);
+    let findings = config.check_passwords(&file).into_iter();
+    Ok(findings
+        .map(|finding| finding.format_note(configuration.has_new_paths))
+        .collect())
+}
+
+/// All variables and files of the sandbox's host.
+struct HostSources<'a> {
+    environment: &'a [(OsString, OsString)],
+    form: &'a dyn Form,
+}
+
+impl Sources for HostSources<'_> {
+    fn variable(&self, name: &str) -> Option<String> {
+        variable(self.environment, name)
+    }
+
+    fn file(&self, path: &str) -> Result<Vec<u8>, Fault> {
+        self.form.read_input_file(path, MAX_INPUT_BYTES)
+    }
 }
 
 /// Reads the configuration, and validates it with the flags. Breaks after a usage error.
@@ -175,7 +227,7 @@ struct Configuration {
     review: Option<Review>,
     /// The notes and warnings that every run prints.
     findings: Vec<ConfigFinding>,
-    /// True if the node is new, or gets a directory whose path includes a comment.
+    /// True if the node is new, or gets a directory whose path includes a comment or is garbled.
     has_new_paths: bool,
 }
 
@@ -188,7 +240,8 @@ impl Configuration {
         let paths = parsed.storage.iter().flat_map(Storage::directories);
         let (formatted, new): (Vec<_>, Vec<_>) =
             paths.partition(|path| has_meta_properties(path, context.form));
-        let has_new_paths = formatted.is_empty() || new.iter().any(|path| path.contains('#'));
+        let is_mistaken = |path: &&str| path.contains('#') || is_garbled(path);
+        let has_new_paths = formatted.is_empty() || new.iter().any(is_mistaken);
         // The review opens key stores and JAAS files, which a restart must not depend on.
         let may_write = !new.is_empty();
         let review = (may_write && parsed.config.is_ok())
@@ -308,11 +361,23 @@ fn format(
     configuration: Configuration,
     prepared: &Prepared,
 ) -> Result<(), FormatError> {
-    let survey = run.survey(context.form)?;
+    let mut survey = run.survey(context.form)?;
+    let config = configuration.parsed.config.ok();
+    let review = config.zip(configuration.review).map(|(config, review)| {
+        let denied_inputs = review.notes_on_denied_inputs();
+        let question = question::for_node(&config, review, kafka);
+        (config, question, denied_inputs)
+    });
+    if let Some((_, question, _)) = &review
+        && survey.used_directory().is_some()
+    {
+        let evidence = doctor::compare_disks(question, &survey, context.form, context.console);
+        run.add_evidence(&mut survey, evidence);
+    }
     let plan = run.plan(&survey, context.form)?;
     let mut notes = run.notes_on_plan(&plan, &survey, context.form);
     if !plan.directories.is_empty()
-        && let (Ok(config), Some(review)) = (configuration.parsed.config, configuration.review)
+        && let Some((config, question, denied_inputs)) = review
     {
         let planned = PlannedFormat {
             plan: &plan,
@@ -320,8 +385,7 @@ fn format(
             config_findings: &configuration.findings,
             has_new_paths: configuration.has_new_paths,
         };
-        notes.extend(review.notes_on_denied_inputs());
-        let question = question::for_node(&config, review, kafka);
+        notes.extend(denied_inputs);
         notes.extend(check_installed_jars(&config, &plan, prepared, context));
         let form = &*context.form;
         notes = doctor::review_format(&question, planned, notes, form, context.console);
@@ -331,7 +395,7 @@ fn format(
         }
         notes.extend(note_on_installed_product(context));
     }
-    run.review(&plan, notes, context.form)?;
+    run.review(&plan, &survey, notes, context.form)?;
     run.apply(&plan, &survey, context.form)
 }
 
@@ -371,9 +435,10 @@ fn print_result(
     context: &mut CommandContext<'_>,
 ) -> ExitCode {
     // A rerun reports as notes the values that a first format rejects.
+    let hide_secrets = arguments.secret_hider();
     for note in &mut report.notes {
         if note.code == Code::RefusalWaived {
-            note.message = arguments.hide_secrets(&note.message);
+            note.message = hide_secrets(&note.message);
         }
     }
     // After an upgrade, the default levels differ from the formatted ones at every start. So report
@@ -398,6 +463,15 @@ fn print_result(
             is_terminal,
         ) {
             context.console.print(&render::prose(line));
+        }
+        let stored = render::format_stored(&report, validated.prepared.request.role());
+        match stored {
+            Some(line) if is_terminal => context.console.print(&render::prose(line)),
+            // A pipe gets only Kafka's lines, and these cannot show an ACL.
+            Some(line) if !report.seeded.acls.is_empty() => {
+                context.console.print(&Line::stderr(line));
+            }
+            Some(_) | None => {}
         }
     }
     let Some(error) = error else {

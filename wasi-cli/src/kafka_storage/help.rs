@@ -83,7 +83,7 @@ const fn flag_help(command: Option<Command>, flag: Flag) -> &'static str {
                              empty disk joins the existing quorum"
         }
         Flag::ReplacedNodes => {
-            "The nodes that may replace a lost disk, or get any disk after --found-until"
+            "The nodes that may replace a lost disk, or be new after --found-until. ID@TIME expires"
         }
         Flag::FromEnvironment => {
             "Read the configuration and the cluster id from environment variables"

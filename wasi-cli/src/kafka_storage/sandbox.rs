@@ -83,7 +83,7 @@ pub(super) fn prepare(
         // So far, only the argument files have been read.
         let mut named: BTreeSet<String> = files.borrow().keys().cloned().collect();
         named.extend(named_files(arguments));
-        let prepared = match format::prepare_for_sandbox(arguments, context)? {
+        let prepared = match format::prepare_for_sandbox(arguments, context, &environment)? {
             ControlFlow::Continue(prepared) => prepared,
             ControlFlow::Break(exit_code) => return Ok(exit_code),
         };

@@ -22,7 +22,7 @@ mod wrap;
 pub(crate) use krabka_format_command::render::{
     Line, Screen, Stream, ending, findings, note, refused_json,
 };
-pub(crate) use krabka_format_command::render::{dumped, format_summary};
+pub(crate) use krabka_format_command::render::{dumped, format_stored, format_summary};
 
 pub(crate) use annotations::annotations;
 pub(crate) use check::{CheckLayout, check_result, check_result_on_screen, finding_at};

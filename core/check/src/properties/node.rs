@@ -7,7 +7,7 @@ use krabka_format_config::finding::ConfigFinding;
 use krabka_format_formatter::format::QuorumSettings;
 use krabka_format_formatter::ids::NodeId;
 use krabka_format_formatter::internal::features::KafkaVersion;
-use krabka_format_formatter::internal::format::{ConfiguredRole, RawSettings};
+use krabka_format_formatter::internal::format::{ConfiguredRole, RawSettings, ScramUse};
 use krabka_format_formatter::internal::voters::reachability::Destination;
 
 use super::dialect::Dialect;
@@ -144,7 +144,9 @@ impl NodeConfig {
     pub(crate) fn settings(&self) -> RawSettings {
         let mut settings = self.storage.settings(self.node_id);
         settings.features.unstable = self.is_unstable;
-        settings.uses_scram = self.uses_scram;
+        if self.uses_scram {
+            settings.scram = ScramUse::Configured;
+        }
         settings.own_address = self
             .controller_address()
             .filter(|_| self.roles.is_controller);

@@ -119,6 +119,12 @@ impl Review {
             config.voter_access = VoterAccess::read(file, config.view());
             config.plain_logins = security::sasl::plain_logins(file, config.view());
             findings.suspicions.extend(config.voter_expectations());
+            findings.suspicions.extend(config.expect_no_acls());
+            if surroundings.reads_files {
+                for finding in config.check_passwords(file) {
+                    findings.add(finding);
+                }
+            }
             // The rules about a deployment know which ports of a container are forwarded.
             if surroundings.container.is_none() {
                 findings.extend(own_addresses::check_static_voters(file, config));

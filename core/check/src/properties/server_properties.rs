@@ -16,6 +16,7 @@ use krabka_format_formatter::internal::diagnostics::Detail;
 use krabka_format_formatter::internal::java::properties::{load_with_lines, store_ascii};
 use krabka_format_formatter::internal::java::text::trim;
 use krabka_format_formatter::internal::mask::HIDDEN;
+use krabka_format_formatter::internal::pasted::is_garbled;
 use zeroize::Zeroizing;
 
 use super::dialect::Dialect;
@@ -143,6 +144,7 @@ declare_rules! {
         name: "reading/beyond-ascii",
         code: ValueAsTyped,
         severity: Note,
+        refuses: NewPath,
         message: "{key} has non-ASCII bytes, which Kafka reads as ISO-8859-1.",
         help: "Write \\uXXXX.",
     }
@@ -296,6 +298,13 @@ impl<'a> ServerProperties<'a> {
     ) {
         self.places.by_key.insert(key.clone(), place);
         self.values.insert(key, value.map(Secret::new));
+    }
+
+    /// Returns the configuration with other variables and files for its config providers.
+    #[must_use]
+    pub fn with_sources(mut self, sources: &'a dyn Sources) -> Self {
+        self.sources = sources;
+        self
     }
 
     /// Returns the first key whose value is not known.
@@ -464,8 +473,13 @@ impl<'a> ServerProperties<'a> {
     }
 
     fn note(&self, key: &str, problem: fn(&str) -> ConfigProblem) {
-        let note = self.finding(key, problem(key));
-        let note = note.changing_path(keys::names_directory(key));
+        self.add_note(
+            self.finding(key, problem(key))
+                .changing_path(keys::names_directory(key)),
+        );
+    }
+
+    fn add_note(&self, note: ConfigFinding) {
         let mut notes = self.notes.borrow_mut();
         if !notes.contains(&note) {
             notes.push(note);
@@ -482,6 +496,10 @@ impl<'a> ServerProperties<'a> {
         if value.contains('#') && (value.contains(" #") || value.contains("\t#")) {
             self.note(key, trailing_comment);
         }
+        let has_garbled_path = keys::names_directory(key) && value.split(',').any(is_garbled);
+        if has_garbled_path {
+            self.note(key, beyond_ascii);
+        }
         // Fast path: few files have such bytes, and finding the key's line rescans the file.
         if self.bytes.is_ascii() && !self.bytes.contains(&b'\\') {
             return;
@@ -494,8 +512,9 @@ impl<'a> ServerProperties<'a> {
         {
             self.note(key, windows_path);
         }
-        if !line.is_ascii() {
-            self.note(key, beyond_ascii);
+        // A file that is saved as ISO-8859-1 has the intended path.
+        if !line.is_ascii() && !has_garbled_path {
+            self.add_note(self.finding(key, beyond_ascii(key)));
         }
     }
 
@@ -518,6 +537,17 @@ impl<'a> ServerProperties<'a> {
         }
         resolved.push_str(rest);
         Ok(Secret::new(resolved))
+    }
+
+    /// Returns whether `text`, a part of the value of `key`, has a `${PROVIDER:…}` that Kafka is known
+    /// to leave as it is. The values of the other references are fetched, and dropped at once.
+    pub(crate) fn keeps_reference(&self, key: &str, text: &str) -> bool {
+        let references = text.split("${").skip(1);
+        let mut variables = references.filter_map(|rest| Some(rest.split_once('}')?.0));
+        variables.any(|variable| {
+            let value = self.look_up_variable(key, variable);
+            variable.contains(':') && value.is_ok_and(|it| it.map(Zeroizing::new).is_none())
+        })
     }
 
     /// Returns a value without variable substitution, as Kafka reads the `config.providers` keys.

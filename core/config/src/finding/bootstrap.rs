@@ -50,6 +50,8 @@ pub enum Expected {
     },
     /// Each user of the format has a credential for one of these mechanisms.
     Mechanisms(Vec<ScramMechanism>),
+    /// The node bootstraps its cluster with no ACL.
+    NoAccessControlEntries,
 }
 
 impl Expectation {
@@ -61,10 +63,11 @@ impl Expectation {
             // A leader may correct the recorded address, if the other voters can elect one.
             Expected::VoterPort { .. } => Consequence::MayNotStart,
             Expected::NoVoter { .. } => Consequence::Fails,
-            // The node starts, and only logins fail.
-            Expected::Credential { .. } | Expected::Password { .. } | Expected::Mechanisms(_) => {
-                Consequence::Note
-            }
+            // The node starts, and only its access rules are wrong.
+            Expected::Credential { .. }
+            | Expected::Password { .. }
+            | Expected::Mechanisms(_)
+            | Expected::NoAccessControlEntries => Consequence::Note,
         };
         let is_unmet = !self.expected.holds(history);
         is_unmet.then(|| ConfigFinding::with_consequence(&self.place, self.problem, consequence))
@@ -96,6 +99,9 @@ impl Expected {
                 password,
             } => users.is_none_or(|users| !users.rejects(user, *mechanism, password)),
             Self::Mechanisms(enabled) => users.is_none_or(|users| can_all_log_in(users, enabled)),
+            Self::NoAccessControlEntries => {
+                !history.has_access_control_entries || !history.is_voter || history.has_run
+            }
         }
     }
 }

@@ -167,10 +167,14 @@ impl ConfigFinding {
             // A restatement as a note means that the finding depends on something unknown.
             Refuses::AnyFormat if is_warning => NoteSeverity::Refusal,
             Refuses::NewPath if self.0.changes_path && has_new_paths => NoteSeverity::Refusal,
-            Refuses::NoFormat | Refuses::AnyFormat | Refuses::NewPath if is_warning => {
-                NoteSeverity::Warning
+            Refuses::NewNode if has_new_paths => NoteSeverity::Refusal,
+            Refuses::NoFormat | Refuses::AnyFormat | Refuses::NewPath | Refuses::NewNode => {
+                if is_warning {
+                    NoteSeverity::Warning
+                } else {
+                    NoteSeverity::Note
+                }
             }
-            Refuses::NoFormat | Refuses::AnyFormat | Refuses::NewPath => NoteSeverity::Note,
         }
     }
 

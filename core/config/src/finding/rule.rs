@@ -51,6 +51,8 @@ pub enum Refuses {
     /// A run that creates a log directory at a path which the finding has changed. A node that has
     /// run must keep its paths.
     NewPath,
+    /// The first format of a node. A later one may be typed in a shell that lacks the node's variables.
+    NewNode,
 }
 
 /// A declared rule, without its texts.

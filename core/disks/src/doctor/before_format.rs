@@ -1,17 +1,21 @@
-//! Runs `doctor` on the planned result of `kafka-storage format`, and turns its findings into
-//! warnings before anything is written (INV-14).
+//! What `kafka-storage format` asks about a node before it writes: whether a disk is missing (INV-18),
+//! and what `doctor` would say about the result (INV-14).
 
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::Filesystem;
 use krabka_format_formatter::internal::Severity;
-use krabka_format_formatter::internal::format::Plan;
+use krabka_format_formatter::internal::diagnostics::{Depth, DirectoryFacts, NodeFacts};
+use krabka_format_formatter::internal::format::{DiskEvidence, Plan, Unproven};
+use krabka_format_formatter::internal::log_directories::{Survey, Usage};
 use krabka_format_formatter::{Code, Note};
 
 use super::examination::{Effect, Entry};
 use super::preview::Preview;
-use super::{OpenLinked, Question, examine_for_repair, new_disks};
+use super::{OpenLinked, Question, assumptions, examine};
 use crate::metadata_log::Output;
+use crate::node::{NodeFiles, OpenNode, ReplayScope};
+use crate::startup::{Startup, disk_evidence};
 use krabka_format_config::finding::{self, ConfigFinding};
 
 /// The plan of a format, and what the format has reported about its input.
@@ -24,7 +28,44 @@ pub struct PlannedFormat<'a> {
     pub has_new_paths: bool,
 }
 
-/// Examines the node as the plan would leave it, and revises the `notes` on that plan.
+/// Reads the node's metadata log, and compares it with the directories of a format's survey.
+pub fn compare_disks(
+    question: &Question,
+    survey: &Survey,
+    filesystem: &dyn Filesystem,
+    open_linked: OpenLinked<'_>,
+    output: &mut dyn Output,
+) -> DiskEvidence {
+    let mut facts = NodeFacts::observe(survey, Depth::Names);
+    // Strimzi gives a broker a new metadata log directory, and deletes the old log only after the format.
+    let mut directories = facts.directories.iter();
+    let old_log = directories.position(DirectoryFacts::holds_metadata_log);
+    let metadata = survey.directories.first();
+    let old_log = old_log.filter(|_| metadata.is_some_and(|it| it.usage == Usage::Unused));
+    let log_disk = old_log.unwrap_or(0);
+    facts.directories.swap(0, log_disk);
+    let files = NodeFiles {
+        filesystem,
+        open_linked,
+        checks_access: false,
+        node_user: None,
+    };
+    let open = OpenNode::open(files, &mut facts.directories);
+    let node = open.read(facts, ReplayScope::All, output);
+    let startup = Startup::infer(&node, assumptions::given(question));
+    match disk_evidence::compare(&startup, &open) {
+        Ok(mut evidence) => {
+            evidence.former_ids.swap(0, log_disk);
+            evidence
+        }
+        Err(reason) => DiskEvidence {
+            proof: Err(Unproven::NotCompared(reason)),
+            former_ids: Vec::new(),
+        },
+    }
+}
+
+/// Examines the node as the plan would leave it, and completes the `notes` on that plan.
 ///
 /// Adds a warning for each new prediction that the node fails or loses data.
 pub fn review_format(
@@ -41,24 +82,21 @@ pub fn review_format(
         notes.push(note.into_warning());
         return notes;
     };
-    let result = examine_for_repair(question, &preview, open_linked, output);
-    let findings = &result.examination.findings;
+    let findings = examine(question, &preview, open_linked, output).findings;
     let warnings: Vec<Note> = findings
         .iter()
         .filter_map(|entry| warning(entry, format, &notes))
         .collect();
-    let revised = notes.into_iter().filter_map(|note| match note.code {
-        Code::NewDirectory => result.replicas.revise(note, findings),
-        _ => Some(note),
-    });
-    revised.chain(warnings).collect()
+    notes.extend(warnings);
+    notes
 }
 
 fn warning(entry: &Entry, format: PlannedFormat<'_>, on_plan: &[Note]) -> Option<Note> {
     if let Some(finding) = &entry.config_finding {
         // Many configuration rules share a code, so the whole problems are compared.
         let is_new = !format.config_findings.iter().any(|earlier| {
-            earlier.is_format_warning() && earlier.original_problem() == finding.original_problem()
+            earlier.format_severity(format.has_new_paths) > Severity::Note
+                && earlier.original_problem() == finding.original_problem()
         });
         // Only the node's environment or the other nodes, which the format cannot see, decide whether
         // these work.
@@ -88,14 +126,8 @@ fn warning(entry: &Entry, format: PlannedFormat<'_>, on_plan: &[Note]) -> Option
     ];
     let has_command = commands.into_iter().any(Option::is_some);
     let remedy = entry.remedy.as_deref().filter(|_| !has_command);
-    let mut warning = if new_disks::loses_records(entry) {
-        let advice = "Mount the disk that has these records. Otherwise, the node erases them from the \
-                      other replicas too.";
-        entry.to_note(advice).with_severity(Severity::Refusal)
-    } else {
-        let advice = remedy.unwrap_or("Run kafka-storage doctor for the fix.");
-        entry.to_note(advice).into_warning()
-    };
+    let advice = remedy.unwrap_or("Run kafka-storage doctor for the fix.");
+    let mut warning = entry.to_note(advice).into_warning();
     warning
         .message
         .insert_str(0, "after this format, doctor would report: ");

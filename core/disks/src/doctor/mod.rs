@@ -12,7 +12,6 @@ mod collect;
 mod configuration;
 mod examination;
 mod group;
-mod new_disks;
 mod preview;
 mod repair_flags;
 mod repairs;
@@ -49,12 +48,11 @@ use crate::startup::misplaced_records::Guarded;
 use crate::startup::stored_quorum;
 use crate::startup::{GivenConfig, Startup};
 use collect::Collector;
-use new_disks::ReplicaEvidence;
 use repair_flags::RepairFlags;
 use repairs::StoppedNode;
 
 pub use crate::node::{OpenLinked, node_user};
-pub use before_format::{PlannedFormat, review_format};
+pub use before_format::{PlannedFormat, compare_disks, review_format};
 pub use examination::{Assumed, Effect, Entry, Examination, Source, SourceLine, Verdict};
 pub use server_log::{
     HEAD_BYTES, OpenLog, examine_log, examine_logs, is_server_log, matches_known_cause,
@@ -162,7 +160,6 @@ pub fn examine(
 pub(crate) struct ExaminationWithRepairs {
     examination: Examination,
     pub(crate) offers: Offers,
-    replicas: ReplicaEvidence,
 }
 
 /// Like [`examine`], but also returns the repairs.
@@ -233,7 +230,6 @@ pub(crate) fn examine_for_repair(
     ExaminationWithRepairs {
         examination: collector.finish(&question.ignored, Some(assumed), not_read),
         offers: repairs::offers(start, offered.unwrap_or_default()),
-        replicas: ReplicaEvidence::of(start),
     }
 }
 
@@ -306,7 +302,6 @@ fn stop_early(question: &Question, finding: &Finding) -> ExaminationWithRepairs 
     ExaminationWithRepairs {
         examination: collector.finish(&question.ignored, None, not_read),
         offers: Offers::default(),
-        replicas: ReplicaEvidence::Unread,
     }
 }
 

@@ -62,6 +62,17 @@ impl<'a> Preview<'a> {
                 changes.insert(clean(path), Rc::new(Changes::from_steps(staging, inode)?));
             }
         }
+        // The empty log of an earlier format is in a directory that the plan does not format.
+        for step in &plan.steps {
+            if let Step::RemoveDirectory { parent, name } = step {
+                let removal = || Changes {
+                    removed: [name.clone()].into(),
+                    ..Changes::default()
+                };
+                let path = clean(plan.path(*parent));
+                changes.entry(path).or_insert_with(|| removal().into());
+            }
+        }
         Some(Self { real, changes })
     }
 }

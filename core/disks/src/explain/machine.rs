@@ -162,7 +162,7 @@ pub(super) const OPERATING_SYSTEM: Section = Section {
         ExplainedCodes {
             codes: &[Code::ClockNotSet],
             meaning: "The clock shows a time before 2023, so it cannot tell whether \
-                      `--found-until` has passed.",
+                      the deadline of `--found-until` or `--replaced-nodes` has passed.",
             help: "Set the clock. In wazero, set `WithSysWalltime`.",
         },
         ExplainedCodes {

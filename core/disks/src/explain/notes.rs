@@ -60,7 +60,9 @@ pub(super) const NOTES: Section = Section {
             help: "Take the node off `--replaced-nodes` once it is in sync. Without \
                    `controller.quorum.auto.join.enable`, [replace a controller's old \
                    voter](../guide/format.md#replace-a-lost-disk) with `kafka-metadata-quorum`: \
-                   `remove-controller`, then `add-controller`.",
+                   `remove-controller`, then `add-controller`. If the cluster has never started, stop all \
+                   nodes, empty the directories of those that printed this note, and [start \
+                   over](../guide/format.md#if-the-first-start-misses-the-deadline) with a later deadline.",
         },
         ExplainedCodes {
             codes: &[Code::StartNotChecked],

@@ -185,12 +185,13 @@ pub(super) const LOG_DIRECTORIES: Section = Section {
         ExplainedCodes {
             codes: &[Code::NodeNotReplaced],
             meaning: "A log directory is empty after the `--found-until` deadline, and the node \
-                      is not in `--replaced-nodes`. Nothing was written.",
-            help: "If a disk is only unmounted, mount it. To [replace a lost \
+                      is not in `--replaced-nodes`, or its entry has expired. Nothing was written.",
+            help: "If a disk is only unmounted, mount it. If the cluster has never started, [start \
+                   over](../guide/format.md#if-the-first-start-misses-the-deadline) with a later deadline on all nodes. To [replace a lost \
                    disk](../guide/format.md#replace-a-lost-disk), check with `kafka-topics --describe` that \
                    the cluster has all its topics, and that other nodes lead this node's partitions. If not, \
                    keep the node down, and see `restore --help`. Otherwise start it with its id in \
-                   `--replaced-nodes`, as you would a new node or disk. Remove the id once the node is in sync.",
+                   `--replaced-nodes`, as you would a new node. Write it as `ID@TIME`, so that it expires.",
         },
         ExplainedCodes {
             codes: &[Code::MisplacedMetadataLog],

@@ -13,7 +13,8 @@ pub(super) const WARNINGS: Section = Section {
             meaning: "A format would lose records, grant other access than was typed, or store a \
                       value that is plainly not the intended one. It writes nothing.",
             help: "Fix each warning. To accept one, pass `--ignore CODE`, or set \
-                   `KRABKA_FORMAT_IGNORE=CODE`. For a new or lost disk, pass `--replaced-nodes`.",
+                   `KRABKA_FORMAT_IGNORE=CODE`. If a disk is not mounted, mount it. For a new or lost one, \
+                   pass `--replaced-nodes`.",
         },
         ExplainedCodes {
             codes: &[Code::StrictRefusal],
@@ -39,7 +40,8 @@ pub(super) const WARNINGS: Section = Section {
             meaning: "An id, a path, a user, a password or an ACL contains text such as `$(NAME)`, \
                       `${NAME}` or `{{ name }}`, or a path begins with `~`.",
             help: "In a shell, use double quotes. In Kubernetes, define the variable in `env`, and \
-                   write `$(NAME)`. Nothing expands variables in a credentials file.",
+                   write `$(NAME)`. Nothing expands variables in a credentials file. Export a variable \
+                   that a config provider needs.",
         },
         ExplainedCodes {
             codes: &[Code::PastedText],
@@ -59,7 +61,8 @@ pub(super) const WARNINGS: Section = Section {
             codes: &[Code::ReplacedVoter],
             meaning: "A node that has lost its metadata log is formatted as an initial controller, so it \
                       votes with an empty log.",
-            help: "Format it with `--no-initial-controllers`, or with a `--found-until` in the past.",
+            help: "Mount its disk. If that is lost, list the node in `--replaced-nodes`, and format it with \
+                   `--no-initial-controllers`, or with a `--found-until` in the past.",
         },
         ExplainedCodes {
             codes: &[Code::ReplacedNodesUnguarded],
@@ -69,10 +72,21 @@ pub(super) const WARNINGS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::NewDirectory],
-            meaning: "A node that has already run gets a new log directory. It may be the mount \
-                      point of a disk that is not mounted.",
-            help: "Check the mounts. For a new disk, list the node in `--replaced-nodes` for one \
-                   run.",
+            meaning: "A node that has already run gets a new log directory, and nothing proves that no \
+                      disk is missing. It may be the mount point of a disk that is not mounted.",
+            help: "Mount the disk. If it is [new](../guide/format.md#add-a-disk), or [replaces a lost \
+                   one](../guide/format.md#replace-a-lost-disk), list the node in `--replaced-nodes` for one run.",
+        },
+        ExplainedCodes {
+            codes: &[Code::AclsNotEnforced],
+            meaning: "A format stores ACLs, but the node has no authorizer, so it allows every request.",
+            help: "Set `authorizer.class.name` and `super.users` on all nodes, as in [the secured \
+                   cluster](../guide/format.md#a-secured-cluster).",
+        },
+        ExplainedCodes {
+            codes: &[Code::EntryForNoOperation],
+            meaning: "An ACL has the operation `TwoPhaseCommit`, which Kafka has only from 4.1 on.",
+            help: "Remove the entry, and add it with `kafka-acls` after the upgrade.",
         },
         ExplainedCodes {
             codes: &[Code::OwnerMismatch],

@@ -10,7 +10,7 @@ use krabka_format_formatter::internal::diagnostics::{Depth, DirectoryFacts};
 use krabka_format_formatter::internal::filesystem::{fill, join};
 use krabka_format_formatter::internal::layout::{
     BOOTSTRAP_CHECKPOINT, BROKER_LOCK, CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS,
-    LOG_START_OFFSETS, METADATA_TOPIC, RECOVERY_POINTS, REMOTE_INDEX_CACHE,
+    LOG_START_OFFSETS, METADATA_PARTITION, METADATA_TOPIC, RECOVERY_POINTS, REMOTE_INDEX_CACHE,
 };
 use krabka_format_formatter::internal::log_directories::restoring::MARKER_COMMENT;
 use krabka_format_formatter::internal::log_directories::{State, Unreadable};
@@ -190,6 +190,10 @@ impl Disk {
 
     pub(crate) fn has_partitions(&self) -> bool {
         self.directories().any(|(_, parsed)| parsed.is_some())
+    }
+
+    pub(crate) fn has_metadata_log(&self) -> bool {
+        self.listing.kind(METADATA_PARTITION) == Some(EntryKind::Directory)
     }
 
     pub(crate) fn is_used(&self) -> bool {

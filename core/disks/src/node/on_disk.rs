@@ -187,6 +187,12 @@ impl<'a> OpenNode<'a> {
         })
     }
 
+    /// Lists a partition directory, and reads its topic id, but no segment.
+    pub(crate) fn partition_files(&self, disk: usize, name: &str) -> Option<PartitionFiles> {
+        let folder = self.folder(disk)?.enter(name).ok()?;
+        Some(PartitionFiles::observe(&folder))
+    }
+
     /// Reads the partition directory `name` of the log directory with the index `disk`.
     ///
     /// If `gaps_from` returns an offset, the segments around each gap from that offset on are also

@@ -128,13 +128,6 @@ impl IdentityChecker<'_> {
         registered.filter(|id| self.startup.disk_with_id(*id).is_none())
     }
 
-    /// Returns the directory id that the latest voter set has for this node.
-    fn voter_directory_id(&self) -> Option<Uuid> {
-        let mut voters = self.startup.image()?.voters.iter();
-        let voter = voters.find(|voter| Some(voter.voter_id) == self.startup.node_id)?;
-        Some(voter.directory_id).filter(|id| !id.is_reserved())
-    }
-
     /// Returns the directory id that the metadata has for a disk. That is the voter's id for a disk
     /// with the metadata log. Otherwise, it is the id to which most of the disk's partitions are
     /// assigned, among the ids that no other disk keeps.
@@ -150,14 +143,20 @@ impl IdentityChecker<'_> {
             let will_change_id = |other| {
                 other == 0
                     && startup.is_only_voter()
-                    && self.voter_directory_id().is_some_and(|voter| voter != id)
+                    && self
+                        .startup
+                        .voter_directory_id()
+                        .is_some_and(|voter| voter != id)
             };
             others.all(|other| startup.directory_id(other) != Some(id) || will_change_id(other))
         };
         let on_this_disk = self.assigned.iter().filter(|(key, _)| key.disk == disk);
         let free = on_this_disk.filter(|(key, _)| is_free(key.directory_id));
         let most_common = free.max_by_key(|(_, partitions)| **partitions);
-        let from_voter_set = self.voter_directory_id().filter(|_| disk == 0 && has_log);
+        let from_voter_set = self
+            .startup
+            .voter_directory_id()
+            .filter(|_| disk == 0 && has_log);
         from_voter_set.or(most_common.map(|(key, _)| key.directory_id))
     }
 
@@ -171,7 +170,7 @@ impl IdentityChecker<'_> {
             without_id.eq([disk]) && startup.is_data_dir(disk) && self.unmatched_ids().count() == 1;
         self.id_in_metadata(disk)
             .or(self.unmatched_ids().next().filter(|_| is_left_over))
-            .or(self.voter_directory_id().filter(|_| disk == 0))
+            .or(self.startup.voter_directory_id().filter(|_| disk == 0))
     }
 
     /// Returns the remedy that writes `meta.properties` with this directory id.
@@ -424,7 +423,7 @@ impl IdentityChecker<'_> {
         let own = self.startup.directory_id(disk);
         let path = &join(startup.path(disk), FILE_NAME);
         let found = &bootstrap::describe_directory_id(own);
-        let voter = self
+        let voter = startup
             .voter_directory_id()
             .filter(|_| disk == 0 && !startup.is_observer());
         if let Some(voter) = voter.filter(|voter| Some(*voter) != own) {

@@ -15,6 +15,7 @@ mod cloned_disks;
 pub(crate) mod controller;
 pub(crate) mod directories;
 pub(crate) mod directory_identity;
+pub(crate) mod disk_evidence;
 mod dropped_disks;
 mod emptied_metadata;
 pub(crate) mod files;
@@ -237,6 +238,13 @@ impl<'a> Startup<'a> {
 
     fn directory_id(&self, disk: usize) -> Option<Uuid> {
         self.node.directories.get(disk)?.directory_id()
+    }
+
+    /// Returns the directory id that the latest voter set has for this node.
+    fn voter_directory_id(&self) -> Option<Uuid> {
+        let mut voters = self.image()?.voters.iter();
+        let voter = voters.find(|voter| Some(voter.voter_id) == self.node_id)?;
+        Some(voter.directory_id).filter(|id| !id.is_reserved())
     }
 
     /// Returns the disk with this directory id.

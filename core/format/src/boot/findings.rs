@@ -8,7 +8,7 @@ use crate::ids::NodeId;
 use crate::layout::{LOST_AND_FOUND, Layout, METADATA_PARTITION};
 use crate::log_directories::unfinished::is_leftover;
 use crate::log_directories::{
-    Nesting, State, Survey, SurveyError, SurveyedDirectory, Unreadable, distinct_paths,
+    LogEntry, Nesting, State, Survey, SurveyError, SurveyedDirectory, Unreadable, distinct_paths,
     observe_paths, refuse_unreachable, state_from_entries,
 };
 use crate::meta_properties::TEMPORARY_FILE_NAME;
@@ -116,6 +116,6 @@ fn inspect_formatted(directory: &mut SurveyedDirectory) -> Result<(), FsError> {
             }
         };
     }
-    directory.holds_metadata_log = holds_metadata_log;
+    directory.metadata_log = holds_metadata_log.then_some(LogEntry::Kept);
     Ok(())
 }

@@ -93,6 +93,8 @@ codes! {
     PrincipalWithoutType "principal-without-type" Note;
     EntryForNoHost "entry-for-no-host" Note;
     EntryForAddressRange "entry-for-address-range" Note;
+    EntryForNoOperation "entry-for-no-operation" Note;
+    AclsNotEnforced "acls-not-enforced" Note;
     EntryWithoutResource "entry-without-resource" Note;
     EntryForNoCluster "entry-for-no-cluster" Note;
     ControllerListenerUnused "controller-listener-unused" Note;

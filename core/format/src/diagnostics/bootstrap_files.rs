@@ -215,6 +215,8 @@ impl BootstrapFiles {
         let is_credential = |record| matches!(record, &MetadataRecord::ScramCredential(_));
         let is_unread = matches!(self.krabka_records, Err(UnreadReason::NotRead));
         let is_explained = match self.records() {
+            // A format for krabka reads no configuration.
+            Ok(records) if self.krabka_records.is_ok() => records.iter().any(is_credential),
             Ok(records) => self.is_empty_and_private || records.iter().any(is_credential),
             Err(UnreadReason::Missing) => {
                 is_unread || self.has_unread_manifest || self.manifest.is_ok()

@@ -61,7 +61,10 @@ impl NodeFacts {
                 facts.in_use.clone_from(&directory.in_use);
                 if directory.kept.is_some() {
                     facts.is_unused = false;
-                    facts.broker_data = handle.and_then(list_broker_data);
+                    facts.broker_data = handle.and_then(|it| BrokerData::list(it).ok()?);
+                }
+                if directory.has_obsolete_log() {
+                    facts.bootstrap.log = Err(UnreadReason::Missing);
                 }
                 facts
             });
@@ -113,12 +116,6 @@ impl NodeFacts {
         self.directories.iter().all(|directory| directory.is_unused)
     }
 
-    /// Returns whether any directory holds a partition.
-    pub(crate) fn has_partitions(&self) -> bool {
-        let mut data = self.directories.iter().flat_map(|it| &it.broker_data);
-        data.any(|data| data.partitions > 0)
-    }
-
     /// Returns whether the node has started, but has neither a metadata record nor a partition.
     pub(crate) fn has_started_without_data(&self) -> bool {
         let metadata = self.directories.first();
@@ -130,13 +127,6 @@ impl NodeFacts {
         metadata.is_some_and(|metadata| metadata.bootstrap.has_empty_log)
             && self.directories.iter().all(lacks_partitions)
     }
-}
-
-fn list_broker_data(directory: &dyn Directory) -> Option<BrokerData> {
-    let mut entries = directory.list(MAX_SURVEYED_ENTRIES).ok()?;
-    let is_truncated = entries.len() >= MAX_SURVEYED_ENTRIES;
-    entries.retain(|entry| entry.name != METADATA_PARTITION);
-    BrokerData::from_entries(&entries, is_truncated)
 }
 
 impl DirectoryFacts {

@@ -7,7 +7,6 @@
 
 use super::error::FormatError;
 use super::options::RunOptions;
-use super::plan::Plan;
 use super::platform::Platform;
 use super::request::{CheckedRequest, Quorum};
 use crate::log_directories::{Survey, SurveyedDirectory};
@@ -51,7 +50,7 @@ impl CheckedRequest {
     /// Drops the credentials and ACLs, for a new node that joins after the deadline. They would have no
     /// effect, and the passwords may have been rotated since.
     pub(super) fn drop_users(&mut self) {
-        self.uses_scram = self.needs_private_log();
+        self.scram = self.scram_use();
         self.seed.credentials.clear();
         self.seed.acls.clear();
     }
@@ -63,7 +62,7 @@ impl CheckedRequest {
         )
     }
 
-    /// Refuses a run whose result depends on the deadline, if the clock is behind. The deadline may
+    /// Refuses a run whose result depends on a deadline, if the clock is behind. The deadline may
     /// then have passed, although the clock says otherwise.
     pub(super) fn require_clock(
         &self,
@@ -71,17 +70,19 @@ impl CheckedRequest {
         options: &RunOptions,
         platform: &dyn Platform,
     ) -> Result<(), FormatError> {
-        let Some(until_ms) = options.found_until_ms else {
+        if platform.is_clock_set() || !survey.directories.iter().any(SurveyedDirectory::is_new) {
             return Ok(());
-        };
-        let mut directories = survey.directories.iter();
+        }
+        let is_ahead = |until_ms: Option<i64>| until_ms >= Some(platform.now_ms());
         let metadata = survey.directories.first();
         let may_bootstrap =
             self.has_initial_voters() && metadata.is_some_and(SurveyedDirectory::is_new);
-        let may_be_refused =
-            !options.is_replaced(self.node_id) && directories.any(SurveyedDirectory::is_new);
-        let is_undecided = !platform.is_clock_set() && platform.now_ms() <= until_ms;
-        if is_undecided && (may_bootstrap || may_be_refused) {
+        let is_undecided = if options.is_always_replaced(self.node_id) {
+            may_bootstrap && is_ahead(options.found_until_ms)
+        } else {
+            is_ahead(options.found_until_ms) || is_ahead(options.replaced_until_ms(self.node_id))
+        };
+        if is_undecided {
             return Err(FormatError::ClockNotSet);
         }
         Ok(())
@@ -93,15 +94,16 @@ impl CheckedRequest {
     /// then become a leader, and the other replicas truncate their logs to match it.
     pub(super) fn require_replaced_node(
         &self,
-        plan: &Plan,
+        survey: &Survey,
         options: &RunOptions,
         platform: &dyn Platform,
     ) -> Result<(), FormatError> {
-        let is_refused = options.is_past_deadline(platform) && !options.is_replaced(self.node_id);
-        match plan.directories.first() {
+        let is_refused = options.is_past_deadline(platform) && !self.is_replaced;
+        match survey.directories.iter().find(|it| it.is_new()) {
             Some(first) if is_refused => Err(FormatError::NodeNotReplaced {
                 path: first.path.clone(),
                 node_id: self.node_id,
+                has_run: survey.used_directory().is_some(),
             }),
             _ => Ok(()),
         }

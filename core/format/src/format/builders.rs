@@ -74,6 +74,13 @@ impl RunOptions {
         self
     }
 
+    /// Adds an entry to [`replaced_nodes_until_ms`](Self::replaced_nodes_until_ms).
+    #[must_use]
+    pub fn with_replaced_node_until_ms(mut self, node_id: NodeId, time_ms: i64) -> Self {
+        self.replaced_nodes_until_ms.push((node_id, time_ms));
+        self
+    }
+
     /// Sets [`inherit_owner`](Self::inherit_owner).
     #[must_use]
     pub const fn with_inherit_owner(mut self, inherit_owner: bool) -> Self {

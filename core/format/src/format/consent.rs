@@ -6,6 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::options::RunOptions;
+use super::platform::Platform;
 use crate::ids::NodeId;
 use crate::shown::Refused;
 use crate::{Code, Note, Severity};
@@ -36,7 +37,7 @@ pub fn parse_ignore_variable(list: &str) -> Result<Vec<Code>, UnknownCode> {
 
 /// Returns whether `--replaced-nodes` accepts this cause. That flag names one node, whereas `--ignore`
 /// would stay in a script that all nodes share, and accept every disk that fails to mount.
-const fn is_about_disk(code: Code) -> bool {
+pub(super) const fn is_about_disk(code: Code) -> bool {
     matches!(
         code,
         Code::NewDirectory | Code::DiskMissing | Code::PartitionMissing
@@ -54,21 +55,35 @@ impl RunOptions {
         needs_consent && !self.ignored.contains(&code)
     }
 
-    /// Returns whether `--replaced-nodes` lists this node.
-    pub(super) fn is_replaced(&self, node_id: NodeId) -> bool {
+    /// Returns whether `--replaced-nodes` lists this node without a deadline.
+    pub(super) fn is_always_replaced(&self, node_id: NodeId) -> bool {
         let listed = self.replaced_nodes.as_deref().unwrap_or_default();
         listed.contains(&node_id)
     }
 
-    /// Returns the codes that refuse a run of this node, each once.
+    /// Returns the latest deadline with which `--replaced-nodes` lists this node.
+    pub(super) fn replaced_until_ms(&self, node_id: NodeId) -> Option<i64> {
+        let entries = self.replaced_nodes_until_ms.iter();
+        let own = entries.filter(|(listed, _)| *listed == node_id);
+        own.map(|(_, until_ms)| *until_ms).max()
+    }
+
+    /// Returns whether `--replaced-nodes` lists this node now.
+    pub(super) fn is_replaced(&self, node_id: NodeId, platform: &dyn Platform) -> bool {
+        let until_ms = self.replaced_until_ms(node_id);
+        self.is_always_replaced(node_id) || until_ms.is_some_and(|it| platform.now_ms() <= it)
+    }
+
+    /// Returns the codes that refuse a run, each once. `is_replaced` is true if `--replaced-nodes`
+    /// lists its node.
     pub(super) fn unaccepted<'a>(
         &self,
-        node_id: NodeId,
+        is_replaced: bool,
         notes: impl IntoIterator<Item = &'a Note>,
     ) -> Vec<Code> {
         let mut codes = Vec::new();
         for note in notes {
-            let is_accepted = is_about_disk(note.code) && self.is_replaced(node_id);
+            let is_accepted = is_about_disk(note.code) && is_replaced;
             let refuses = self.refuses(note.code, note.severity()) && !is_accepted;
             if refuses && !codes.contains(&note.code) {
                 codes.push(note.code);
@@ -78,27 +93,34 @@ impl RunOptions {
     }
 }
 
-/// Says how to accept the causes of a refusal. Each sentence begins with a space.
+/// The first cure for any new directory of a node that has run, since it is the only one without risk.
+pub(super) const MOUNT_THE_DISK: &str = "If a disk is not mounted, mount it, and start again.";
+
+/// The condition under which `--replaced-nodes` loses no acknowledged record (INV-8).
+pub(super) const IF_NEW_OR_LOST: &str = "If the disk or the node is new, or the old disk is lost for good and \
+    other running nodes lead this node's partitions,";
+
+/// Says how to get past a refusal. The text begins with a space or a line end.
 pub fn how_to_accept(codes: &[Code], node_id: NodeId) -> String {
-    let (disks, others): (Vec<Code>, Vec<Code>) =
-        codes.iter().partition(|code| is_about_disk(**code));
-    let list = |codes: &[Code]| {
-        let names: Vec<&str> = codes.iter().map(|code| code.name()).collect();
-        names.join(",")
+    let list = |keeps: &dyn Fn(Code) -> bool| {
+        let kept = codes.iter().filter(|code| keeps(**code));
+        kept.map(|code| code.name()).collect::<Vec<_>>().join(",")
     };
-    let names = list(&others);
-    let for_others = (!others.is_empty()).then(|| {
-        format!(
-            " Fix the warnings, or accept them with --ignore {names} or with the variable \
-             {IGNORE_VARIABLE}={names}."
-        )
-    });
-    let for_disks = (!disks.is_empty()).then(|| {
-        format!(
-            " Check the mounts. If the disk is new, or replaces one that is lost for good, pass \
-             --replaced-nodes {node_id}, or set {IGNORE_VARIABLE}={} for one start.",
-            list(&disks)
-        )
-    });
-    for_others.into_iter().chain(for_disks).collect()
+    let all = list(&|_| true);
+    let others = list(&|code| !is_about_disk(code));
+    if others == all {
+        return format!(
+            " Fix the warnings, or accept them with --ignore {all} or with the variable \
+             {IGNORE_VARIABLE}={all}."
+        );
+    }
+    let fix_others = if others.is_empty() {
+        ""
+    } else {
+        "fix the other warnings, and "
+    };
+    format!(
+        "\n{MOUNT_THE_DISK}\n{IF_NEW_OR_LOST} {fix_others}pass --replaced-nodes {node_id} for one \
+         start. A script without flags can set {IGNORE_VARIABLE}={all} instead."
+    )
 }

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::consent::how_to_accept;
+use super::consent::{IF_NEW_OR_LOST, MOUNT_THE_DISK, how_to_accept};
 use crate::features::{FeatureError, KafkaRelease, KafkaVersionError};
 use crate::filesystem::FsError;
 use crate::ids::{DirectoryId, EntropyError, InvalidClusterId, InvalidDirectoryId, NodeId};
@@ -16,6 +16,11 @@ use crate::seed::{AclError, ScramError, ScramFileError};
 use crate::shown::Shown;
 use crate::voters::VoterError;
 use crate::{Code, ExitCode};
+
+/// The cure for initial controllers that have missed the deadline. Those that were formatted in time
+/// have the same voters, so they can stay as they are.
+const START_OVER: &str = "If the cluster has never started, start all nodes with a later --found-until, \
+    and with none in --replaced-nodes.\n";
 
 /// The reason why a run failed. [`ExitCode`](crate::exit_code::ExitCode) has the exit
 /// codes.
@@ -165,22 +170,25 @@ pub enum FormatError {
     },
     /// A directory is empty after `--found-until`, and the node is not in `--replaced-nodes`.
     #[error(
-        "Log directory {} is empty, --found-until has passed, and --replaced-nodes lacks node \
-         {node_id}. If the node is new, or other running nodes lead all its partitions, add \
-         {node_id} to that list until it is in sync. Otherwise keep it down, since it can erase \
-         the other replicas: see krabka-format explain node-not-replaced.",
-        Shown(path)
+        "Log directory {} is not formatted, --found-until has passed, and --replaced-nodes lacks node \
+         {node_id}, or its entry has expired.\n{MOUNT_THE_DISK}\n{}{IF_NEW_OR_LOST} pass \
+         --replaced-nodes {node_id}, or {node_id}@TIME so that it expires.\nOtherwise keep the node \
+         down, since it can erase the other replicas: see krabka-format explain node-not-replaced.",
+        Shown(path),
+        if *has_run { "" } else { START_OVER }
     )]
     NodeNotReplaced {
         /// The directory, as it was given.
         path: String,
         /// The id of the node.
         node_id: NodeId,
+        /// True if another directory shows that the node has run.
+        has_run: bool,
     },
-    /// The deadline for bootstrapping cannot be judged, since the clock is behind.
+    /// A deadline cannot be judged, since the clock is behind.
     #[error(
-        "--found-until needs the real time, but the clock shows a time before 2023. Set the clock. \
-         In wazero, add WithSysWalltime() to the module's configuration."
+        "The deadline of --found-until or --replaced-nodes needs the real time, but the clock shows a \
+         time before 2023. Set the clock. In wazero, add WithSysWalltime() to the module's configuration."
     )]
     ClockNotSet,
     /// A data directory holds a metadata log, but the run would format another directory as the

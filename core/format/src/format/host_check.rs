@@ -45,6 +45,19 @@ pub fn check_outside(
     if guest_can_decide(request, options, access, platform) {
         return Ok(());
     }
+    check_on_host(request, options, platform, emit)
+}
+
+/// Makes the checks of a run on the host, for a caller that knows of a cause that the guest cannot see.
+///
+/// # Errors
+/// [`FailedRun`], if the run is refused.
+pub fn check_on_host(
+    request: &CheckedRequest,
+    options: &RunOptions,
+    platform: &mut dyn Platform,
+    emit: &mut dyn FnMut(Event<'_>),
+) -> Result<(), Box<FailedRun>> {
     let mut run = Run::after_input_notes(request, options, platform, emit);
     let result = first_steps(&mut run, platform);
     run.finish(result).map(drop)
@@ -55,7 +68,7 @@ fn first_steps(run: &mut Run<'_>, platform: &mut dyn Platform) -> Result<(), For
     let survey = run.survey(platform)?;
     let plan = run.plan(&survey, platform)?;
     let notes = run.notes_on_plan(&plan, &survey, platform);
-    run.review(&plan, notes, platform)
+    run.review(&plan, &survey, notes, platform)
 }
 
 /// Returns false if the run has a reason to fail that only the host can see.

@@ -6,6 +6,7 @@
 // | `request` | the settings, checked against each other |
 // | `deferred` | the invalid values that a rerun does not need |
 // | `bootstrap_deadline` | `--found-until` and `--replaced-nodes` |
+// | `disk_proof` | the proof that none of a node's disks is missing |
 // | `newer_kafka` | the rule for a Kafka that is newer than this program knows |
 // | `caller_records` | the bootstrap records that a library caller supplies |
 // | `plan` | the steps of a run, as a value |
@@ -22,6 +23,7 @@ mod builders;
 mod caller_records;
 pub(crate) mod consent;
 pub(crate) mod deferred;
+pub(crate) mod disk_proof;
 pub(crate) mod error;
 pub(crate) mod host_check;
 mod library;

@@ -25,9 +25,12 @@ pub struct RunOptions {
     /// the platform's clock, the node is formatted to join an existing quorum, with a new directory
     /// id.
     pub found_until_ms: Option<i64>,
-    /// The nodes that may format a new disk, or one that replaces a lost disk. After
-    /// `found_until_ms`, no other node formats any directory.
+    /// The nodes that may format a new disk, or one that replaces a lost disk. No other node gets a
+    /// directory once it has run, or after `found_until_ms`.
     pub replaced_nodes: Option<Vec<NodeId>>,
+    /// Further such nodes, each with a deadline in milliseconds since the epoch. After it, by the
+    /// platform's clock, the entry counts as absent.
+    pub replaced_nodes_until_ms: Vec<(NodeId, i64)>,
     /// True if every [warning](Note::warning) refuses the run before anything is written. Otherwise,
     /// only those about a silently wrong result do. A run that has nothing to format is never refused
     /// for a warning.
@@ -52,6 +55,7 @@ impl Default for RunOptions {
             notes: Vec::new(),
             found_until_ms: None,
             replaced_nodes: None,
+            replaced_nodes_until_ms: Vec::new(),
             strict: false,
             ignored: Vec::new(),
             inherit_owner: true,

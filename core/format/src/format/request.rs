@@ -28,7 +28,6 @@ use crate::voters::{
 /// The settings of one run. The values are not yet checked against each other. The release, the
 /// feature names and the initial controllers are still text.
 #[derive(Debug, Clone)]
-#[expect(clippy::struct_excessive_bools, reason = "each is a separate setting")]
 pub struct RawSettings {
     /// The log directories, as they were given. Empty paths are ignored. At least one path must not
     /// be empty, here or in `metadata_log_directory`. The first one is the metadata log directory,
@@ -74,8 +73,19 @@ pub struct RawSettings {
     pub kafka_support: KafkaSupport,
     /// The address at which the node's configuration has its controller listener.
     pub own_address: Option<Destination>,
-    /// True if the cluster has SCRAM users, even if this format creates none.
-    pub uses_scram: bool,
+    /// The evidence that the cluster has SCRAM users, even if this format creates none.
+    pub scram: ScramUse,
+}
+
+/// The evidence that a metadata log will hold SCRAM keys.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ScramUse {
+    /// There is none, but users may still be added later.
+    NotSeen,
+    /// The node's configuration enables a SCRAM mechanism.
+    Configured,
+    /// The format was given credentials.
+    Typed,
 }
 
 /// A node's part in bootstrapping the cluster, according to its configuration.
@@ -176,7 +186,7 @@ impl RawSettings {
             role: ConfiguredRole::Unknown,
             kafka_support: KafkaSupport::Unknown,
             own_address: None,
-            uses_scram: false,
+            scram: ScramUse::NotSeen,
         }
     }
 
@@ -336,7 +346,8 @@ impl RawSettings {
             is_past_deadline: false,
             has_dropped_voters: false,
             role: self.role,
-            uses_scram: self.uses_scram,
+            is_replaced: false,
+            scram: self.scram,
             seed: Seed::default(),
         };
         request.check_directory_id()?;
@@ -506,7 +517,9 @@ pub struct CheckedRequest {
     /// True if the initial voters were dropped for that reason.
     pub(super) has_dropped_voters: bool,
     pub(super) role: ConfiguredRole,
-    pub(super) uses_scram: bool,
+    /// True if `--replaced-nodes` lists the node when the run begins.
+    pub(super) is_replaced: bool,
+    pub(super) scram: ScramUse,
     pub(super) seed: Seed,
 }
 
@@ -565,6 +578,11 @@ impl CheckedRequest {
         self.layout
     }
 
+    /// Returns the role that the node's configuration gives it.
+    pub fn role(&self) -> ConfiguredRole {
+        self.role
+    }
+
     /// Returns whether the node's configuration shows that it is only a broker.
     pub fn is_known_broker(&self) -> bool {
         self.role == ConfiguredRole::Broker
@@ -601,10 +619,27 @@ impl CheckedRequest {
         self.names_no_broker() && (has_access_records || !self.feature_settings.asked().is_empty())
     }
 
-    /// Returns whether the metadata log will hold SCRAM keys. Kafka writes its segments and snapshots
-    /// for all to read, so only their directory can keep them private.
-    pub(crate) fn needs_private_log(&self) -> bool {
-        self.uses_scram || self.seed.holds_credentials()
+    /// Returns the evidence that the metadata log will hold SCRAM keys.
+    pub(super) fn scram_use(&self) -> ScramUse {
+        if self.seed.holds_credentials() {
+            ScramUse::Typed
+        } else {
+            self.scram
+        }
+    }
+
+    /// Returns whether this node may become the cluster's first leader. Only that node copies its
+    /// credentials and ACLs to the metadata log.
+    pub(super) fn may_bootstrap(&self) -> bool {
+        match (self.role, &self.quorum) {
+            (ConfiguredRole::StaticVoter | ConfiguredRole::SoleStaticVoter, _)
+            | (ConfiguredRole::Unknown, Quorum::Static | Quorum::Standalone(_)) => true,
+            (ConfiguredRole::Unknown, Quorum::InitialControllers(_)) => {
+                self.listed_voter().is_some()
+            }
+            (ConfiguredRole::Broker, _)
+            | (ConfiguredRole::Unknown, Quorum::NoInitialControllers) => false,
+        }
     }
 
     /// Returns whether these stored ids are this node's. Without a requested cluster id, the node id

@@ -29,11 +29,12 @@ pub(crate) use steps::{Route, Steps};
 pub use survey::PathSource;
 pub use survey::restoring;
 pub(crate) use survey::{
-    Adoption, KeptContent, MAX_SURVEYED_ENTRIES, distinct_paths, observe_paths, read_state,
-    refuse_unreachable, state_from_entries,
+    Adoption, KeptContent, LogEntry, MAX_SURVEYED_ENTRIES, distinct_paths, observe_paths,
+    read_state, refuse_unreachable, state_from_entries,
 };
 pub use survey::{AllowedParents, Nesting, observe_unmarked, refuse_nested_paths};
 pub use survey::{
-    BrokerData, DirectoryState, EnclosingLogDirectory, ForeignDirectory, Leftovers, LogRemedy,
-    MisplacedLog, State, Survey, SurveyError, SurveyedDirectory, Unreadable, observe,
+    BrokerData, DirectoryState, EnclosingLogDirectory, ForeignDirectory, FormerId, Leftovers,
+    LogRemedy, MisplacedLog, State, Survey, SurveyError, SurveyedDirectory, Unreadable, Usage,
+    observe,
 };

@@ -434,6 +434,17 @@ impl Steps {
         }
     }
 
+    /// Removes the empty `__cluster_metadata-0` that an earlier format has left in a data directory.
+    pub(crate) fn remove_obsolete_logs(&mut self, survey: &Survey) {
+        for (index, directory) in survey.directories.iter().enumerate() {
+            if let (true, Some((_, opened))) = (directory.has_obsolete_log(), &directory.opened) {
+                let directory = self.add_surveyed_place(index, opened);
+                self.remove_directory(directory, METADATA_PARTITION);
+                self.sync(directory);
+            }
+        }
+    }
+
     /// Syncs the directories that are still to be synced, each once.
     pub(crate) fn sync_dirty(&mut self) {
         for directory in core::mem::take(&mut self.dirty) {

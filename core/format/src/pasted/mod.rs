@@ -97,6 +97,11 @@ pub fn invisible_character(text: &str) -> Option<NamedCharacter> {
     characters::first_invisible(text).map(NamedCharacter)
 }
 
+/// Returns whether text is UTF-8 that Java has read as ISO-8859-1.
+pub fn is_garbled(text: &str) -> bool {
+    reinterpret_as_utf8(text) != text
+}
+
 /// Undoes Java's reading of a UTF-8 properties file as ISO-8859-1, so that a message can name the
 /// character that the editor has saved. Returns any other text unchanged.
 pub fn reinterpret_as_utf8(text: &str) -> Cow<'_, str> {

@@ -31,7 +31,7 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
         suite = suite.case(&name, |context| {
             fixture.make(context, "d");
             let dry = assert_dry_run_matches(context, &["m", "d"], &["--ignore-formatted"]);
-            let code = if fixture.state == State::Foreign {
+            let code = if fixture.state == State::Foreign || fixture.has_partitions() {
                 3
             } else {
                 0

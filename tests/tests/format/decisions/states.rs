@@ -35,6 +35,10 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
                     assert_formats(context, &["m", "d"]);
                 }
                 State::Formatted => assert_already_formatted(context, &["m", "d"]),
+                State::Unreadable if fixture.has_partitions() => {
+                    assert_refused(context, &["m", "d"], &[], 3)
+                        .assert_stderr_contains("the node has already run on");
+                }
                 State::Unreadable => assert_skipped(context),
                 State::Foreign => assert_foreign(context, &["m", "d"]),
             }

@@ -134,6 +134,13 @@ pub(crate) struct Fixture {
     make: fn(&Context, &str),
 }
 
+impl Fixture {
+    /// Returns whether the directory shows that its node has run.
+    pub(crate) fn has_partitions(&self) -> bool {
+        self.name.ends_with("_partitions")
+    }
+}
+
 /// The six states of a log directory.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum State {

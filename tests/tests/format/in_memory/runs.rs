@@ -219,7 +219,12 @@ fn in_every_directory_state() -> Vec<Run> {
         run(
             "mixed, a data directory is formatted",
             || with_formatted(with_directories(&["/d1"]), "/d2", 2),
-            &["--log-dir=/d1,/d2,/d3", "-N", "-g"],
+            &[
+                "--log-dir=/d1,/d2,/d3",
+                "-N",
+                "-g",
+                "--ignore=new-directory",
+            ],
             &["/d1", "/d2", "/d3"],
         ),
         run(
@@ -229,7 +234,7 @@ fn in_every_directory_state() -> Vec<Run> {
                     .file("/d1/bootstrap.json", "{}")
                     .file("/d1/bootstrap.records.bin", "records")
             },
-            &["--log-dir=/d1,/d2", "--ignore-formatted"],
+            &["--log-dir=/d1,/d2", "-g", "--ignore=new-directory"],
             &["/d1", "/d2"],
         ),
         run(

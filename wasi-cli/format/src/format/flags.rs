@@ -157,7 +157,8 @@ const FLAGS: &[(&str, &[Flag])] = &[
                 name: "replaced-nodes",
                 short: None,
                 value: Single("IDS", NoFlag),
-                help: "Nodes that may get a new disk, or replace a lost one. May be empty",
+                help: "Nodes that may get a new disk, or replace a lost one, each as `ID` or as `ID@TIME`, \
+                   which expires. May be empty",
             },
             Flag {
                 name: "controller-listener",

@@ -1,7 +1,7 @@
 //! Parses `--found-until`, the deadline for bootstrapping a cluster, and `--replaced-nodes`, for
 //! both `krabka-format` and `kafka-storage`.
 
-use krabka_format_formatter::format::QuorumSettings;
+use krabka_format_formatter::format::{QuorumSettings, RunOptions};
 use krabka_format_formatter::ids::NodeId;
 use krabka_format_formatter::internal::date_time::parse_zoned_time;
 use krabka_format_formatter::internal::format::{ConfiguredRole, RawSettings};
@@ -35,21 +35,44 @@ pub fn check(settings: &RawSettings) -> Result<(), &'static str> {
 }
 
 /// The value of `--replaced-nodes`.
-#[derive(Debug, Clone)]
-pub struct ReplacedNodes(pub Vec<NodeId>);
+#[derive(Debug, Clone, Default)]
+pub struct ReplacedNodes {
+    without_deadline: Vec<NodeId>,
+    until_ms: Vec<(NodeId, i64)>,
+}
 
-/// Parses the node ids. A literal `$(NAME)` counts as empty: Kubernetes leaves it unexpanded if an
-/// optional key is missing.
+impl ReplacedNodes {
+    /// Sets the options of a run.
+    pub fn apply(self, options: &mut RunOptions) {
+        options.replaced_nodes = Some(self.without_deadline);
+        options.replaced_nodes_until_ms = self.until_ms;
+    }
+}
+
+/// Parses the entries, each `ID` or `ID@TIME`. A literal `$(NAME)` counts as empty: Kubernetes leaves
+/// it unexpanded if an optional key is missing.
 ///
 /// # Errors
 /// The requirement that the text does not meet.
 pub fn parse_replaced(text: &str) -> Result<ReplacedNodes, &'static str> {
+    const REQUIREMENT: &str = "it must be empty, or a comma-separated list of node ids. Each may have \
+        a deadline with its zone, as in 3@2027-01-31T12:00:00Z";
+    let mut nodes = ReplacedNodes::default();
     let is_unset = text.starts_with("$(") && text.ends_with(')');
     if is_unset || text.trim().is_empty() {
-        return Ok(ReplacedNodes(Vec::new()));
+        return Ok(nodes);
     }
-    let id = |item: &str| NodeId::new(item.trim().parse().ok()?).ok();
-    let ids: Option<Vec<NodeId>> = text.split(',').map(id).collect();
-    ids.map(ReplacedNodes)
-        .ok_or("it must be empty, or a comma-separated list of node ids")
+    let node_id = |id: &str| NodeId::new(id.parse().ok()?).ok();
+    for entry in text.split(',').map(str::trim) {
+        match entry.split_once('@') {
+            None => nodes
+                .without_deadline
+                .push(node_id(entry).ok_or(REQUIREMENT)?),
+            Some((id, time)) => {
+                let entry = node_id(id).zip(parse_zoned_time(time));
+                nodes.until_ms.push(entry.ok_or(REQUIREMENT)?);
+            }
+        }
+    }
+    Ok(nodes)
 }

@@ -14,8 +14,8 @@ mod values;
 use krabka_format_formatter::format::{Event, FailedRun, QuorumSettings, Report};
 use krabka_format_formatter::internal::features::FeatureError;
 use krabka_format_formatter::internal::format::{
-    FormatError, note_on_later_krabka, note_on_refusal, note_on_refused_text, note_on_syntax,
-    run_checked,
+    ConfiguredRole, FormatError, note_on_later_krabka, note_on_refusal, note_on_refused_text,
+    note_on_syntax, run_checked,
 };
 use krabka_format_formatter::records::MetadataRecord;
 use krabka_format_formatter::{ExitCode, Note};
@@ -114,6 +114,11 @@ pub fn succeed(report: Report, is_json: bool, console: &mut dyn Console) -> Ende
         console.print(&render::json(&report));
     } else {
         console.print_all(&render::end(&report));
+        if console.screen().is_some()
+            && let Some(line) = render::format_stored(&report, ConfiguredRole::Unknown)
+        {
+            console.print(&render::Line::stdout(line));
+        }
     }
     Ended {
         exit_code: finish_success(&report, console),

@@ -151,7 +151,9 @@ impl ParsedFormat {
             .argument_notes
             .extend(version.and_then(note_on_product));
         parsed.options.found_until_ms = deadline;
-        parsed.options.replaced_nodes = replaced_nodes.map(|nodes| nodes.0);
+        if let Some(nodes) = replaced_nodes {
+            nodes.apply(&mut parsed.options);
+        }
         parsed.set_options(values)?;
         parsed.apply_kafka_version()?;
         Ok(parsed)

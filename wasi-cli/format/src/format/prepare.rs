@@ -8,7 +8,7 @@ use krabka_format_formatter::filesystem::Fault;
 use krabka_format_formatter::format::{RunOptions, Seed};
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::format::{
-    CheckedRequest, FormatError, RawSettings, scram_file_exposed,
+    CheckedRequest, FormatError, RawSettings, ScramUse, scram_file_exposed,
 };
 use krabka_format_formatter::internal::seed::parse_scram_file;
 use krabka_format_formatter::internal::shown::NOT_SHOWN;
@@ -112,7 +112,9 @@ fn validate(
     }
     let has_credentials = !parsed.scram.is_empty() || parsed.scram_file.is_some();
     let mut settings = parsed.settings.clone();
-    settings.uses_scram |= has_credentials;
+    if has_credentials {
+        settings.scram = ScramUse::Typed;
+    }
     let mut request = settings.check()?;
     let scram_support = request.check_scram();
     let deferred = &mut request.deferred;

@@ -21,8 +21,12 @@ use super::flags;
 use super::found_until::{self, ReplacedNodes};
 use crate::form::Inputs;
 use crate::secret_arguments::check_split_credential;
-use crate::slips::KnownFlags;
+use crate::slips::{KnownFlags, may_have_slip};
 use crate::usage::Usage;
+
+/// The most invalid values of one flag that a rerun reports. Each message scans the whole command line
+/// for secrets, and a further error would not change the result.
+const MAX_ERRORS_OF_FLAG: usize = 10;
 
 /// A refused value of a command line with `--ignore-formatted`.
 #[derive(Debug, Clone)]
@@ -137,13 +141,16 @@ impl<'a> Values<'a> {
     }
 
     fn refuse(&mut self, flag: &'static str, text: &str, cause: Cause) -> Result<(), Usage> {
+        if self.count_errors(flag) >= MAX_ERRORS_OF_FLAG && !may_have_slip(text) {
+            return Ok(());
+        }
         let mut command = flags::command();
         command.build();
         let known = KnownFlags::of(&command);
         let arg = command.get_arguments().find(|arg| arg.get_id() == flag);
-        let usage = Usage::from_clap(clap_error(&command, arg, text, cause), self.inputs);
+        let usage = || Usage::from_clap(clap_error(&command, arg, text, cause), self.inputs);
         let Some(needed_for) = self.needed_for(flag).filter(|_| self.is_rerun) else {
-            return Err(describe_slip(&known, self.inputs).map_or(usage, Usage::new));
+            return Err(describe_slip(&known, self.inputs).map_or_else(usage, Usage::new));
         };
         let invalid = match known.check_value(&format!("--{flag}"), text) {
             // The swallowed flag may be `--dry-run`, so no directory may be formatted without it.
@@ -151,10 +158,20 @@ impl<'a> Values<'a> {
                 needed_for: NeededFor::AnyDirectory,
                 usage: Usage::new(swallowed.to_string()),
             },
-            None => InvalidArgument { usage, needed_for },
+            None if self.count_errors(flag) >= MAX_ERRORS_OF_FLAG => return Ok(()),
+            None => InvalidArgument {
+                usage: usage(),
+                needed_for,
+            },
         };
         self.invalid.push((flag, invalid));
         Ok(())
+    }
+
+    /// Counts the deferred errors of a flag, up to the limit.
+    fn count_errors(&self, flag: &str) -> usize {
+        let of_flag = self.invalid.iter().filter(|(name, _)| *name == flag);
+        of_flag.take(MAX_ERRORS_OF_FLAG).count()
     }
 
     /// Returns the kind of run that needs the flag's value, or `None` if every run needs it.

@@ -1,7 +1,11 @@
 //! Renders the progress and the result of a format.
 
+use std::collections::BTreeSet;
+
 use krabka_format_formatter::format::{DirectoryState, Report, RunResult};
-use krabka_format_formatter::internal::format::{Seeded, SeededCredential};
+use krabka_format_formatter::internal::format::{
+    ConfiguredRole, QuorumMode, Seeded, SeededCredential,
+};
 use krabka_format_formatter::internal::log_directories::Progress;
 use krabka_format_formatter::internal::shown::{Shown, counted};
 
@@ -70,6 +74,36 @@ pub fn summary(report: &Report) -> String {
     };
     let id = Shown(report.cluster_id_text.as_deref().unwrap_or_default());
     format!("Formatted {directories} with cluster id {id}{records}.")
+}
+
+/// Says what a run has stored: the node's place in the quorum, its users and its ACLs. Returns `None`
+/// if the run has written no bootstrap records.
+pub fn stored(report: &Report, role: ConfiguredRole) -> Option<String> {
+    if report.dry_run || report.seeded.records == 0 {
+        return None;
+    }
+    let node_id = report.node_id;
+    let mut voters = report.voters.iter();
+    let position = voters.position(|voter| voter.node_id == node_id.get());
+    let place = match (position, role, report.quorum) {
+        (_, ConfiguredRole::Broker, _) => "broker".into(),
+        (Some(index), ..) => format!("voter {} of {}", index + 1, report.voters.len()),
+        (None, ConfiguredRole::StaticVoter | ConfiguredRole::SoleStaticVoter, _) => {
+            "voter of a static quorum".into()
+        }
+        (None, ConfiguredRole::Unknown, QuorumMode::Static) => "static quorum".into(),
+        (None, ConfiguredRole::Unknown, _) => "observer".into(),
+    };
+    // A user may have a credential for each mechanism.
+    let mut users = BTreeSet::new();
+    for credential in &report.seeded.credentials {
+        users.insert(credential.user.as_str());
+    }
+    Some(format!(
+        "Formatted node {node_id}: {place}, {}, {}.",
+        counted(users.len(), "user", "users"),
+        counted(report.seeded.acls.len(), "ACL", "ACLs")
+    ))
 }
 
 /// Describes the bootstrap credentials and ACLs: one text for each kind that is present, with the

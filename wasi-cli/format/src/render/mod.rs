@@ -7,7 +7,7 @@ mod format;
 mod line;
 mod screen;
 
-pub use format::summary as format_summary;
+pub use format::{stored as format_stored, summary as format_summary};
 pub use line::{Label, Line, Stream};
 pub use screen::Screen;
 
@@ -108,7 +108,10 @@ pub fn whole(report: &Report) -> Vec<Line> {
         }
     }
     if let Some(failure) = &report.error {
-        lines.extend(ending(failure.code, &Shown(&failure.message)));
+        // A refusal has a line for each cure, and no advice to retry.
+        let mut message = failure.message.split('\n').map(Shown);
+        lines.extend(ending(failure.code, &message.next().unwrap_or(Shown(""))));
+        lines.extend(message.map(|cure| Line::stderr(cure.to_string())));
     }
     lines
 }

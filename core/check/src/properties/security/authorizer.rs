@@ -4,7 +4,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigProblem, Suspicion};
+use krabka_format_config::finding::{ConfigProblem, Expectation, Expected, Suspicion};
 use krabka_format_formatter::internal::java::text::trim;
 use zeroize::Zeroizing;
 
@@ -13,6 +13,7 @@ use super::settings::{ListenerSettings, UnknownValue, text};
 use super::voter_access::VoterAccess;
 use crate::properties::findings::NodeFindings;
 use crate::properties::keys::{AUTHORIZER, SUPER_USERS};
+use crate::properties::node::NodeConfig;
 use crate::properties::partial::NodeView;
 use crate::properties::server_properties::ServerProperties;
 use crate::rule::{StaticText, declare_rules};
@@ -34,6 +35,16 @@ declare_rules! {
                   {effect}.",
         help: "Make the nodes authenticate on that listener, and list them in super.users, \
                separated by semicolons.",
+    }
+
+    fn acls_not_enforced() {
+        name: "formatter/acls-not-enforced",
+        code: AclsNotEnforced,
+        severity: Defect,
+        refuses: AnyFormat,
+        message: "the format stores ACLs, but this node has no authorizer, so it allows every request.",
+        help: "Set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer and \
+               super.users on all nodes.",
     }
 
     /// Once the cluster has run, the other voters may have a leader already.
@@ -67,6 +78,19 @@ enum Principal {
     User(Zeroizing<String>),
     /// The principal comes from a certificate, a JAAS file or a custom class.
     Unknown,
+}
+
+impl NodeConfig {
+    /// Expects that the format of a node without an authorizer has no ACLs.
+    pub(crate) fn expect_no_acls(&self) -> Option<Suspicion> {
+        (!self.has_authorizer).then(|| {
+            Suspicion::from_expectation(Expectation {
+                place: self.places.for_key(AUTHORIZER),
+                expected: Expected::NoAccessControlEntries,
+                problem: acls_not_enforced(),
+            })
+        })
+    }
 }
 
 impl VoterAccess {

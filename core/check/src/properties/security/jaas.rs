@@ -87,6 +87,15 @@ impl LoginEntry {
         }
     }
 
+    /// Lists the passwords that a PLAIN server accepts (`PlainServerCallbackHandler`).
+    pub(super) fn accepted_passwords(&self) -> impl Iterator<Item = &str> {
+        let users = self
+            .options
+            .iter()
+            .filter(|it| it.name.starts_with("user_"));
+        users.map(|option| option.value.as_str())
+    }
+
     /// Returns the value of the last option with this name.
     pub(super) fn option(&self, name: &str) -> Option<&str> {
         let found = self.options.iter().rfind(|option| *option.name == name)?;

@@ -9,6 +9,7 @@ pub(crate) mod classes;
 mod jaas;
 mod jaas_file;
 mod java_options;
+pub(crate) mod literal_passwords;
 pub(crate) mod plain;
 pub(crate) mod principals;
 pub(crate) mod sasl;

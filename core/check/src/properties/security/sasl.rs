@@ -202,7 +202,7 @@ const KERBEROS_SERVICE_KEY: &str = "sasl.kerberos.service.name";
 
 /// The default of each key that names mechanisms.
 const KERBEROS: &str = "GSSAPI";
-const PLAIN: &str = "PLAIN";
+pub(super) const PLAIN: &str = "PLAIN";
 const OAUTH: &str = "OAUTHBEARER";
 const PLAIN_MODULE: &str = "org.apache.kafka.common.security.plain.PlainLoginModule";
 

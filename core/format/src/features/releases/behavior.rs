@@ -88,6 +88,8 @@ pub struct NodeBehavior {
     pub migration_needs_transactions: Patches,
     /// The host of an ACL may be an address range (KIP-1276).
     pub matches_address_ranges: bool,
+    /// ACLs have the operation `TwoPhaseCommit` (KIP-939).
+    pub has_two_phase_commit: bool,
 }
 
 /// The patch versions of a release that have a behaviour.

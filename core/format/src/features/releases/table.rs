@@ -55,6 +55,7 @@ pub(super) static RELEASES: &[Row] = &[
             lowers_min_isr: false,
             migration_needs_transactions: Patches::None,
             matches_address_ranges: false,
+            has_two_phase_commit: false,
         },
     },
     Row {
@@ -96,6 +97,7 @@ pub(super) static RELEASES: &[Row] = &[
             lowers_min_isr: false,
             migration_needs_transactions: Patches::None,
             matches_address_ranges: false,
+            has_two_phase_commit: false,
         },
     },
     Row {
@@ -137,6 +139,7 @@ pub(super) static RELEASES: &[Row] = &[
             lowers_min_isr: false,
             migration_needs_transactions: Patches::None,
             matches_address_ranges: false,
+            has_two_phase_commit: false,
         },
     },
     Row {
@@ -178,6 +181,7 @@ pub(super) static RELEASES: &[Row] = &[
             lowers_min_isr: false,
             migration_needs_transactions: Patches::None,
             matches_address_ranges: false,
+            has_two_phase_commit: false,
         },
     },
     Row {
@@ -219,6 +223,7 @@ pub(super) static RELEASES: &[Row] = &[
             lowers_min_isr: true,
             migration_needs_transactions: Patches::From(2),
             matches_address_ranges: false,
+            has_two_phase_commit: false,
         },
     },
     Row {
@@ -260,6 +265,7 @@ pub(super) static RELEASES: &[Row] = &[
             lowers_min_isr: true,
             migration_needs_transactions: Patches::From(1),
             matches_address_ranges: false,
+            has_two_phase_commit: false,
         },
     },
     Row {
@@ -301,6 +307,7 @@ pub(super) static RELEASES: &[Row] = &[
             lowers_min_isr: true,
             migration_needs_transactions: Patches::All,
             matches_address_ranges: false,
+            has_two_phase_commit: false,
         },
     },
     Row {
@@ -342,6 +349,7 @@ pub(super) static RELEASES: &[Row] = &[
             lowers_min_isr: true,
             migration_needs_transactions: Patches::None,
             matches_address_ranges: false,
+            has_two_phase_commit: false,
         },
     },
     Row {
@@ -383,6 +391,7 @@ pub(super) static RELEASES: &[Row] = &[
             lowers_min_isr: true,
             migration_needs_transactions: Patches::None,
             matches_address_ranges: false,
+            has_two_phase_commit: true,
         },
     },
     Row {
@@ -424,6 +433,7 @@ pub(super) static RELEASES: &[Row] = &[
             lowers_min_isr: true,
             migration_needs_transactions: Patches::None,
             matches_address_ranges: false,
+            has_two_phase_commit: true,
         },
     },
     Row {
@@ -465,6 +475,7 @@ pub(super) static RELEASES: &[Row] = &[
             lowers_min_isr: true,
             migration_needs_transactions: Patches::None,
             matches_address_ranges: false,
+            has_two_phase_commit: true,
         },
     },
     Row {
@@ -506,6 +517,7 @@ pub(super) static RELEASES: &[Row] = &[
             lowers_min_isr: true,
             migration_needs_transactions: Patches::None,
             matches_address_ranges: true,
+            has_two_phase_commit: true,
         },
     },
 ];

@@ -7,6 +7,7 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use super::declare::declare_notes;
+use super::seed::SeedEffect;
 use super::{Note, logins, seed};
 use crate::Severity;
 use crate::features::check_suffix;
@@ -25,8 +26,9 @@ declare_notes! {
         "this format is for krabka. Apache Kafka needs --kafka-version, or it may not start, or \
          start with other feature levels. For krabka, --krabka-version silences this warning.";
 
-    /// The cluster id of a sole voter is empty, or stands for a missing value. On other nodes, and for
-    /// other pasted text, this is a warning.
+    /// The cluster id of a sole voter or an initial controller is empty, or stands for a missing value.
+    /// Or that of one of several initial controllers has an invisible character. On other nodes, and
+    /// for other pasted text, this is a warning.
     #[note(Refusal, ClusterIdMalformed)]
     fn cluster_id_malformed(id: Refused<'_>, problem: &str) =
         "the cluster id '{id}' {problem} It is stored exactly as given, and the node then refuses \
@@ -34,7 +36,7 @@ declare_notes! {
 
     /// An id, a path, a name or a password contains a variable or a template that nothing has
     /// expanded, or a path starts with `~`. For a cluster id, this is a warning unless the node is the
-    /// sole voter.
+    /// sole voter or an initial controller.
     #[note(Refusal, UnexpandedVariable)]
     fn unexpanded(subject: &str, value: Refused<'_>) =
         "{subject} '{value}' looks like an unexpanded variable, and is used literally. Check the \
@@ -94,8 +96,9 @@ pub fn note_on_product(version: &str) -> Option<Note> {
 
 /// Checks the cluster id. Kafka stores any text, and afterwards refuses the id that was meant.
 ///
-/// Only a sole voter is refused for it: any other node may have to match a running cluster. An id in
-/// quotes works if every node has the same text, so it is never refused.
+/// Only a node that founds a cluster is refused for it: any other may have to match a running one. An
+/// id in quotes works if every node has the same text, so it is never refused. An invisible character
+/// is lost when the id is copied, so only a sole voter can live with it.
 pub(super) fn check_cluster_id(request: &CheckedRequest) -> Option<Note> {
     let text = &request.cluster_id()?.text;
     // The characters of a generated id are random, and may look like a placeholder.
@@ -103,9 +106,13 @@ pub(super) fn check_cluster_id(request: &CheckedRequest) -> Option<Note> {
         return None;
     }
     let malformed = |problem: &str| cluster_id_malformed(Refused(text), problem);
+    let is_initial_controller = request.listed_voter().is_some() && !request.is_known_broker();
+    let is_one_of_several = is_initial_controller && !request.is_sole_voter();
+    let invisible = pasted::invisible_character(text).filter(|_| is_one_of_several);
     let note = match pasted::find(text, Field::Name) {
         _ if text.trim().is_empty() => malformed("is empty. Is its variable set?"),
         Some(Artifact::Template) => unexpanded("the cluster id", Refused(text)),
+        _ if let Some(character) = invisible => malformed(&format!("includes {character}.")),
         Some(artifact @ Artifact::MissingValue) => malformed(&format!("{artifact}.")),
         Some(artifact @ (Artifact::Quote(_) | Artifact::Invisible(_) | Artifact::Space)) => {
             malformed(&format!("{artifact}.")).at_most(Severity::Warning)
@@ -118,7 +125,7 @@ pub(super) fn check_cluster_id(request: &CheckedRequest) -> Option<Note> {
             .at_most(Severity::Warning)
         }
     };
-    Some(note.refusing_only_if(request.is_sole_voter()))
+    Some(note.refusing_only_if(is_initial_controller || request.is_sole_voter()))
 }
 
 /// Checks the path of a directory that the run formats.
@@ -131,6 +138,7 @@ pub(super) fn check_path(path: &str) -> Option<Note> {
 pub(super) fn check_bootstrap_values(
     request: &CheckedRequest,
     options: &RunOptions,
+    effect: SeedEffect,
     has_scram_file: bool,
 ) -> Vec<Note> {
     let mut warnings = Vec::new();
@@ -145,36 +153,34 @@ pub(super) fn check_bootstrap_values(
     warnings
         .extend(several.map(|text| several_releases(Refused(text)).refusing_only_if(is_for_kafka)));
     warnings.extend(check_listener_name(request));
-    warnings.extend(check_credentials(request));
-    warnings.extend(logins::check_credentials(request));
-    warnings.extend(check_acls(request));
-    warnings.extend(seed::check_ignored_users(request, options, has_scram_file));
+    let mut of_seed = check_credentials(request);
+    of_seed.extend(logins::check_credentials(request));
+    of_seed.extend(check_acls(request));
+    of_seed.extend(seed::check_ignored_users(request, options, has_scram_file));
+    warnings.extend(effect.limit(of_seed));
     warnings
 }
 
-/// Checks `--replaced-nodes` in a run that formats the metadata log directory.
-pub(super) fn check_replaced_nodes(
-    request: &CheckedRequest,
-    options: &RunOptions,
-    has_formatted_directory: bool,
-) -> Option<Note> {
-    let is_replaced = options.replaced_nodes.as_ref()?.contains(&request.node_id);
+/// Checks a node in `--replaced-nodes` whose metadata log directory is formatted.
+pub(super) fn check_replaced_voter(request: &CheckedRequest) -> Option<Note> {
     let voter_flag = match request.quorum {
         Quorum::Standalone(_) => Some("--standalone"),
         Quorum::InitialControllers(_) => request.listed_voter().map(|_| "--initial-controllers"),
         Quorum::Static | Quorum::NoInitialControllers => None,
     };
-    if is_replaced {
-        return voter_flag.map(|flag| replaced_voter(request.node_id.get(), flag));
-    }
-    let is_unguarded = options.found_until_ms.is_none() && !has_formatted_directory;
+    voter_flag.map(|flag| replaced_voter(request.node_id.get(), flag))
+}
+
+/// Checks `--replaced-nodes` for a node that it does not list, and whose disks are all empty.
+pub(super) fn check_unguarded(options: &RunOptions) -> Option<Note> {
+    let is_unguarded = options.replaced_nodes.is_some() && options.found_until_ms.is_none();
     is_unguarded.then(replaced_nodes_without_deadline)
 }
 
 /// Checks `--replaced-nodes` in a run that has nothing to format.
-pub(super) fn check_still_replaced(request: &CheckedRequest, options: &RunOptions) -> Option<Note> {
-    let is_listed = options.is_replaced(request.node_id);
-    is_listed.then(|| still_replaced(request.node_id.get()))
+pub(super) fn check_still_replaced(request: &CheckedRequest) -> Option<Note> {
+    let node_id = request.node_id.get();
+    request.is_replaced.then(|| still_replaced(node_id))
 }
 
 /// Checks the voters' listener name. Their hosts are covered by `voter-without-host`.

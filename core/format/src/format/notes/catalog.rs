@@ -4,8 +4,8 @@ use alloc::vec::Vec;
 
 use super::declare::Declaration;
 use super::{
-    arguments, cluster_id, differences, directories, lists, logins, on_plan, on_refusal,
-    on_request, on_survey, permissions, seed, voters,
+    arguments, cluster_id, differences, directories, lists, logins, missing_disks, on_plan,
+    on_refusal, on_request, on_survey, permissions, seed, voters,
 };
 use crate::note::Severity;
 
@@ -17,6 +17,7 @@ const DECLARED: &[&[Declaration]] = &[
     directories::DECLARED,
     lists::DECLARED,
     logins::DECLARED,
+    missing_disks::DECLARED,
     on_plan::DECLARED,
     on_refusal::DECLARED,
     on_request::DECLARED,

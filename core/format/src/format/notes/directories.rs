@@ -1,4 +1,4 @@
-//! Warns about log directories that suggest a wrong path or an unmounted disk.
+//! Warns about log directories that suggest a wrong path.
 #![deny(clippy::wildcard_enum_match_arm)]
 
 use alloc::string::String;
@@ -6,26 +6,16 @@ use alloc::vec::Vec;
 
 use super::Note;
 use super::declare::declare_notes;
-use crate::diagnostics::{MetadataLogState, NodeFacts};
 use crate::filesystem::{Directory, join};
 use crate::format::options::RunOptions;
 use crate::format::request::CheckedRequest;
-use crate::ids::NodeId;
 use crate::layout::{Layout, REMOTE_INDEX_CACHE};
-use crate::log_directories::{AllowedParents, KeptContent, State, Survey, SurveyedDirectory};
-use crate::meta_properties::{MetaProperties, TEMPORARY_FILE_NAME};
+use crate::log_directories::{AllowedParents, KeptContent, Survey, SurveyedDirectory};
+use crate::meta_properties::MetaProperties;
 use crate::partition_name::PartitionName;
 use crate::shown::Shown;
 
 declare_notes! {
-    /// A node that has already run gets a new directory, so a disk may not be mounted.
-    /// `--replaced-nodes` accepts it. For krabka, this is a warning. `kafka-storage format` looks for
-    /// missing replicas instead, if it can read the metadata log.
-    #[note(Refusal, NewDirectory)]
-    fn new_directory(path: Shown<'_>, used: Shown<'_>, node_id: NodeId) =
-        "{path} is not formatted, but the node has already run on {used}. If a disk is not mounted, \
-         mount it before the node starts. For a new disk, pass --replaced-nodes {node_id}.";
-
     /// The path is one level above this node's data. Above another node's, this is a warning.
     #[note(Refusal, LogDirectoryBelow)]
     fn data_below(path: Shown<'_>, below: Shown<'_>) =
@@ -52,13 +42,8 @@ declare_notes! {
 }
 
 /// Checks the directories of a run that formats at least one of them.
-pub(super) fn check(
-    request: &CheckedRequest,
-    options: &RunOptions,
-    survey: &Survey,
-    node: &NodeFacts,
-) -> Vec<Note> {
-    let mut warnings = check_new_disks_of_used_node(request, options, survey, node);
+pub(super) fn check(request: &CheckedRequest, options: &RunOptions, survey: &Survey) -> Vec<Note> {
+    let mut warnings = Vec::new();
     for (index, directory) in survey.directories.iter().enumerate() {
         // Only `kafka-storage format` formats a directory that has other entries.
         let Some(kept) = directory.kept else {
@@ -80,46 +65,6 @@ pub(super) fn check(
         warnings.extend(left_out.map(|(directory, _)| unreadable(Shown(&directory.path))));
     }
     warnings
-}
-
-/// Warns about each new directory of a node that has already run, as file names show. The mount
-/// point of an unmounted disk looks like a new disk, so only the operator can tell them apart.
-fn check_new_disks_of_used_node(
-    request: &CheckedRequest,
-    options: &RunOptions,
-    survey: &Survey,
-    node: &NodeFacts,
-) -> Vec<Note> {
-    let node_id = request.node_id;
-    let Some(used) = used_directory(node).filter(|_| !options.is_replaced(node_id)) else {
-        return Vec::new();
-    };
-    let directories = survey.directories.iter().enumerate();
-    // An interrupted run may itself have published the used directory, after it had staged the others.
-    // That must not refuse the rerun (INV-2).
-    let is_staged = |directory: &SurveyedDirectory| {
-        survey.unfinished_publication().is_some()
-            && matches!(&directory.state, State::Interrupted(leftovers)
-                if leftovers.files.iter().any(|name| name == TEMPORARY_FILE_NAME))
-    };
-    let new = directories.filter(|(_, directory)| directory.is_new() && !is_staged(directory));
-    new.map(|(index, directory)| {
-        // krabka's specification formats the rest of a mixed set, and its broker would adopt the
-        // directory anyway. A sole voter's metadata log directory has refusals of its own.
-        let has_own_refusal = index == 0 && request.is_sole_voter();
-        new_directory(Shown(&directory.path), Shown(used), node_id)
-            .refusing_only_if(request.layout == Layout::Kafka && !has_own_refusal)
-    })
-    .collect()
-}
-
-/// Returns a formatted directory on which the node has already run.
-pub(super) fn used_directory(node: &NodeFacts) -> Option<&str> {
-    let used = node.directories.iter().find(|directory| {
-        let has_log = directory.bootstrap.log == Ok(MetadataLogState::Written);
-        directory.properties().is_some() && (directory.broker_data.is_some() || has_log)
-    })?;
-    Some(&used.path)
 }
 
 fn is_of_this_node(request: &CheckedRequest, directory: &dyn Directory) -> bool {

@@ -11,6 +11,7 @@
 //! | `on_refusal` | the facts that Kafka's refusals leave out |
 //! | `arguments`, `cluster_id`, `voters`, `seed`, `logins`, `lists` | the checks of these values, and their texts |
 //! | `directories` | the warnings about paths and mounts |
+//! | `missing_disks` | the refusals of a new directory on a node that has run |
 //! | `permissions` | who can use the new files |
 //! | `differences` | the comparison of a request with a formatted directory |
 //! | `name_list` | a list of names in a message |
@@ -25,6 +26,7 @@ mod differences;
 mod directories;
 mod lists;
 mod logins;
+mod missing_disks;
 mod name_list;
 mod on_plan;
 mod on_refusal;

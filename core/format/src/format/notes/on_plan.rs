@@ -7,25 +7,22 @@ use alloc::vec::Vec;
 use super::declare::declare_notes;
 use super::differences::Passwords;
 use super::name_list::NameList;
-use super::{Note, Outcomes, arguments, cluster_id, differences, directories};
+use super::seed::SeedEffect;
+use super::{Note, Outcomes, arguments, cluster_id, differences, directories, missing_disks};
 use crate::Code;
 use crate::diagnostics::partitions::{self, TopicSource};
-use crate::diagnostics::{
-    Consequence, Depth, Finding, MetadataLogState, NodeFacts, bootstrap, placement,
-};
+use crate::diagnostics::{Consequence, Depth, MetadataLogState, NodeFacts, bootstrap, placement};
 use crate::filesystem::{Filesystem, Readers};
 use crate::format::deferred::NeededFor;
+use crate::format::disk_proof::{NoDiskMissing, Unproven};
 use crate::format::error::FormatError;
 use crate::format::options::RunOptions;
 use crate::format::plan::Plan;
 use crate::format::request::{CheckedRequest, Quorum};
 use crate::layout::Layout;
-use crate::log_directories::{EnclosingLogDirectory, KeptContent, MisplacedLog, Survey};
+use crate::log_directories::{EnclosingLogDirectory, FormerId, KeptContent, MisplacedLog, Survey};
 use crate::seed::ScramFileError;
 use crate::shown::{Shown, noun};
-
-const MOUNT_THE_METADATA_DISK: &str = "Mount the disk that has the metadata log, or correct the paths. \
-    If that disk is lost, see krabka-format restore --help.";
 
 declare_notes! {
     /// A data directory holds a metadata log, which stops the node.
@@ -63,7 +60,8 @@ declare_notes! {
     fn joins_after_deadline() =
         "--found-until has passed, so this node joins the quorum with a new directory id and \
          cannot vote yet. If it replaces a lost disk and the other nodes are down, run \
-         krabka-format quorum on their disks before it starts.";
+         krabka-format quorum on their disks before it starts. If the cluster has never started, see \
+         krabka-format explain founding-over.";
 
     /// The run writes credentials, and the platform cannot set the mode of a file.
     #[note(Note, ModesNotSet)]
@@ -95,24 +93,6 @@ declare_notes! {
         "the runtime has preopened only '.' for {path}, so the files go to .{path}. Preopen the \
          absolute directory instead, or use a relative log directory.";
 
-    /// A sole voter gets a new metadata log directory, although its other directories hold partitions.
-    #[note(Refusal, NewClusterBesidePartitions)]
-    fn new_cluster_beside_partitions(problem: &str) = "{problem}. {MOUNT_THE_METADATA_DISK}";
-
-    /// A sole voter that has already run has no metadata log. On any other node, this is a warning.
-    #[note(Refusal, MetadataLogMissing)]
-    fn sole_voter_without_log(problem: &str) =
-        "{problem}. This node is the only voter, so it starts an empty cluster that serves none of the \
-         old partitions. {MOUNT_THE_METADATA_DISK}";
-
-    /// An initial controller that has already run gets a new metadata log directory, and so votes with
-    /// an empty log.
-    #[note(Refusal, ReplacedVoter)]
-    fn voter_without_log(node_id: i32) =
-        "node {node_id} has already run, but --initial-controllers gives its empty metadata log \
-         directory a vote, so it can elect a leader that lacks the cluster's metadata. Mount its disk. \
-         If that is lost, format with --no-initial-controllers, or with a --found-until in the past.";
-
     /// A node that only joins is formatted for an older Kafka than it runs.
     #[note(Note, NewerFormat)]
     fn joiner_of_newer_kafka(version: &str) =
@@ -127,6 +107,7 @@ pub(crate) fn review_plan(
     options: &RunOptions,
     survey: &Survey,
     plan: &Plan,
+    proof: Result<&NoDiskMissing, &Unproven>,
     filesystem: &dyn Filesystem,
 ) -> Vec<Note> {
     let node = NodeFacts::observe(survey, Depth::Seed);
@@ -139,10 +120,21 @@ pub(crate) fn review_plan(
     } else {
         Passwords::Compare
     };
-    let mut notes = check_writes(request, options, survey, plan, &node);
-    notes.extend(check_resulting_node(
-        request, survey, plan, &node, passwords,
-    ));
+    let mut notes = check_writes(request, options, survey, plan);
+    let planned_log = planned_log(request, survey, plan);
+    let orphans = if plan.directories.is_empty() {
+        partitions::check(&node, planned_log)
+    } else {
+        partitions::check_before_format(&node, planned_log)
+    };
+    let of_disks = missing_disks::check(request, survey, &node, proof, orphans);
+    let mut of_node = check_resulting_node(request, survey, plan, &node, passwords);
+    // A refusal of a misplaced log has said more than the warning about it.
+    let is_misplaced_log = |note: &Note| note.code == Code::MetadataLogElsewhere;
+    if of_disks.iter().any(is_misplaced_log) {
+        of_node.retain(|note| !is_misplaced_log(note));
+    }
+    notes.extend(of_node.into_iter().chain(of_disks));
     notes.extend(check_file_modes(plan, filesystem));
     let paths = plan.directories.iter().map(|planned| planned.path.as_str());
     let relocated = paths.filter(|path| filesystem.is_below_relative_preopen(path));
@@ -156,11 +148,10 @@ fn check_writes(
     options: &RunOptions,
     survey: &Survey,
     plan: &Plan,
-    node: &NodeFacts,
 ) -> Vec<Note> {
     let mut notes = Vec::new();
     if plan.directories.is_empty() {
-        return Vec::from_iter(arguments::check_still_replaced(request, options));
+        return Vec::from_iter(arguments::check_still_replaced(request));
     }
     let has_formatted_directory = survey.formatted().next().is_some();
     // An added directory must get the stored cluster id, even if that id looks malformed.
@@ -168,18 +159,20 @@ fn check_writes(
         notes.extend(arguments::check_cluster_id(request));
     }
     if plan.formats_metadata() {
-        notes.extend(arguments::check_bootstrap_values(request, options, false));
-        notes.extend(arguments::check_replaced_nodes(
-            request,
-            options,
-            has_formatted_directory,
+        let effect = SeedEffect::of(request, survey.directories.first());
+        notes.extend(arguments::check_bootstrap_values(
+            request, options, effect, false,
         ));
-        notes.extend(check_lost_log(request, options, survey, node));
+        notes.extend(if request.is_replaced {
+            arguments::check_replaced_voter(request)
+        } else {
+            arguments::check_unguarded(options).filter(|_| !has_formatted_directory)
+        });
     }
     for directory in &plan.directories {
         notes.extend(arguments::check_path(&directory.path));
     }
-    notes.extend(directories::check(request, options, survey, node));
+    notes.extend(directories::check(request, options, survey));
     notes.extend(Outcomes::predict(survey, plan).warnings());
     notes
 }
@@ -195,58 +188,8 @@ fn check_resulting_node(
     let mut notes = check_values(request, survey, plan);
     notes.extend(check_directories(request, survey, plan, node));
     notes.extend(differences::compare_with_disk(request, node, passwords));
-    let planned_log = planned_log(request, survey, plan);
-    let orphans = if plan.directories.is_empty() {
-        partitions::check(node, planned_log)
-    } else {
-        partitions::check_before_format(node, planned_log)
-    };
-    let orphans = orphans.map(|finding| note_on_orphans(request, plan, finding));
-    add_findings(&mut notes, node, orphans);
+    add_findings(&mut notes, node);
     notes
-}
-
-/// Checks a voter that gets a new metadata log directory, although it has already run.
-fn check_lost_log(
-    request: &CheckedRequest,
-    options: &RunOptions,
-    survey: &Survey,
-    node: &NodeFacts,
-) -> Option<Note> {
-    let used = directories::used_directory(node);
-    let keeps_log = survey.directories.iter().any(|directory| {
-        directory.holds_metadata_log || directory.kept == Some(KeptContent::MetadataLog)
-    });
-    // krabka's specification formats the rest of a mixed set. A replaced node has its own check.
-    if keeps_log || request.layout == Layout::Krabka || options.is_replaced(request.node_id) {
-        return None;
-    }
-    if !request.is_sole_voter() {
-        let has_vote = request.listed_voter().is_some() && !request.is_known_broker();
-        let has_run = used.is_some() || node.has_partitions();
-        return (has_vote && has_run).then(|| voter_without_log(request.node_id.get()));
-    }
-    let used = Shown(used?);
-    // With partitions, `note_on_orphans` says more.
-    (!node.has_partitions()).then(|| {
-        sole_voter_without_log(&format!(
-            "the node has already run on {used}, but has no metadata log"
-        ))
-    })
-}
-
-/// Refuses a format after which a new cluster would drop the partitions. Any other node may get its
-/// metadata from the quorum.
-fn note_on_orphans(request: &CheckedRequest, plan: &Plan, finding: Finding) -> Note {
-    if !plan.formats_metadata() {
-        Note::from(finding)
-    } else if finding.code() == Code::NewClusterBesidePartitions {
-        new_cluster_beside_partitions(&finding.message())
-    } else if request.is_sole_voter() {
-        sole_voter_without_log(&finding.message())
-    } else {
-        Note::from(finding)
-    }
 }
 
 fn check_values(request: &CheckedRequest, survey: &Survey, plan: &Plan) -> Vec<Note> {
@@ -266,7 +209,9 @@ fn check_values(request: &CheckedRequest, survey: &Survey, plan: &Plan) -> Vec<N
         let version = request.features.metadata_version();
         notes.push(joiner_of_newer_kafka(version.name()));
     }
-    if request.has_dropped_voters && plan.formats_metadata() {
+    let metadata = survey.directories.first();
+    let keeps_id = metadata.is_some_and(|it| matches!(it.former_id, FormerId::Recorded(_)));
+    if request.has_dropped_voters && plan.formats_metadata() && !keeps_id {
         notes.push(joins_after_deadline());
     }
     notes.extend(cluster_id::check_stored_spelling(survey, plan));
@@ -318,7 +263,7 @@ fn check_directories(
 }
 
 /// Adds the findings of the rules that a format shares with `info` and `doctor`.
-fn add_findings(notes: &mut Vec<Note>, node: &NodeFacts, orphans: Option<Note>) {
+fn add_findings(notes: &mut Vec<Note>, node: &NodeFacts) {
     // An earlier note on the placement takes precedence, since it also considers the request.
     let placement = placement::check(node).filter(|finding| {
         finding.consequence() != Consequence::Note
@@ -328,7 +273,7 @@ fn add_findings(notes: &mut Vec<Note>, node: &NodeFacts, orphans: Option<Note>) 
     let findings = files
         .filter(|finding| finding.code() != Code::TooLarge)
         .chain(placement);
-    notes.extend(findings.map(Note::from).chain(orphans));
+    notes.extend(findings.map(Note::from));
 }
 
 /// Returns a note if the plan has a file or a directory for credentials, but the platform cannot set file modes.

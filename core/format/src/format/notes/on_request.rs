@@ -3,6 +3,7 @@
 use alloc::vec::Vec;
 
 use super::declare::declare_notes;
+use super::seed::SeedEffect;
 use super::{Note, arguments, cluster_id, lists, logins, seed, voters};
 use crate::format::options::RunOptions;
 use crate::format::request::CheckedRequest;
@@ -33,7 +34,7 @@ declare_notes! {
 
 /// Returns the notes on a valid request for new directories, in the order in which they are printed.
 pub fn notes_on_request(request: &CheckedRequest) -> Vec<Note> {
-    collect(request, &|_| true)
+    collect(request, SeedEffect::of(request, None), &|_| true)
 }
 
 /// Returns the same notes, but a refusal is only a warning if the run does not store its value. So an
@@ -42,13 +43,18 @@ pub(crate) fn notes_on_stored_values(
     request: &CheckedRequest,
     directories: &[SurveyedDirectory],
 ) -> Vec<Note> {
-    collect(request, &|path| {
+    let effect = SeedEffect::of(request, directories.first());
+    collect(request, effect, &|path| {
         let directory = directories.iter().find(|it| it.path == path);
         directory.is_some_and(SurveyedDirectory::is_new)
     })
 }
 
-fn collect(request: &CheckedRequest, is_new: &dyn Fn(&str) -> bool) -> Vec<Note> {
+fn collect(
+    request: &CheckedRequest,
+    effect: SeedEffect,
+    is_new: &dyn Fn(&str) -> bool,
+) -> Vec<Note> {
     let paths = request.log_directories();
     // Only the metadata log directory stores voters, credentials and ACLs.
     let stores_values = paths.first().is_some_and(|path| is_new(path));
@@ -58,13 +64,18 @@ fn collect(request: &CheckedRequest, is_new: &dyn Fn(&str) -> bool) -> Vec<Note>
     notes.extend(cluster_id::check_is_uuid(request));
     notes.extend(voters::check(request));
     notes.extend(check_controller_listener(request));
-    notes.extend(seed::check(request));
+    notes.extend(effect.limit(seed::check(request)));
     notes.extend(logins::check_principals(request));
     notes = notes.into_iter().map(limit).collect();
     for path in paths {
         notes.extend(lists::check_path(path).map(|note| note.refusing_only_if(is_new(path))));
     }
-    notes.extend(lists::check_users(request).into_iter().map(limit));
+    notes.extend(
+        effect
+            .limit(lists::check_users(request))
+            .into_iter()
+            .map(limit),
+    );
     notes
 }
 
@@ -82,11 +93,16 @@ pub fn notes_on_first_format(
     notes.extend(arguments::check_bootstrap_values(
         request,
         options,
+        SeedEffect::of(request, None),
         has_scram_file,
     ));
     // With a deadline, the clock decides whether a replaced node becomes a voter.
     if options.found_until_ms.is_none() {
-        notes.extend(arguments::check_replaced_nodes(request, options, false));
+        notes.extend(if options.is_always_replaced(request.node_id) {
+            arguments::check_replaced_voter(request)
+        } else {
+            arguments::check_unguarded(options)
+        });
     }
     for path in request.log_directories() {
         notes.extend(arguments::check_path(path));

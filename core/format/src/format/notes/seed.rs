@@ -7,10 +7,11 @@ use core::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use super::Note;
 use super::declare::declare_notes;
 use crate::format::options::RunOptions;
-use crate::format::request::{CheckedRequest, ConfiguredRole, Quorum};
+use crate::format::request::{CheckedRequest, Quorum};
 use crate::ids::Uuid;
+use crate::log_directories::{KeptContent, SurveyedDirectory};
 use crate::pasted::{self, Field};
-use crate::records::{AccessControlEntry, PatternType, ResourceType};
+use crate::records::{AccessControlEntry, AclOperation, PatternType, ResourceType};
 use crate::shown::{Refused, Shown};
 use crate::voters::recorded_host;
 
@@ -95,6 +96,12 @@ declare_notes! {
         "the resource of --add-acl number {number} matches no topic: a topic name has at most \
          {MAX_TOPIC_LENGTH} characters, and is neither '.' nor '..'.";
 
+    /// An ACL has an operation that the named Kafka lacks.
+    #[note(Refusal, EntryForNoOperation)]
+    fn no_operation(number: usize, release: &str) =
+        "Kafka {release} lacks the operation TwoPhaseCommit of --add-acl number {number}, and cannot \
+         list its ACLs with that entry. Remove it.";
+
     /// A later credential replaces an earlier one of the same user.
     #[note(Refusal, CredentialsIgnored)]
     fn credential_replaced(user: Shown<'_>, mechanism: &str) =
@@ -107,6 +114,31 @@ declare_notes! {
         "the SCRAM credentials and ACLs of this format have no effect: a cluster takes them only \
          from its initial controllers. Pass them on those nodes, or use kafka-configs and \
          kafka-acls once the cluster runs.";
+}
+
+/// Whether the credentials and ACLs of a format can reach the cluster.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum SeedEffect {
+    MayApply,
+    /// The node gets its users from the cluster, or from the log that it already has.
+    None,
+}
+
+impl SeedEffect {
+    pub(super) fn of(request: &CheckedRequest, metadata: Option<&SurveyedDirectory>) -> Self {
+        let keeps_log = metadata.is_some_and(|it| it.kept == Some(KeptContent::MetadataLog));
+        if request.may_bootstrap() && !keeps_log {
+            Self::MayApply
+        } else {
+            Self::None
+        }
+    }
+
+    /// Lowers the refusals of values without effect to warnings. Scripts pass one list to every role.
+    pub(super) fn limit(self, notes: Vec<Note>) -> Vec<Note> {
+        let limit = |note: Note| note.refusing_only_if(self == Self::MayApply);
+        notes.into_iter().map(limit).collect()
+    }
 }
 
 /// Checks each credential and ACL of a request. The notes are in print order.
@@ -127,6 +159,7 @@ pub(super) fn check(request: &CheckedRequest) -> Vec<Note> {
             .any(|name| name == entry.resource_name);
         notes.extend(check_principal(number, &entry.principal));
         notes.extend(check_host(number, &entry.host, request));
+        notes.extend(check_operation(number, entry.operation, request));
         notes.extend(check_resource(number, &entry));
         // A list and pasted text have their own warnings.
         if !looks_like_list && pasted::find(&entry.resource_name, Field::Name).is_none() {
@@ -151,28 +184,32 @@ pub(super) fn check_ignored_users(
             warnings.push(credential_replaced(Shown(user), mechanism.name()));
         }
     }
-    if (has_scram_file || request.seed.has_users()) && !may_bootstrap(request, options) {
+    let is_expected = request.may_bootstrap() || shares_command_line(request, options);
+    if (has_scram_file || request.seed.has_users()) && !is_expected {
         warnings.push(not_an_initial_controller());
     }
     warnings
 }
 
-/// Returns whether these arguments may format the cluster's first leader. Only that node copies its
-/// bootstrap records to the metadata log.
-fn may_bootstrap(request: &CheckedRequest, options: &RunOptions) -> bool {
-    match request.role {
-        ConfiguredRole::Broker => return false,
-        ConfiguredRole::StaticVoter | ConfiguredRole::SoleStaticVoter => return true,
-        ConfiguredRole::Unknown => {}
-    }
-    // With `--found-until`, the initial controllers and later nodes share one command line.
-    match request.quorum {
-        Quorum::Static | Quorum::Standalone(_) => true,
-        Quorum::InitialControllers(_) => {
-            request.listed_voter().is_some() || options.found_until_ms.is_some()
+/// With `--found-until`, the initial controllers and later nodes share one command line.
+fn shares_command_line(request: &CheckedRequest, options: &RunOptions) -> bool {
+    let is_shared = match request.quorum {
+        Quorum::InitialControllers(_) => options.found_until_ms.is_some(),
+        Quorum::Static | Quorum::Standalone(_) | Quorum::NoInitialControllers => {
+            request.is_past_deadline
         }
-        Quorum::NoInitialControllers => request.is_past_deadline,
-    }
+    };
+    is_shared && !request.is_known_broker()
+}
+
+fn check_operation(
+    number: usize,
+    operation: AclOperation,
+    request: &CheckedRequest,
+) -> Option<Note> {
+    let kafka = request.feature_settings.kafka?;
+    (operation == AclOperation::TwoPhaseCommit && !kafka.node().has_two_phase_commit)
+        .then(|| no_operation(number, kafka.name()))
 }
 
 /// Warns about a principal that matches no client. The authorizer compares its type and its name as

@@ -13,6 +13,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::ids::{Ids, requested_cluster_id};
 use super::planned::{Plan, PlannedDirectory};
+use super::private_log;
 use crate::features::Feature;
 use crate::filesystem::Readers;
 use crate::format::error::FormatError;
@@ -75,7 +76,11 @@ pub(super) fn build_plan(
         let content_kind = if has_log { DirectoryKind::Data } else { kind };
         let mut contents = Contents::new(content_kind, request, &properties, &plan.seed, now_ms)?;
         contents.meta_properties = meta_properties;
-        if kind != DirectoryKind::Data {
+        if content_kind != DirectoryKind::Data {
+            let mut names = contents.bootstrap.iter().map(|file| file.name);
+            let has_zero_checkpoint = names.any(|name| name == ZERO_CHECKPOINT);
+            contents.metadata_log =
+                private_log::readers(request.scram_use(), has_zero_checkpoint, survey);
             plan.voters.clone_from(&contents.voters);
             plan.seed_records = contents.seed_records;
         }
@@ -88,13 +93,14 @@ pub(super) fn build_plan(
             kind,
             directory_id: assigned.id,
             id_source: assigned.source,
-            metadata_log: contents.metadata_log(),
+            metadata_log: contents.metadata_log,
             files: contents.files(),
             place,
         });
         staged.push((kind, place));
     }
     steps.remove_leftovers_from_formatted(survey);
+    steps.remove_obsolete_logs(survey);
     steps.sync_dirty();
     publish(&mut steps, staged);
     (plan.steps, plan.places) = steps.into_parts();
@@ -164,8 +170,8 @@ struct Contents {
     meta_properties: Vec<u8>,
     /// The readers of the bootstrap files. Everybody may read `meta.properties`.
     readers: Readers,
-    /// True if `__cluster_metadata-0` is created for only the writers of the log directory.
-    has_private_log: bool,
+    /// The readers of `__cluster_metadata-0`, or `None` if the run does not create it.
+    metadata_log: Option<Readers>,
     voters: Option<VoterSet>,
     seed_records: usize,
 }
@@ -194,7 +200,7 @@ impl Contents {
             } else {
                 Readers::Everybody
             },
-            has_private_log: kind != DirectoryKind::Data && request.needs_private_log(),
+            metadata_log: None,
             voters: None,
             seed_records: 0,
         };
@@ -275,16 +281,6 @@ impl Contents {
         self.bootstrap.push(BootstrapFile { name, bytes });
     }
 
-    /// Returns who may read `__cluster_metadata-0`, or `None` if the run does not create it.
-    fn metadata_log(&self) -> Option<Readers> {
-        if self.has_private_log {
-            return Some(Readers::Owner);
-        }
-        let mut names = self.bootstrap.iter().map(|file| file.name);
-        let has_checkpoint = names.any(|name| name == ZERO_CHECKPOINT);
-        has_checkpoint.then_some(Readers::Everybody)
-    }
-
     /// Returns the files, with `meta.properties` last.
     fn files(&self) -> Vec<PlannedFile> {
         let planned = |name: String, readers, bytes: &[u8]| {
@@ -359,7 +355,7 @@ impl Contents {
         leftovers: &Leftovers,
         may_keep_log: bool,
     ) -> Option<Place> {
-        if may_keep_log && self.metadata_log().is_some() {
+        if may_keep_log && self.metadata_log.is_some() {
             return steps.remove_leftover_files(place, leftovers);
         }
         steps.remove_leftover_bootstrap_files(place, leftovers);
@@ -367,7 +363,7 @@ impl Contents {
     }
 
     fn stage_bootstrap(&self, steps: &mut Steps, place: Place, emptied_log: Option<Place>) {
-        let log = self.metadata_log().map(|readers| {
+        let log = self.metadata_log.map(|readers| {
             let log = emptied_log.unwrap_or_else(|| steps.create_metadata_log(place));
             if readers == Readers::Owner {
                 steps.restrict_metadata_log(place, log);

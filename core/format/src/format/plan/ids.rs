@@ -11,7 +11,7 @@ use crate::format::error::FormatError;
 use crate::format::request::{CheckedRequest, Quorum};
 use crate::ids::{ClusterId, DirectoryId, Entropy, Uuid};
 use crate::layout::Layout;
-use crate::log_directories::{State, Survey};
+use crate::log_directories::{FormerId, State, Survey};
 use crate::meta_properties::FILE_NAME;
 
 /// The ids of one run.
@@ -92,9 +92,11 @@ pub(super) fn choose(
         } else {
             None
         };
-        let (id, source) = match given {
-            Some(id) => (id, IdSource::Given),
-            None => (
+        // The log outranks the request, since a voter may have been replaced after the first format.
+        let (id, source) = match (directory.former_id, given) {
+            (FormerId::Recorded(id), _) => (id, IdSource::Kept),
+            (FormerId::Unknown | FormerId::Unrecorded, Some(id)) => (id, IdSource::Given),
+            (FormerId::Unknown | FormerId::Unrecorded, None) => (
                 DirectoryId::generate(entropy, &used_ids)?,
                 IdSource::Generated,
             ),

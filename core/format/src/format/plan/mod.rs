@@ -19,6 +19,7 @@
 mod contents;
 mod ids;
 mod planned;
+mod private_log;
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;

@@ -91,7 +91,7 @@ pub struct PlannedDirectory {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum IdSource {
-    /// A formatted directory has the id.
+    /// A formatted directory has the id, or the metadata log has it for this directory.
     Kept,
     /// The request has the id.
     Given,

@@ -9,6 +9,8 @@ use alloc::borrow::Cow;
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
+use super::consent::is_about_disk;
+use super::disk_proof::{DiskEvidence, NoDiskMissing, Unproven};
 use super::error::FormatError;
 use super::notes::{
     Outcomes, directories_not_synced, names_generated_id, note_on_id_mismatch,
@@ -18,11 +20,11 @@ use super::options::RunOptions;
 use super::plan::{Plan, plan};
 use super::platform::{Event, Platform};
 use super::report::{FailedRun, Report, RunResult};
-use super::request::CheckedRequest;
+use super::request::{CheckedRequest, ScramUse};
 use crate::filesystem::Durability;
 use crate::layout::Layout;
 use crate::log_directories::{
-    Adoption, AllowedParents, Journal, PathSource, Progress, Step, Survey, SurveyError,
+    Adoption, AllowedParents, FormerId, Journal, PathSource, Progress, Step, Survey, SurveyError,
     SurveyedDirectory, Unreadable, Walk, confirm, observe, rehearse,
 };
 use crate::{Code, Note};
@@ -46,7 +48,7 @@ fn format(run: &mut Run<'_>, platform: &mut dyn Platform) -> Result<(), FormatEr
     let survey = run.survey(platform)?;
     let plan = run.plan(&survey, platform)?;
     let notes = run.notes_on_plan(&plan, &survey, platform);
-    run.review(&plan, notes, platform)?;
+    run.review(&plan, &survey, notes, platform)?;
     run.apply(&plan, &survey, platform)
 }
 
@@ -66,6 +68,8 @@ pub struct Run<'a> {
     /// The warning that names a generated cluster id. It waits until the id is about to be published,
     /// since one that is never written must not be given to other nodes.
     generated_id: Option<Note>,
+    /// Without it, a node that has run gets a directory only with consent (INV-18).
+    proof: Result<NoDiskMissing, Unproven>,
 }
 
 impl<'a> Run<'a> {
@@ -90,7 +94,10 @@ impl<'a> Run<'a> {
         emit: &'a mut dyn FnMut(Event<'_>),
     ) -> Self {
         let joiner = request.after_deadline(options, platform);
-        let request = joiner.map_or(Cow::Borrowed(request), Cow::Owned);
+        let mut request = joiner.map_or(Cow::Borrowed(request), Cow::Owned);
+        if options.is_replaced(request.node_id, platform) {
+            request.to_mut().is_replaced = true;
+        }
         let mut report = Report::new(&request, options.dry_run);
         report.add_notes_before(&options.notes);
         Self {
@@ -101,6 +108,7 @@ impl<'a> Run<'a> {
             lock_conflict: None,
             unreadable_metadata: None,
             generated_id: None,
+            proof: Err(Unproven::LogNotRead),
         }
     }
 
@@ -136,6 +144,7 @@ impl<'a> Run<'a> {
             survey.inherit_owners();
         }
         survey.prepare_permissions(platform.filesystem());
+        survey.detect_usage();
         self.report.add_survey(&self.request, &survey);
         if self.options.dry_run {
             self.lock_conflict = locked.err();
@@ -157,6 +166,22 @@ impl<'a> Run<'a> {
         Ok(survey)
     }
 
+    /// Adds what the node's metadata log shows about the directories of the survey. Only a command that
+    /// reads the log has this step.
+    pub fn add_evidence(&mut self, survey: &mut Survey, evidence: DiskEvidence) {
+        self.proof = evidence.proof;
+        for (directory, id) in survey.directories.iter_mut().zip(evidence.former_ids) {
+            directory.former_id = id;
+        }
+        // A replaced node may have been given a copy of another node's log. It must not get the vote of
+        // its lost disk.
+        if self.request.is_replaced
+            && let Some(metadata) = survey.directories.first_mut()
+        {
+            metadata.former_id = FormerId::Unknown;
+        }
+    }
+
     /// Step 2: checks the directories against the request, and decides every byte to write.
     ///
     /// # Errors
@@ -169,7 +194,7 @@ impl<'a> Run<'a> {
         self.request.require_clock(survey, self.options, platform)?;
         // Without its mode, an empty metadata log would protect nothing, and look like a lost one.
         if !platform.filesystem().sets_modes() {
-            self.request.to_mut().uses_scram = false;
+            self.request.to_mut().scram = ScramUse::NotSeen;
         }
         let credentials = self.request.seed().credentials.len();
         let metadata = survey.directories.first();
@@ -193,6 +218,7 @@ impl<'a> Run<'a> {
             self.options,
             survey,
             plan,
+            self.proof.as_ref(),
             platform.filesystem(),
         )
     }
@@ -204,14 +230,22 @@ impl<'a> Run<'a> {
     pub fn review(
         &mut self,
         plan: &Plan,
+        survey: &Survey,
         mut notes: Vec<Note>,
         platform: &dyn Platform,
     ) -> Result<(), FormatError> {
         if !plan.directories.is_empty() {
             notes.splice(..0, self.options.argument_notes.iter().cloned());
         }
-        self.request
-            .require_replaced_node(plan, self.options, platform)?;
+        if self.proof.is_err()
+            && let Err(refusal) =
+                (self.request).require_replaced_node(survey, self.options, platform)
+        {
+            // These say why the proof is missing. The other notes concern a plan that is void.
+            notes.retain(|note| is_about_disk(note.code));
+            self.emit_notes(notes);
+            return Err(refusal);
+        }
         let verdict = self.require_consent(plan, &notes, false);
         if self.options.dry_run || verdict.is_err() {
             self.emit_notes(notes.into_iter().map(without_generated_id));
@@ -297,7 +331,7 @@ impl<'a> Run<'a> {
         is_staged: bool,
     ) -> Result<(), FormatError> {
         let notes = self.report.notes.iter().chain(new);
-        let codes = self.options.unaccepted(plan.node_id, notes);
+        let codes = self.options.unaccepted(self.request.is_replaced, notes);
         if codes.is_empty() || plan.directories.is_empty() {
             return Ok(());
         }

@@ -7,13 +7,17 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use crate::btree;
-use crate::filesystem::{Entry, EntryKind};
+use crate::filesystem::{Directory, Entry, EntryKind, Fault};
 use crate::layout::{
     BROKER_FILES, METADATA_PARTITION, PARTITION_FILES, ZERO_CHECKPOINT, is_aside,
     is_unfinished_zero_checkpoint,
 };
 use crate::partition_name::PartitionName;
 use crate::shown::{counted, joined};
+
+/// The maximum number of entries that are read from a directory. An unfinished run leaves only a
+/// few entries, so a directory with this many entries is foreign in any case.
+pub(crate) const MAX_SURVEYED_ENTRIES: usize = 128;
 
 /// The maximum number of topics in a message.
 const MAX_LISTED_TOPICS: usize = 5;
@@ -35,6 +39,14 @@ pub struct BrokerData {
 }
 
 impl BrokerData {
+    /// Returns the broker's data in a log directory, apart from the metadata log.
+    pub(crate) fn list(directory: &dyn Directory) -> Result<Option<Self>, Fault> {
+        let mut entries = directory.list(MAX_SURVEYED_ENTRIES)?;
+        let is_truncated = entries.len() >= MAX_SURVEYED_ENTRIES;
+        entries.retain(|entry| entry.name != METADATA_PARTITION);
+        Ok(Self::from_entries(&entries, is_truncated))
+    }
+
     /// Returns the broker's data among `entries`, if any. `more` is true if the listing may be
     /// truncated.
     pub(crate) fn from_entries(entries: &[Entry], more: bool) -> Option<Self> {

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use core::fmt;
 
-use super::{State, Survey, SurveyedDirectory};
+use super::{LogEntry, State, Survey, SurveyedDirectory};
 use crate::filesystem::join;
 use crate::layout::METADATA_PARTITION;
 use crate::shown::Shown;
@@ -63,7 +63,9 @@ impl Survey {
     /// metadata log directory has none.
     pub(crate) fn misplaced_log(&self) -> Option<MisplacedLog> {
         let (metadata, data) = self.directories.split_first()?;
-        let misplaced = data.iter().find(|directory| directory.holds_metadata_log)?;
+        let misplaced = data
+            .iter()
+            .find(|directory| directory.holds_metadata_log())?;
         Some(MisplacedLog {
             path: misplaced.path.clone(),
             metadata: metadata.path.clone(),
@@ -78,7 +80,7 @@ impl SurveyedDirectory {
     pub(super) fn detect_metadata_log(&mut self) {
         if let (State::Formatted(_), Some((_, opened))) = (&self.state, &self.opened) {
             let found = opened.directory.lookup(METADATA_PARTITION);
-            self.holds_metadata_log = matches!(found, Ok(Some(_)));
+            self.metadata_log = matches!(found, Ok(Some(_))).then_some(LogEntry::Kept);
         }
     }
 }

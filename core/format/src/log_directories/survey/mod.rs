@@ -17,6 +17,7 @@ use crate::filesystem::{
     self, Directory, Entry, EntryKind, ErrorKind, Fault, Filesystem, FsError, Holder, Identity,
     Lock, Opened,
 };
+use crate::heap_sort::sorted;
 use crate::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_RECORDS, BROKER_LOCK, LEGACY_META_PROPERTIES, Layout,
     METADATA_PARTITION, TRIAL_FILE, ZERO_CHECKPOINT,
@@ -29,6 +30,7 @@ mod broker_data;
 mod directory_state;
 mod enclosing;
 mod error;
+mod history;
 mod misplaced;
 mod nesting;
 mod newer_versions;
@@ -38,17 +40,16 @@ mod unmarked;
 
 pub(crate) use adopt::{Adoption, KeptContent};
 pub use broker_data::BrokerData;
+pub(crate) use broker_data::MAX_SURVEYED_ENTRIES;
 pub use directory_state::DirectoryState;
 pub use enclosing::EnclosingLogDirectory;
 pub use error::{ForeignDirectory, SurveyError};
+pub(crate) use history::LogEntry;
+pub use history::{FormerId, Usage};
 pub use misplaced::{LogRemedy, MisplacedLog, PathSource};
 pub use nesting::{AllowedParents, Nesting, refuse_nested_paths};
 use subdirectories::Subdirectories;
 pub use unmarked::observe_unmarked;
-
-/// The maximum number of entries that are read from a directory. An unfinished run leaves only a
-/// few entries, so a directory with this many entries is foreign in any case.
-pub(crate) const MAX_SURVEYED_ENTRIES: usize = 128;
 
 /// The log directories and their states.
 #[derive(Debug)]
@@ -79,8 +80,12 @@ pub struct SurveyedDirectory {
     /// True if the directory is formatted, but still has the `meta.properties.tmp` of an
     /// interrupted run. This is checked only if the present run finishes the interrupted run.
     pub(crate) has_leftover: bool,
-    /// True if the directory is formatted, and has an entry named `__cluster_metadata-0`.
-    pub(crate) holds_metadata_log: bool,
+    /// The entry named `__cluster_metadata-0`, if the directory is formatted and has one.
+    pub(crate) metadata_log: Option<LogEntry>,
+    /// How a node has used the directory. It is read only if the run formats some directory.
+    pub usage: Usage,
+    /// The id that the directory had, if it is new only because it has lost its `meta.properties`.
+    pub(crate) former_id: FormerId,
     /// The content to preserve, if this is a foreign directory that the run formats anyway.
     pub(crate) kept: Option<KeptContent>,
     /// The subdirectories among the foreign entries.
@@ -361,7 +366,7 @@ impl SurveyedDirectory {
     }
 
     /// Returns whether a run formats this directory.
-    pub(crate) const fn is_new(&self) -> bool {
+    pub const fn is_new(&self) -> bool {
         matches!(
             self.state,
             State::Absent | State::Empty | State::Interrupted(_)
@@ -590,7 +595,9 @@ fn classify(opened_path: OpenedPath, layout: Layout) -> SurveyedDirectory {
         state,
         in_use: None,
         has_leftover: false,
-        holds_metadata_log: false,
+        metadata_log: None,
+        usage: Usage::Unused,
+        former_id: FormerId::Unknown,
         kept: None,
         subdirectories: Subdirectories::default(),
         new_owner: None,
@@ -687,11 +694,10 @@ pub(crate) fn state_from_entries(
             _ => foreign.push(entry),
         }
     }
-    foreign.sort_unstable();
-    leftovers.files.sort_unstable();
+    leftovers.files = sorted(leftovers.files);
     Ok(if !foreign.is_empty() {
         State::Foreign {
-            entries: foreign,
+            entries: sorted(foreign),
             more,
         }
     } else if leftovers == Leftovers::default() {

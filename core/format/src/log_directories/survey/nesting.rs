@@ -13,6 +13,7 @@ use alloc::vec::Vec;
 use super::OpenedPath;
 use super::error::SurveyError;
 use crate::filesystem::{Identity, Opened, components, is_absolute};
+use crate::heap_sort::sorted;
 
 /// The position of a log directory in the list of all given log directories.
 type Position = usize;
@@ -178,16 +179,15 @@ fn outer_by_path(lexical_paths: &[Option<LexicalPath<'_>>]) -> BTreeMap<Position
         /// The first log directory that contains this prefix.
         first_outer: Option<Position>,
     }
-    let mut sorted: Vec<(&LexicalPath, Position)> = lexical_paths
+    let paths: Vec<(&LexicalPath, Position)> = lexical_paths
         .iter()
         .zip(0..)
         .filter_map(|(path, position)| Some((path.as_ref()?, position)))
         .collect();
-    sorted.sort_unstable();
     let mut found = BTreeMap::new();
     // The paths with which the current path begins, the shortest first.
     let mut stack: Vec<Prefix> = Vec::new();
-    for (path, position) in sorted {
+    for (path, position) in sorted(paths) {
         while stack
             .pop_if(|outer| !path.starts_with(outer.path))
             .is_some()
