@@ -4,6 +4,7 @@
 //! them. `tests/data/safe-defaults` has what a format refuses without `--strict`, and what it must
 //! not refuse. Its `disks.tsv` has the defaults of the commands for an outage, and
 //! `check.tsv` those of `check`. `drop-in.tsv` has ACLs and the sandbox in `kafka-storage format`.
+//! `tests/data/proofs` has missing and added disks of real nodes, and access that must fail closed.
 
 use std::process::{Command, Output};
 use std::{env, iter};
@@ -14,7 +15,7 @@ use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::tools::require_program;
 use krabka_format_tests::volumes::install_program;
 
-const TABLES: [(&str, &str); 8] = [
+const TABLES: [(&str, &str); 9] = [
     ("other_machines", "other-machines/cases.tsv"),
     ("defaults", "safe-defaults/format.tsv"),
     ("bugs", "safe-defaults/format-bugs.tsv"),
@@ -23,6 +24,7 @@ const TABLES: [(&str, &str); 8] = [
     ("disks", "safe-defaults/disks.tsv"),
     ("check", "safe-defaults/check.tsv"),
     ("drop_in", "safe-defaults/drop-in.tsv"),
+    ("proofs", "proofs/format.tsv"),
 ];
 
 /// A row must not count as refused because of a mistake in its command.

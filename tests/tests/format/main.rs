@@ -9,11 +9,14 @@ mod advice;
 mod command_tables;
 mod control_records;
 mod decisions;
+mod first_format;
 mod found_until;
 mod kafka_disks;
 mod kafka_layout;
 mod kafka_version;
 mod krabka_version;
+mod lost_markers;
+mod missing_disks;
 mod owners;
 mod parallel;
 mod pasted_text;
@@ -35,6 +38,7 @@ fn main() -> ExitCode {
         .group("advice", &Form::THIRD_PARTY, advice::cases)
         .group("wrong_layout", &Form::THIRD_PARTY, wrong_layout::cases)
         .group("decisions", &Form::GUESTS, decisions::cases)
+        .group("first_format", &Form::THIRD_PARTY, first_format::cases)
         .group("found_until", &Form::THIRD_PARTY, found_until::cases)
         .group(
             "control_records",
@@ -46,6 +50,8 @@ fn main() -> ExitCode {
         .group("kafka_version", &Form::THIRD_PARTY, kafka_version::cases)
         .group("krabka_version", &Form::THIRD_PARTY, krabka_version::cases)
         .group("command_tables", &[], command_tables::cases)
+        .group("lost_markers", &Form::THIRD_PARTY, lost_markers::cases)
+        .group("missing_disks", &Form::GUESTS, missing_disks::cases)
         .group("owners", &[], owners::cases)
         .group("parallel", &Form::THIRD_PARTY, parallel::cases)
         .group("pasted_text", &Form::THIRD_PARTY, pasted_text::cases)
