@@ -78,7 +78,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       initContainers:
         - name: format
-          image: krabka-format:0.10.0
+          image: krabka-format:0.11.0
           # `kubectl describe pod` then shows why a format was refused.
           terminationMessagePolicy: FallbackToLogsOnError
           args:
@@ -94,7 +94,8 @@ spec:
             - --initial-controllers=0@kafka-0.kafka:9093:4znU-ou9Taa06bmEJxsjnw,1@kafka-1.kafka:9093:MvDxzVmcRsaTz33bUuRU6A,2@kafka-2.kafka:9093:07R5amHmR32VDA6jHkGbTA
             # Later, an empty volume only joins. Two lost volumes would otherwise start a new cluster.
             - --found-until=$(FOUND_UNTIL)
-            # The pod waits until its node is listed here: see "Lost volumes" in docs/guide/kubernetes.md.
+            # The pod waits until its node is listed here, as in 1@2027-01-31T12:00:00Z, which expires:
+            # see "Lost volumes" in docs/guide/kubernetes.md.
             - --replaced-nodes=$(REPLACED)
             - --add-scram-file=/run/secrets/first-users/scram
           env:
@@ -121,7 +122,7 @@ spec:
         # data. `kubectl logs POD -c doctor` then has the remedy. `--ignore CODE` accepts a loss.
         # newer-format passes the files and records of a Kafka that is newer than this image knows.
         # - name: doctor
-        #   image: krabka-format:0.10.0
+        #   image: krabka-format:0.11.0
         #   terminationMessagePolicy: FallbackToLogsOnError
         #   args: [doctor, "--roles=broker,controller", --ignore=newer-format, /data/node]
         #   securityContext:

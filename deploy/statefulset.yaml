@@ -48,7 +48,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       initContainers:
         - name: format
-          image: krabka-format:0.10.0
+          image: krabka-format:0.11.0
           # `kubectl describe pod` then shows why a format was refused.
           terminationMessagePolicy: FallbackToLogsOnError
           args:
@@ -64,7 +64,8 @@ spec:
             - --initial-controllers=0@controller-0.controller:9093:4znU-ou9Taa06bmEJxsjnw,1@controller-1.controller:9093:MvDxzVmcRsaTz33bUuRU6A,2@controller-2.controller:9093:07R5amHmR32VDA6jHkGbTA
             # Later, an empty volume only joins. Two lost volumes would otherwise start a new cluster.
             - --found-until=$(FOUND_UNTIL)
-            # The pod waits until its node is listed here: see "Lost volumes" in docs/guide/kubernetes.md.
+            # The pod waits until its node is listed here, as in 1@2027-01-31T12:00:00Z, which expires:
+            # see "Lost volumes" in docs/guide/kubernetes.md.
             - --replaced-nodes=$(REPLACED)
             - --add-scram-file=/run/secrets/first-users/scram
           env:

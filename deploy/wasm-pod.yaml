@@ -88,7 +88,7 @@ spec:
       initContainers:
         - name: format
           # Only this image is for crun. With the one named -wasm, the pod starts after a refusal.
-          image: krabka-format-init:0.10.0
+          image: krabka-format-init:0.11.0
           # `kubectl describe pod` then shows why a format was refused.
           terminationMessagePolicy: FallbackToLogsOnError
           args:
@@ -105,7 +105,8 @@ spec:
             - --initial-controllers=0@kafka-0.kafka:9093:4znU-ou9Taa06bmEJxsjnw
             # Later, an empty volume does not start. It would otherwise serve clients an empty cluster.
             - --found-until=$(FOUND_UNTIL)
-            # The pod waits until its node is listed here: see "Lost volumes" in docs/guide/kubernetes.md.
+            # The pod waits until its node is listed here, as in 1@2027-01-31T12:00:00Z, which expires:
+            # see "Lost volumes" in docs/guide/kubernetes.md.
             - --replaced-nodes=$(REPLACED)
             - --add-scram-file=/run/secrets/first-users/scram
           env:

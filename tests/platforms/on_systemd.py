@@ -94,7 +94,7 @@ def package() -> None:
 
     empty_disk = ARGUMENTS.replace("/data", "/empty")
     expect_refusal(empty_disk, "--replaced-nodes lacks node 1", PAST)
-    guest.run("echo REPLACED_NODE=1 >>/etc/krabka/format.args")
+    guest.run("echo REPLACED_NODE=1@2999-01-01T00:00:00Z >>/etc/krabka/format.args")
     guest.run("systemctl start krabka-format; ls /var/lib/krabka/empty/meta.properties")
     expect_refusal(ARGUMENTS.replace("5L6g", "6L6g"), "5L6g3nShT-eMCtK--X86sw")
     guest.run("install -d -o krabka /srv/disk")
