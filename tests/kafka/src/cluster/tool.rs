@@ -13,6 +13,9 @@ pub const METADATA_QUORUM: &str = "org.apache.kafka.tools.MetadataQuorumCommand"
 /// `kafka-topics`.
 pub const TOPICS: &str = "org.apache.kafka.tools.TopicCommand";
 
+/// `kafka-reassign-partitions`.
+pub const REASSIGN_PARTITIONS: &str = "org.apache.kafka.tools.reassign.ReassignPartitionsCommand";
+
 /// `kafka-acls`.
 pub const ACLS: &str = "org.apache.kafka.tools.AclCommand";
 

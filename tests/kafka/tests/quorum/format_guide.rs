@@ -19,6 +19,8 @@ const HOSTS: [&str; 3] = ["k1", "k2", "k3"];
 const OPEN: &str = "A three-node cluster";
 const SECURED: &str = "A secured cluster";
 const LOST_DISK: &str = "Replace a lost disk";
+const LATE_START: &str = "If the first start misses the deadline";
+const REMOVED_DISK: &str = "Remove a disk";
 const TOPIC: &str = "orders";
 
 pub(super) fn free_address() -> String {
@@ -140,6 +142,7 @@ impl Cluster {
         let main = match words.remove(0) {
             "kafka-topics.sh" => tool::TOPICS,
             "kafka-metadata-quorum.sh" => tool::METADATA_QUORUM,
+            "kafka-reassign-partitions.sh" => tool::REASSIGN_PARTITIONS,
             other => panic!("{other} is not known"),
         };
         if self.is_secured && !words.contains(&"--command-config") {
@@ -222,8 +225,29 @@ impl Cluster {
         third.stop();
         let append = "sed -i '/^log.dirs=/s|$|,var/disk2/data|' server.properties";
         shell(append, &self.context.dir().join("k3"));
-        self.spawn("k3", self.line(LOST_DISK, "REPLACED_NODE="))
-            .ready()
+        self.start("k3").ready()
+    }
+
+    /// Moves the partition `later-0` off the added disk of node 3, and starts the node without that disk.
+    fn remove_disk(&self, third: Node) -> Node {
+        let host = self.context.dir().join("k3");
+        let absolute = self.context.path("k3/var/lib/");
+        let plan = self.line(REMOVED_DISK, "echo ");
+        shell(&plan.replace("var/lib/", &absolute), &host);
+        self.run_tool(self.line(REMOVED_DISK, "kafka-reassign-partitions.sh"));
+        until("the move", || {
+            (!host.join("var/disk2/data/later-0").exists()).then_some(())
+        });
+        third.stop();
+        shell("sed -i 's|,var/disk2/data||' server.properties", &host);
+        fs::remove_dir_all(host.join("var/disk2")).unwrap();
+        self.start("k3").ready()
+    }
+
+    fn wait_for_file(&self, path: &str) {
+        until(path, || {
+            self.context.dir().join(path).exists().then_some(())
+        });
     }
 
     /// Starts a fourth node that is only a broker.
@@ -256,16 +280,50 @@ fn the_start_script_survives_a_lost_disk_and_takes_new_ones() {
     cluster.wait_for_new_voter();
     cluster.check_ledger();
 
-    let _third = cluster.add_disk(third);
+    let third = cluster.add_disk(third);
     let _fourth = cluster.add_broker();
-    let topic = json!({"topic": "later", "assignment": [[3, 4]]});
-    cluster.call("admin", "createTopic", topic).unwrap();
-    for partition in ["k3/var/disk2/data/later-0", "k4/var/lib/kafka/data/later-0"] {
-        until(partition, || {
-            cluster.context.dir().join(partition).is_dir().then_some(())
-        });
+    for (name, replicas) in [("later", [3, 1]), ("last", [4, 1])] {
+        let topic = json!({"topic": name, "assignment": [replicas]});
+        cluster.call("admin", "createTopic", topic).unwrap();
     }
+    cluster.wait_for_file("k3/var/disk2/data/later-0");
+    cluster.wait_for_file("k4/var/lib/kafka/data/last-0");
+    let record = json!({"topic": "later", "values": ["moved"]});
+    cluster.call("app", "produce", record).unwrap();
     cluster.check_ledger();
+
+    let _third = cluster.remove_disk(third);
+    let first = json!({"topic": "later", "count": 1});
+    assert_eq!(cluster.call("app", "consume", first), Ok(json!(["moved"])));
+    let segment = "k3/var/lib/kafka/data/later-0/00000000000000000000.log";
+    let segment = fs::read(cluster.context.path(segment)).unwrap();
+    assert!(String::from_utf8_lossy(&segment).contains("moved"));
+    cluster.wait_in_sync(3);
+    cluster.check_ledger();
+}
+
+/// Only node 1 starts in time. The operator then gives node 2 a consent that it must not get.
+#[test]
+fn a_cluster_that_missed_its_first_deadline_starts_over() {
+    const QUORUM_STATE: &str = "var/lib/kafka/data/__cluster_metadata-0/quorum-state";
+    let mut cluster = Cluster::prepare(Release::V4_3_1, OPEN);
+    let first = cluster.start("k1");
+    cluster.wait_for_file(&format!("k1/{QUORUM_STATE}"));
+    cluster.pass_the_deadline();
+    for host in ["k2", "k3"] {
+        let refusal = cluster.start(host).failed();
+        assert!(refusal.contains("has never started"), "{refusal}");
+    }
+    let second = cluster.spawn("k2", "REPLACED_NODE=2 sh start.sh");
+    cluster.wait_for_file(&format!("k2/{QUORUM_STATE}"));
+
+    for node in [first, second] {
+        node.kill();
+    }
+    fs::remove_dir_all(cluster.context.path("k2/var/lib/kafka/data")).unwrap();
+    cluster.edit_on_all_hosts(cluster.line(LATE_START, "echo "));
+    let _nodes = cluster.start_all();
+    cluster.begin();
 }
 
 #[test]
@@ -284,7 +342,13 @@ fn the_secured_cluster_enforces_its_acls_and_survives_a_lost_disk() {
     for node in [first, second, third] {
         node.kill();
     }
-    cluster.edit_on_all_hosts("echo export NODE_PASSWORD=another >>cluster.env");
+    cluster.edit_on_all_hosts("sed -i 's/NODE_LOGIN=/FORGOTTEN=/' cluster.env");
+    // The node stops, where a reference in place of the password would let it run.
+    let log = cluster.start("k1").failed();
+    assert!(log.contains("JAAS config"), "{log}");
+    cluster.edit_on_all_hosts(
+        r#"sed -i -E 's/FORGOTTEN=/NODE_LOGIN=/; s/(password|user_node)="/&new-/g' cluster.env"#,
+    );
     let _nodes = cluster.start_all();
     cluster.wait_in_sync(3);
     cluster.check_ledger();
