@@ -10,8 +10,10 @@ use super::remedy::Remedy;
 use crate::layout::{Layout, METADATA_PARTITION};
 
 /// Moves leadership away first. An unclean election is no substitute: it picks the first live
-/// replica, not the longest.
-pub const WAIT_FOR_OTHER_LEADERS: &str = "Keep this node down. If the other nodes run, wait until kafka-topics \
+/// replica, not the longest. The quorum must have elected another leader too: a node that has lost its
+/// vote crashes if the others still take it for the leader.
+pub const WAIT_FOR_OTHER_LEADERS: &str = "Keep this node down. If the other nodes run, wait until \
+    kafka-metadata-quorum describe --status answers, and kafka-topics \
     --describe shows another leader for each partition that it shares with them. If they do not \
     run, or such a partition gets no leader, stop all nodes, and use krabka-format restore instead.";
 

@@ -31,8 +31,8 @@ enum Step {
 const SENTENCES: [(&str, Step); 24] = [
     ("Keep this node down", Step::Nothing),
     (
-        "If the other nodes run, wait until kafka-topics --describe shows another leader for each \
-         partition that it shares with them",
+        "If the other nodes run, wait until kafka-metadata-quorum describe --status answers, and \
+         kafka-topics --describe shows another leader for each partition that it shares with them",
         Step::Wait,
     ),
     (
@@ -218,6 +218,7 @@ impl Operator<'_> {
         if self.cluster.is_stopped() {
             return false;
         }
+        self.ledger.call(self.cluster, "quorum", &json!({}));
         let partitions = until("the node to lead nothing", || {
             let all = self.affected_partitions(&[]);
             all.values()
