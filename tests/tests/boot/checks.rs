@@ -244,7 +244,7 @@ fn merges_two_spellings_of_a_directory_and_refuses_a_nested_directory() {
     settings.log_directories = vec!["/m/data".to_owned()];
     assert_eq!(
         boot::observe(&disk, &settings).unwrap_err().to_string(),
-        "Log directory /m/data is inside log directory /m. No broker starts with both: do not \
+        "Log directory /m/data is inside log directory /m. Kafka does not start with both: do not \
          nest log directories."
     );
 }

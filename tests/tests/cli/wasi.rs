@@ -140,7 +140,7 @@ fn refuses_log_directories_with_nested_guest_names(context: &Context) {
         .preopened(context.path("two"), "/data/meta")
         .run();
     run.assert_code(3).assert_stdout("").assert_stderr_lines(&[
-        "Log directory /data/meta is inside log directory /data. No broker starts with both: \
+        "Log directory /data/meta is inside log directory /data. Kafka does not start with both: \
          do not nest log directories.",
     ]);
     context.assert_unchanged(&before);

@@ -104,7 +104,7 @@ fn format(context: &Context, flags: &str) -> Run {
 fn kafka_version_says_why_it_refuses(context: &Context) {
     let before = context.tree();
     for (flags, exit, message) in [
-        ("4.3.1 --krabka-version 1.1.6", 2, "cannot be used with"),
+        ("4.3.1 --krabka-version 1.2.0", 2, "cannot be used with"),
         ("latest", 2, "such as 4.3.1"),
         ("2.8.2", 2, "from 3.3 on"),
         ("5.0.0", 5, "--release-version 4.4"),
@@ -149,5 +149,5 @@ fn kafka_version_is_suggested_in_place_of_krabkas(context: &Context) {
         assert!(!run.stderr.contains("--krabka-version"), "{run}");
     }
     format(context, "-r 4.4").assert_stderr_contains("for Apache Kafka, pass --kafka-version");
-    format(context, "--krabka-verison 1.1.6").assert_stderr_contains("--krabka-version");
+    format(context, "--krabka-verison 1.2.0").assert_stderr_contains("--krabka-version");
 }

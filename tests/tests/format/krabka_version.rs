@@ -36,12 +36,12 @@ fn krabka_version_sets_the_default_release(context: &Context) {
     for (name, flags, levels) in [
         ("a", "", [30, 1]),
         ("b", "--krabka-version 1.1.5", [30, 1]),
-        ("c", "--krabka-version 1.1.6", [33, 2]),
+        ("c", "--krabka-version 1.2.0", [33, 2]),
         ("d", "--krabka-version v1.2 -r 4.4", [33, 2]),
-        ("e", "--krabka-version 1.1.6 -r 4.3", [30, 1]),
+        ("e", "--krabka-version 1.2.0 -r 4.3", [30, 1]),
         (
             "f",
-            "--krabka-version 1.1.6 --unstable-feature-versions-enable",
+            "--krabka-version 1.2.0 --unstable-feature-versions-enable",
             [34, 2],
         ),
     ] {
@@ -53,12 +53,12 @@ fn krabka_version_sets_the_default_release(context: &Context) {
 fn krabka_version_has_the_levels_of_that_krabka(context: &Context) {
     for (flags, exit, text) in [
         (
-            "1.1.6 -f metadata.version=34",
+            "1.2.0 -f metadata.version=34",
             5,
             "metadata.version 4.5-IV0 is not yet stable.",
         ),
         (
-            "1.1.6 -f metadata.version=99",
+            "1.2.0 -f metadata.version=99",
             5,
             "Valid feature levels are from 7 to 34.",
         ),
@@ -67,8 +67,8 @@ fn krabka_version_has_the_levels_of_that_krabka(context: &Context) {
             5,
             "Valid feature levels are from 7 to 31.",
         ),
-        ("latest", 2, "such as 1.1.6"),
-        ("1.1.6 --kafka-version 4.4.0", 2, "--kafka-version"),
+        ("latest", 2, "such as 1.2.0"),
+        ("1.2.0 --kafka-version 4.4.0", 2, "--kafka-version"),
     ] {
         format(context, "d", &format!("--krabka-version {flags}"))
             .assert_code(exit)
@@ -83,7 +83,7 @@ fn krabka_version_is_named_after_a_refusal(context: &Context) {
         ("-f metadata.version=33", true),
         ("-f share.version=2", true),
         ("-r 4.5", false),
-        ("-r 4.5 --krabka-version 1.1.6", false),
+        ("-r 4.5 --krabka-version 1.2.0", false),
         ("-r 4.4 -f group.version=5", false),
     ] {
         let run = format(context, "d", flags);
@@ -104,12 +104,12 @@ fn krabka_version_comes_from_the_environment(context: &Context) {
             .assert_code(0);
     };
     for (name, value, prefix, levels) in [
-        ("a", "1.1.6", "--quiet", [33, 2]),
-        ("b", "v1.1.6", "--codes format", [33, 2]),
-        ("c", "1.1.6", "--krabka-version=1.0.5", [30, 1]),
+        ("a", "1.2.0", "--quiet", [33, 2]),
+        ("b", "v1.2.0", "--codes format", [33, 2]),
+        ("c", "1.2.0", "--krabka-version=1.0.5", [30, 1]),
         ("d", "latest", "--quiet", [30, 1]),
-        ("e", "1.1.6", "--kafka-version=4.4.0 -r 4.3", [30, 1]),
-        ("f", "1.1.6", "--kafka-version=4.3.1", [30, 1]),
+        ("e", "1.2.0", "--kafka-version=4.4.0 -r 4.3", [30, 1]),
+        ("f", "1.2.0", "--kafka-version=4.3.1", [30, 1]),
     ] {
         run_with_version(value, &format!("{prefix} --log-dir @/{name} --node-id 1"));
         assert_eq!(
@@ -118,10 +118,10 @@ fn krabka_version_comes_from_the_environment(context: &Context) {
             "{value} {prefix}"
         );
     }
-    run_with_version("1.1.6", "info --codes @/a");
-    run_with_version("1.1.6", "--version");
+    run_with_version("1.2.0", "info --codes @/a");
+    run_with_version("1.2.0", "--version");
     let misplaced = context.invocation(&["--json", "info", "d"]);
-    let run = misplaced.variable("KRABKA_VERSION", "1.1.6").run();
+    let run = misplaced.variable("KRABKA_VERSION", "1.2.0").run();
     run.assert_code(2)
         .assert_stderr_contains("'--json' after 'info'");
 }

@@ -5,6 +5,7 @@ use alloc::string::String;
 use super::feature::Feature;
 use super::metadata_version::MetadataVersion;
 use crate::Code;
+use crate::layout::Layout;
 use crate::shown::{Refused, joined};
 
 /// The reason why the requested features are refused. The messages are Kafka's, apart from
@@ -50,11 +51,13 @@ pub enum FeatureError {
     #[error(
         "Unsupported feature: {}. Supported features are: {}",
         Refused(.name),
-        joined(Feature::BY_NAME.iter().filter(|one| one.is_listed_by_kafka()).map(|one| one.name()))
+        joined(Feature::BY_NAME.iter().filter(|one| one.is_listed(*.layout)).map(|one| one.name()))
     )]
     UnsupportedFeature {
         /// The name that was given.
         name: String,
+        /// The broker whose features the message lists.
+        layout: Layout,
     },
     /// The feature has no such level, or the level is not stable yet.
     #[error("No feature:{feature} with feature level {level}")]

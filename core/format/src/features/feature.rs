@@ -7,6 +7,7 @@ use core::ops::RangeInclusive;
 use derive_more::Display;
 
 use super::metadata_version::MetadataVersion;
+use crate::layout::Layout;
 
 /// A feature of a cluster. At level 0, it is "off". The variants are in the order in which krabka
 /// registers the features. The feature levels in `bootstrap.records.bin` have the same order.
@@ -90,11 +91,14 @@ impl Feature {
             .find(|feature| feature.name() == name)
     }
 
-    /// Returns whether Kafka's messages list the feature as supported. These messages leave
-    /// out metadata.version, which has its own option, and krabka.version, which Kafka does
-    /// not have. Both features can still be set.
-    pub(super) const fn is_listed_by_kafka(self) -> bool {
-        !matches!(self, Self::MetadataVersion | Self::KrabkaVersion)
+    /// Returns whether a broker's messages list the feature as supported. They leave out
+    /// metadata.version, which has its own option.
+    pub(super) const fn is_listed(self, broker: Layout) -> bool {
+        match self {
+            Self::MetadataVersion => false,
+            Self::KrabkaVersion => matches!(broker, Layout::Krabka),
+            _ => true,
+        }
     }
 
     /// Returns the levels that a krabka node supports, with or without

@@ -6,7 +6,7 @@ use derive_more::Display;
 
 use super::check_suffix;
 
-/// A version of krabka's broker, such as `1.1.6` or `v1.2`.
+/// A version of krabka's broker, such as `1.1.5` or `v1.2`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Display)]
 #[display("{major}.{minor}.{patch}")]
 #[non_exhaustive]
@@ -18,17 +18,26 @@ pub struct KrabkaRelease {
 
 /// A text that is not a krabka version.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("expected a krabka version, such as 1.1.6")]
+#[error("expected a krabka version, such as 1.2.0")]
 #[non_exhaustive]
 pub struct InvalidKrabkaRelease;
 
 impl KrabkaRelease {
     /// The first version in which Kafka 4.4's feature levels are stable and used by default.
-    pub(crate) const FIRST_WITH_4_4: Self = Self {
+    pub(crate) const V1_2: Self = Self {
         major: 1,
-        minor: 1,
-        patch: 6,
+        minor: 2,
+        patch: 0,
     };
+
+    /// Returns the highest level of krabka.version that this version supports.
+    pub(super) const fn max_own_level(self) -> i16 {
+        match (self.major, self.minor) {
+            (0, _) | (1, 0) => 1,
+            (1, 1) => 2,
+            _ => 3,
+        }
+    }
 }
 
 impl FromStr for KrabkaRelease {
@@ -59,9 +68,8 @@ mod tests {
 
     #[test]
     fn compares_versions_by_their_numbers() {
-        let has_4_4 =
-            |text: &str| text.parse::<KrabkaRelease>().unwrap() >= KrabkaRelease::FIRST_WITH_4_4;
-        for text in ["1.1.6", "v1.1.6", "1.1.10", "1.2", "2", "1.2.0-arm64"] {
+        let has_4_4 = |text: &str| text.parse::<KrabkaRelease>().unwrap() >= KrabkaRelease::V1_2;
+        for text in ["1.2.0", "v1.2.0", "1.10", "1.2", "2", "1.2.0-arm64"] {
             assert!(has_4_4(text), "{text}");
         }
         for text in [

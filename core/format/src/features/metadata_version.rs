@@ -29,7 +29,7 @@ impl MetadataVersion {
     /// The latest version that Kafka 4.3 knows: 4.4-IV0, which is not stable in Kafka 4.3.
     pub(crate) const LATEST_IN_KAFKA_4_3: Self = Self::at_most(31);
 
-    /// The latest version that is stable in krabka 1.1.6: 4.4-IV2.
+    /// The latest version that is stable in krabka 1.2: 4.4-IV2.
     pub(super) const STABLE_IN_KRABKA: Self = Self::at_most(33);
 
     /// The latest version that krabka knows: 4.5-IV0.

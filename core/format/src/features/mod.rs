@@ -28,7 +28,7 @@ pub(crate) use metadata_version::UnknownRelease;
 pub(crate) use parsed_version::InvalidKafkaVersion;
 pub(crate) use parsed_version::check_suffix;
 pub(crate) use releases::KafkaRelease;
-pub(crate) use resolve::resolve_for_kafka;
 pub(crate) use resolve::{FeatureSettings, QuorumKind, resolve};
+pub(crate) use resolve::{resolve_for_kafka, resolve_for_latest_krabka};
 pub(crate) use target_kafka::KafkaVersionError;
 pub use target_kafka::TargetKafka;

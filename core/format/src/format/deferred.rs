@@ -10,6 +10,8 @@ use alloc::vec::Vec;
 use super::error::FormatError;
 use crate::layout::Layout;
 use crate::seed::ScramError;
+use crate::voters::VoterError;
+use crate::voters::voter_set::VoterSetError;
 
 /// The runs for which a value matters.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -79,6 +81,12 @@ impl Deferred {
         Ok(())
     }
 
+    /// Defers an error of a rerun in any layout.
+    pub(super) fn add_for_rerun(&mut self, error: FormatError) {
+        let needed_for = NeededFor::Bootstrap;
+        self.values.push(InvalidValue { error, needed_for });
+    }
+
     /// Returns a value that only the bootstrap records need, or `None` if its error is deferred.
     ///
     /// # Errors
@@ -126,15 +134,20 @@ impl Deferred {
 
 /// Returns whether krabka's specification requires this error, even on a rerun.
 const fn is_fatal_in_krabka(error: &FormatError) -> bool {
-    matches!(
+    // krabka's formatter accepts such a voter, and the other nodes run.
+    let is_accepted = matches!(
         error,
-        FormatError::Feature(_)
-            | FormatError::ScramUnsupported
-            | FormatError::Voters(_)
-            | FormatError::VoterDirectoryId { .. }
-            | FormatError::Scram {
-                cause: ScramError::TooFewIterations { .. },
-                ..
-            }
-    )
+        FormatError::Voters(VoterError::Set(VoterSetError::ReservedDirectoryId { .. }))
+    );
+    !is_accepted
+        && matches!(
+            error,
+            FormatError::Feature(_)
+                | FormatError::Voters(_)
+                | FormatError::VoterDirectoryId { .. }
+                | FormatError::Scram {
+                    cause: ScramError::TooFewIterations { .. },
+                    ..
+                }
+        )
 }

@@ -13,7 +13,7 @@ use super::error::FormatError;
 use crate::btree;
 use crate::features::{
     self, Feature, FeatureError, FeatureSettings, FinalizedFeatures, KafkaRelease,
-    KafkaVersionError, MetadataVersion, QuorumKind, TargetKafka,
+    KafkaVersionError, KrabkaRelease, MetadataVersion, QuorumKind, TargetKafka,
 };
 use crate::ids::{DirectoryId, GivenClusterId, InvalidDirectoryId, NodeId};
 use crate::layout::{DirectoryKind, Layout};
@@ -195,11 +195,18 @@ impl RawSettings {
         self.controller_listener_name.clone().unwrap_or_default()
     }
 
-    /// Returns the nesting of log directories that the node can start with. krabka's boot accepts
-    /// none.
+    /// Returns the nesting of log directories that the node can start with. Only krabka 1.2 is known to
+    /// accept any.
     fn nesting(&self) -> Nesting {
         if self.layout != Layout::Kafka {
-            return Nesting::default();
+            return if self.features.krabka >= Some(KrabkaRelease::V1_2) {
+                Nesting::ANY
+            } else {
+                Nesting {
+                    outer: AllowedParents::None,
+                    keeps_formatted: self.ignore_formatted,
+                }
+            };
         }
         let metadata = self.metadata_log_directory.as_ref();
         let is_dedicated =
@@ -251,6 +258,15 @@ impl RawSettings {
         deferred: &mut Deferred,
     ) -> Result<FinalizedFeatures, FormatError> {
         let quorum = self.quorum.kind();
+        // krabka's own formatter may have written levels that only a later version has.
+        if self.ignore_formatted
+            && self.layout == Layout::Krabka
+            && let Err(error) = features::resolve(&self.features, quorum)
+            && let Ok(features) = features::resolve_for_latest_krabka(&self.features, quorum)
+        {
+            deferred.add_for_rerun(error.into());
+            return Ok(features);
+        }
         if let Some(features) =
             deferred.check(resolve_features(&self.features, quorum, self.layout))?
         {
@@ -417,7 +433,8 @@ fn extract_feature_levels(
 fn check_for_kafka(features: &FinalizedFeatures) -> Result<(), FormatError> {
     if features.level(Feature::KrabkaVersion) > 0 {
         let name = Feature::KrabkaVersion.name().into();
-        return Err(FeatureError::UnsupportedFeature { name }.into());
+        let layout = Layout::Kafka;
+        return Err(FeatureError::UnsupportedFeature { name, layout }.into());
     }
     Ok(())
 }

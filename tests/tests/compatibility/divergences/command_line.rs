@@ -49,7 +49,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 // Java's Integer.parseInt accepts the digits of any script.
                 for given in [
                     "",
-                    " 1",
+                    "1 2",
                     "x",
                     "1.0",
                     "0x1",

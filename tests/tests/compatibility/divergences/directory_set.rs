@@ -60,7 +60,10 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             |context| {
                 context.create("x");
                 let arguments = ["--log-dir", "./a,b/,x/../a,b", "--metadata-log-dir", "a/"];
-                assert_formatted(context, &arguments, "a/", &["b/"]);
+                let run = context.run(&[&["--node-id", "1"], &arguments[..]].concat());
+                run.assert_code(0)
+                    .assert_stdout_contains("Formatted 2 log directories")
+                    .assert_stderr_contains("a/ and ./a are the same log directory");
             },
         )
         .case("log_directories_inside_each_other_are_refused", |context| {
@@ -75,8 +78,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 ("a/b/c,a/b,a", "a/b", "a/b/c"),
             ] {
                 let message = format!(
-                    "Log directory {inner} is inside log directory {outer}. No broker starts with \
-                     both: do not nest log directories."
+                    "Log directory {inner} is inside log directory {outer}. Kafka does not start \
+                     with both: do not nest log directories."
                 );
                 assert_refused(
                     context,

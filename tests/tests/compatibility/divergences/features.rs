@@ -99,8 +99,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             }
         })
         .case("feature_checks_are_in_kafkas_order", feature_checks_are_in_kafkas_order)
-        .case("krabka_version_is_accepted_and_not_listed", |context| {
-            let run = context.run(&[NODE_FLAGS, &["--dry-run", "-f", "krabka.version=3"]].concat());
+        .case("krabka_version_is_accepted", |context| {
+            let run = context.run(&[NODE_FLAGS, &["--dry-run", "--krabka-version=1.2", "-f", "krabka.version=3"]].concat());
             run.assert_code(0).assert_stdout_contains("  krabka.version=3\n");
             let message = "No feature:krabka.version with feature level 4";
             assert_invalid(context, &["-f", "krabka.version=4"], message);
@@ -110,7 +110,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
 fn unsupported_message(name: &str) -> String {
     format!(
         "Unsupported feature: {name}. Supported features are: eligible.leader.replicas.version, \
-         group.version, kraft.version, share.version, streams.version, transaction.version"
+         group.version, krabka.version, kraft.version, share.version, streams.version, \
+         transaction.version"
     )
 }
 

@@ -50,7 +50,8 @@ const FAULTS: [Fault; 16] = [
         "feature_name",
         5,
         "Unsupported feature: foo. Supported features are: eligible.leader.replicas.version, \
-         group.version, kraft.version, share.version, streams.version, transaction.version",
+         group.version, krabka.version, kraft.version, share.version, streams.version, \
+         transaction.version",
         |_, command| command.extra.push("--feature=foo=1"),
     ),
     fault(

@@ -260,7 +260,7 @@ fn a_dry_run_lists_the_levels_that_are_written(context: &Context) {
         &["-r", "3.3"],
         &["-r", "4.2", "-f", "group.version=0"],
         &["-N", "-t", CLUSTER],
-        &["-N", "-t", CLUSTER, "-r", "3.3", "-f", "krabka.version=2"],
+        &["-N", "-t", CLUSTER, "-r", "3.3", "-f", "krabka.version=1"],
     ]
     .into_iter()
     .enumerate()

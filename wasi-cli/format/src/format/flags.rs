@@ -325,7 +325,8 @@ pub(crate) struct NegativeNumber(pub(crate) i128);
 /// the rest of the command line was parsed.
 pub(super) fn parse_node_id(text: &str) -> Result<Result<NodeId, NegativeNumber>, String> {
     let range = "it must be a whole number from 0 to 2147483647";
-    let number: i128 = text.parse().map_err(|_| range.to_owned())?;
+    // krabka's formatter accepts blanks around the id, as a file or a template may leave them.
+    let number: i128 = text.trim().parse().map_err(|_| range.to_owned())?;
     if number < 0 {
         return Ok(Err(NegativeNumber(number)));
     }

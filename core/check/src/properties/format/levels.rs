@@ -117,7 +117,7 @@ fn version_specific_problem(dialect: Dialect, error: &FeatureError) -> Option<Co
             level_needs_flag(*level)
         }
         FeatureError::StaticQuorumAtKRaftVersion { level } => level_needs_dynamic_quorum(*level),
-        FeatureError::UnsupportedFeature { name } => {
+        FeatureError::UnsupportedFeature { name, .. } => {
             let is_listed = |feature: &&Feature| {
                 **feature != Feature::MetadataVersion
                     && dialect.release.highest_level(**feature).is_some()

@@ -15,6 +15,7 @@ use super::finalized::FinalizedFeatures;
 use super::krabka_release::KrabkaRelease;
 use super::metadata_version::MetadataVersion;
 use super::releases::KafkaRelease;
+use crate::layout::Layout;
 
 /// The requested features: the values of `--release-version`, `--feature` and
 /// `--unstable-feature-versions-enable`.
@@ -28,7 +29,7 @@ pub struct FeatureSettings {
     pub unstable: bool,
     /// The Kafka release whose levels apply in Kafka's layout. Defaults to the newest known one.
     pub kafka: Option<KafkaRelease>,
-    /// The oldest krabka version that any node runs, for krabka's layout. Since 1.1.6,
+    /// The oldest krabka version that any node runs, for krabka's layout. Since 1.2,
     /// metadata.version 4.4 is stable and the default.
     pub krabka: Option<KrabkaRelease>,
     /// The default metadata.version for `--kafka-version`. Unlike `release`, it is not compared
@@ -38,7 +39,7 @@ pub struct FeatureSettings {
 
 impl FeatureSettings {
     fn krabka_supports_4_4(&self) -> bool {
-        self.krabka >= Some(KrabkaRelease::FIRST_WITH_4_4)
+        self.krabka >= Some(KrabkaRelease::V1_2)
     }
 
     /// Lists the features whose level was requested, by name or by release. The
@@ -96,6 +97,16 @@ pub fn resolve(
     resolve_within(&limits, settings, quorum)
 }
 
+/// Resolves the settings as if the nodes ran the latest known krabka.
+pub(crate) fn resolve_for_latest_krabka(
+    settings: &FeatureSettings,
+    quorum: QuorumKind,
+) -> Result<FinalizedFeatures, FeatureError> {
+    let mut latest = settings.clone();
+    latest.krabka = Some(KrabkaRelease::V1_2);
+    resolve(&latest, quorum)
+}
+
 /// Resolves the settings for nodes of Apache Kafka.
 pub(crate) fn resolve_for_kafka(
     settings: &FeatureSettings,
@@ -126,7 +137,7 @@ fn resolve_within(
     quorum: QuorumKind,
 ) -> Result<FinalizedFeatures, FeatureError> {
     let metadata_version = metadata_version(settings, limits)?;
-    let given = look_up_sorted(&settings.features)?;
+    let given = look_up_sorted(&settings.features, limits)?;
     // If the nodes' version is unknown, assume that they may only support Kafka 4.3's levels,
     // unless the metadata.version rules that out.
     let requires_newer_than_4_3 = metadata_version > MetadataVersion::LATEST_PRODUCTION;
@@ -138,6 +149,10 @@ fn resolve_within(
         .iter()
         .filter(|(feature, _)| *feature != Feature::KRaftVersion)
     {
+        let own_level = settings.krabka.map(KrabkaRelease::max_own_level);
+        if feature == Feature::KrabkaVersion && own_level.is_some_and(|max| level > max) {
+            return Err(FeatureError::UnknownLevel { feature, level });
+        }
         let kafka_max_level = limits.kafka.and_then(|kafka| kafka.highest_level(feature));
         if !(allows_all_levels && level >= 0 && Some(level) <= kafka_max_level) {
             check_level(feature, level, allows_all_levels)?;
@@ -164,7 +179,7 @@ fn apply_kafka_release(
     for feature in Feature::BY_NAME
         .iter()
         .copied()
-        .filter(|feature| feature.is_listed_by_kafka())
+        .filter(|feature| feature.is_listed(Layout::Kafka))
     {
         let highest = if unstable {
             kafka.highest_level(feature)
@@ -176,6 +191,7 @@ fn apply_kafka_release(
             (Some(_), None) => {
                 return Err(FeatureError::UnsupportedFeature {
                     name: feature.name().into(),
+                    layout: Layout::Kafka,
                 });
             }
             (Some(level), Some(highest)) if level > highest => {
@@ -233,13 +249,19 @@ fn check_metadata_level(
 }
 
 /// Finds the features, and sorts them by name. Repeated features keep their order.
-fn look_up_sorted(features: &[(String, i16)]) -> Result<Vec<(Feature, i16)>, FeatureError> {
+fn look_up_sorted(
+    features: &[(String, i16)],
+    limits: &Limits,
+) -> Result<Vec<(Feature, i16)>, FeatureError> {
     let unknown = features.iter().map(|(name, _)| name);
     if let Some(name) = unknown
         .filter(|name| Feature::from_name(name).is_none())
         .min()
     {
-        return Err(FeatureError::UnsupportedFeature { name: name.clone() });
+        return Err(FeatureError::UnsupportedFeature {
+            name: name.clone(),
+            layout: limits.kafka.map_or(Layout::Krabka, |_| Layout::Kafka),
+        });
     }
     let levels_of = |feature: Feature| {
         let own = features

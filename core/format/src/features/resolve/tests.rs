@@ -165,16 +165,16 @@ fn a_metadata_version_that_is_not_supported_is_refused() {
     }
 }
 
-/// The list is Kafka's. krabka.version is not in this list, but can be set.
+/// The list is that of krabka's formatter.
 #[test]
-fn the_refusal_of_an_unknown_feature_lists_kafkas_features() {
+fn the_refusal_of_an_unknown_feature_lists_the_features() {
     for (text, name) in [("foo=1", "foo"), ("=1", ""), ("a\x07b=1", "a\\u{7}b")] {
         assert_eq!(
             refusal(text, Static),
             format!(
                 "Unsupported feature: {name}. Supported features are: \
-                 eligible.leader.replicas.version, group.version, kraft.version, share.version, \
-                 streams.version, transaction.version"
+                 eligible.leader.replicas.version, group.version, krabka.version, kraft.version, \
+                 share.version, streams.version, transaction.version"
             )
         );
     }

@@ -19,7 +19,6 @@ use crate::format::error::FormatError;
 use crate::format::options::RunOptions;
 use crate::format::plan::Plan;
 use crate::format::request::{CheckedRequest, Quorum};
-use crate::layout::Layout;
 use crate::log_directories::{EnclosingLogDirectory, FormerId, KeptContent, MisplacedLog, Survey};
 use crate::seed::ScramFileError;
 use crate::shown::{Shown, noun};
@@ -29,10 +28,10 @@ declare_notes! {
     #[note(Warning, MetadataLogElsewhere)]
     fn metadata_log_elsewhere(log: &MisplacedLog) = "{log}";
 
-    /// Two paths lead to the same directory, which stops a Kafka broker.
+    /// Two paths lead to the same directory, which stops a broker.
     #[note(Warning, LogDirectorySpelledTwice)]
     fn log_directory_spelled_twice(first: &str, second: &str) =
-        "{} and {} are the same log directory. A Kafka broker does not start with both \
+        "{} and {} are the same log directory. A broker does not start with both \
          spellings: use only one in log.dirs and metadata.log.dir.",
         Shown(first),
         Shown(second);
@@ -252,9 +251,7 @@ fn check_directories(
             .as_ref()
             .map(metadata_log_elsewhere),
     );
-    if request.layout() == Layout::Kafka {
-        notes.extend(check_duplicate_paths(survey));
-    }
+    notes.extend(check_duplicate_paths(survey));
     notes.extend(check_enclosing_directories(request, survey));
     notes.extend(check_unreadable(plan));
     notes.extend(placement::check_symlinks(survey).map(Note::from));

@@ -20,10 +20,10 @@ declare_notes! {
     /// A later krabka accepts the refused release or feature level.
     #[note(Note, StableInLaterKrabka)]
     fn stable_in_later_krabka() =
-        "this format is for krabka: for Apache Kafka, pass --kafka-version. 4.4 is stable in \
+        "this format is for krabka: for Apache Kafka, pass --kafka-version. This level is stable in \
          krabka {} and later. If all nodes run such a version, set --krabka-version or \
          KRABKA_VERSION.",
-        KrabkaRelease::FIRST_WITH_4_4;
+        KrabkaRelease::V1_2;
 
     /// A voter lacks its directory id.
     #[note(Note, RefusedValue)]
@@ -150,9 +150,7 @@ pub fn note_on_later_krabka(settings: &RawSettings, error: &FormatError) -> Opti
     if settings.layout != Layout::Krabka || !matches!(error, FormatError::Feature(_)) {
         return None;
     }
-    let mut later = settings.features.clone();
-    later.krabka = Some(KrabkaRelease::FIRST_WITH_4_4);
-    let resolved = features::resolve(&later, settings.quorum.kind());
+    let resolved = features::resolve_for_latest_krabka(&settings.features, settings.quorum.kind());
     resolved.is_ok().then(stable_in_later_krabka)
 }
 
@@ -178,11 +176,21 @@ fn refused_feature(settings: &RawSettings, error: &FeatureError) -> Option<Note>
     if let Some(kafka) = refusing_kafka(settings) {
         return Some(not_of_kafka(flag, &value, kafka.name()));
     }
-    Some(if is_unstable && !settings.features.unstable {
-        unstable(flag, &value)
-    } else {
-        refused_value(flag, &value)
-    })
+    // The unstable flag adds no level of krabka's own feature.
+    let is_own_level = matches!(
+        error,
+        FeatureError::UnknownLevel {
+            feature: Feature::KrabkaVersion,
+            ..
+        }
+    );
+    Some(
+        if is_unstable && !is_own_level && !settings.features.unstable {
+            unstable(flag, &value)
+        } else {
+            refused_value(flag, &value)
+        },
+    )
 }
 
 /// Finds the argument that caused an error. `levels` has the values of `--feature`.
@@ -222,7 +230,7 @@ fn find_refused_argument(
         FeatureError::UnknownLevel { feature, level } => {
             with_level(*feature, *level, feature.levels(true).contains(level))
         }
-        FeatureError::UnsupportedFeature { name } => last_with_name(name),
+        FeatureError::UnsupportedFeature { name, .. } => last_with_name(name),
         FeatureError::Repeated { feature }
         | FeatureError::UnmetDependency {
             feature,

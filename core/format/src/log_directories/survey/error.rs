@@ -43,7 +43,7 @@ pub enum SurveyError {
     },
     /// One log directory is inside another.
     #[error(
-        "Log directory {} is inside log directory {}. No broker starts with both: do not nest \
+        "Log directory {} is inside log directory {}. Kafka does not start with both: do not nest \
          log directories.",
         Shown(inner),
         Shown(outer)

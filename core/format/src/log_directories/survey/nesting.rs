@@ -27,7 +27,7 @@ pub enum AllowedParents {
     None,
     /// The metadata log directory, which is not among `log.dirs`.
     Metadata,
-    /// All, since the node is only a controller, and has no `LogManager`.
+    /// All, since the node runs krabka, or is only a controller and has no `LogManager`.
     All,
 }
 
@@ -49,6 +49,14 @@ pub struct Nesting {
     pub outer: AllowedParents,
     /// True if a formatted directory may be inside any other. Its node may be running.
     pub keeps_formatted: bool,
+}
+
+impl Nesting {
+    /// What krabka accepts.
+    pub const ANY: Self = Self {
+        outer: AllowedParents::All,
+        keeps_formatted: true,
+    };
 }
 
 /// A log directory to be checked.

@@ -44,8 +44,7 @@ fn names_unreadable_directories_beside_formatted_ones(context: &Context) {
 }
 
 /// Checks two spellings of a log directory. Kafka's broker compares paths as text, and stops with
-/// "Duplicate directory ID". krabka's broker starts with both spellings, so without
-/// `--kafka-version` there is no note.
+/// "Duplicate directory ID". So does krabka's.
 fn names_two_spellings_that_stop_kafkas_broker(context: &Context) {
     let kafka = ["-t", CLUSTER, "--kafka-version=4.4.0", "-r4.1", "-g"];
     let parts = format!("{} and {} are", context.path("a"), context.path("a/"));
@@ -55,7 +54,8 @@ fn names_two_spellings_that_stop_kafkas_broker(context: &Context) {
         assert_notes(run.assert_code(0), &[&[&parts, "log.dirs"]]);
     }
     assert_notes(&run(context, &["a", "b"], &kafka), &[]);
-    assert_notes(&run(context, &["c", "c/"], &["-t", CLUSTER]), &[]);
+    let run = run(context, &["c", "c/"], &["-t", CLUSTER]);
+    assert_notes(&run, &[&["are the same log directory"]]);
 }
 
 /// Checks a metadata log in a data directory. Kafka's broker refuses such a data directory with
