@@ -335,9 +335,9 @@ fn doctor_applies_no_rule_of_kafka_to_krabka(context: &Context) {
     doctor(context, &["a", "b"])
         .assert_code(0)
         .assert_stdout_contains("krabka adopts it");
-    doctor(context, &["--broker=kafka", "a"]).assert_code(3);
+    doctor(context, &["--broker=kafka", "a"]).assert_code(4);
     shell("truncate -s-9 a/__*/*", context.dir());
-    assert_eq!(json(context, &["a"])["verdict"], "unknown");
+    assert_eq!(json(context, &["a"])["verdict"], "fails");
 }
 
 fn doctor_is_named_by_info_and_verify(context: &Context) {

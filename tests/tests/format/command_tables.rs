@@ -4,7 +4,8 @@
 //! them. `tests/data/safe-defaults` has what a format refuses without `--strict`, and what it must
 //! not refuse. Its `disks.tsv` has the defaults of the commands for an outage, and
 //! `check.tsv` those of `check`. `drop-in.tsv` has ACLs and the sandbox in `kafka-storage format`.
-//! `tests/data/proofs` has missing and added disks of real nodes, and access that must fail closed.
+//! `tests/data/proofs` has missing and added disks of real nodes, access that must fail closed,
+//! and the disks and logs of a real krabka.
 
 use std::process::{Command, Output};
 use std::{env, iter};
@@ -15,7 +16,7 @@ use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::tools::require_program;
 use krabka_format_tests::volumes::install_program;
 
-const TABLES: [(&str, &str); 9] = [
+const TABLES: [(&str, &str); 10] = [
     ("other_machines", "other-machines/cases.tsv"),
     ("defaults", "safe-defaults/format.tsv"),
     ("bugs", "safe-defaults/format-bugs.tsv"),
@@ -25,6 +26,7 @@ const TABLES: [(&str, &str); 9] = [
     ("check", "safe-defaults/check.tsv"),
     ("drop_in", "safe-defaults/drop-in.tsv"),
     ("proofs", "proofs/format.tsv"),
+    ("krabka", "proofs/krabka.tsv"),
 ];
 
 /// A row must not count as refused because of a mistake in its command.

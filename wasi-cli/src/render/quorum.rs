@@ -2,8 +2,11 @@
 
 use krabka_format_command::render::Screen;
 use krabka_format_disks::doctor::Entry;
-use krabka_format_disks::quorum::{Broker, Description, NO_METADATA_ADVICE, Recovery, Row};
+use krabka_format_disks::quorum::{
+    Broker, Description, KRABKA_TOOLS_ADVICE, NO_METADATA_ADVICE, Recovery, Row,
+};
 use krabka_format_formatter::Code;
+use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::internal::shown::{Shown, counted};
 
 use super::Line;
@@ -127,6 +130,20 @@ fn verdict(answer: &Description) -> Vec<Line> {
         None if all == 0 => "None of the given disks lists the voters.".into(),
         None => "It is not known whether the given disks can elect a leader.".into(),
     }));
+    match answer.broker {
+        Layout::Kafka => lines.extend(restore_advice(answer)),
+        Layout::Krabka if answer.can_elect == Some(false) => {
+            lines.push(Line::stdout(KRABKA_TOOLS_ADVICE));
+        }
+        Layout::Krabka => {}
+    }
+    lines
+}
+
+/// Returns the next steps for a cluster of Apache Kafka that must not start as it is.
+fn restore_advice(answer: &Description) -> Vec<Line> {
+    let mut lines = Vec::new();
+    let has = |code| answer.findings.iter().any(|finding| finding.code == code);
     let has_records = answer.nodes.iter().any(|row| row.log_end_offset > Some(0));
     if !has_records && answer.brokers.iter().any(|broker| broker.replicas > 0) {
         let text = format!("None of them has a metadata log with records. {NO_METADATA_ADVICE}");

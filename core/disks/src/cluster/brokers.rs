@@ -22,7 +22,7 @@ problems! {
 pub(super) fn ids_without_disk(quorum: &Quorum<'_>) -> Vec<i32> {
     let has_disk = |id: i32| {
         let mut members = quorum.members.iter();
-        members.any(|member| member.node_id() == id && may_have_records(member))
+        members.any(|member| member.node_id() == id && may_have_records(quorum, member))
     };
     let registered = quorum
         .most_up_to_date()
@@ -32,8 +32,10 @@ pub(super) fn ids_without_disk(quorum: &Quorum<'_>) -> Vec<i32> {
 }
 
 /// An unreadable log may have records, and is reported by another rule.
-fn may_have_records(replica: &Replica) -> bool {
-    replica.end().offset > 0 || !replica.is_fully_read()
+fn may_have_records(quorum: &Quorum<'_>, replica: &Replica) -> bool {
+    // A krabka node that is only a broker has no log, so only its partitions show that it has run.
+    let is_used_krabka = replica.is_krabka() && quorum.partitions_of(replica).is_some();
+    replica.end().offset > 0 || !replica.is_fully_read() || is_used_krabka
 }
 
 /// Warns of the brokers whose disks are missing or empty.
@@ -42,11 +44,9 @@ pub(super) fn check(quorum: &Quorum<'_>) -> Option<Finding> {
     if brokers.is_empty() {
         return None;
     }
-    let is_krabka = quorum.members.iter().any(|member| member.is_krabka());
-    // The replacement steps need a quorum that works without these brokers. They have been tested
-    // only on Apache Kafka.
-    let remedy = if quorum.can_elect() == Some(true) && !is_krabka {
-        peers::replace_brokers()
+    // The replacement steps need a quorum that works without these brokers.
+    let remedy = if quorum.can_elect() == Some(true) {
+        peers::replace_brokers().for_broker(quorum.broker())
     } else {
         peers::keep_the_empty_brokers_down()
     };

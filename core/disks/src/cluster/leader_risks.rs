@@ -251,7 +251,7 @@ pub(crate) fn risk_findings(quorum: &Quorum<'_>, risks: &[Risk]) -> Vec<Finding>
             RiskCause::NotSeen => Note.without_path(unseen_leader(*node_id, named)),
             RiskCause::OutOfSync => Note.without_path(unclean_leader(*node_id, named)),
         };
-        findings.push(finding.with(restore_the_cluster()));
+        findings.push(finding.with(restore_the_cluster().for_broker(quorum.broker())));
     }
     findings
 }

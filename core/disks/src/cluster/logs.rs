@@ -16,12 +16,14 @@ use super::{NodeLabel, Quorum, is_same_cluster, join_ids, outdated, recorded_vot
 use crate::node::{Replica, ReplicaKey};
 use crate::remedy::directories::format_with_shared_id;
 use crate::remedy::metadata_log::inspect_records;
-use crate::remedy::peers;
 use crate::remedy::restore::plan_again;
+use crate::remedy::{krabka, peers};
 
 problems! {
     not_a_voter(node: Detail<'_>, found: Uuid, voter: Uuid) => NotAVoter,
         "{node} has directory id {found}, but the voter set has {voter}. The node does not vote";
+    votes_as_old_directory(node: Detail<'_>, found: Uuid, voter: Uuid) => DirectoryIdChanged,
+        "{node} has directory id {found}, but the voter set has {voter}. krabka lets it vote anyway";
     cluster_id_differs(node: Detail<'_>, id: Shown<'_>, best: Detail<'_>, expected: Shown<'_>)
         => ClusterIdMismatch, "{node} has cluster id {id}, but {best} has {expected}";
     same_directory_id(first: Detail<'_>, second: Detail<'_>, id: Uuid) => DuplicateDirectoryId,
@@ -180,6 +182,13 @@ fn check_competing_restore(quorum: &Quorum<'_>, replica: &Replica) -> Option<Fin
 /// Reports a node that has a voter's node id but not its directory id. A dynamic quorum identifies
 /// a voter by both (`VoterSet.isVoter`).
 fn check_directory_id(quorum: &Quorum<'_>, replica: &Replica) -> Option<Finding> {
+    if replica.is_krabka() {
+        let voter = quorum.voter_key(replica)?.directory_id;
+        let found = replica.directory_id();
+        let problem = votes_as_old_directory(&NodeLabel(replica), found, voter);
+        let finding = Note.about(&replica.path, problem).with(krabka::auto_join());
+        return (voter != found && voter != Uuid::ZERO).then_some(finding);
+    }
     let is_already_reported = quorum
         .findings_on(replica)
         .iter()

@@ -45,6 +45,7 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::internal::diagnostics::Consequence::{Fails, MayNotStart, Unknown};
 use krabka_format_formatter::internal::diagnostics::{self, Finding};
+use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::internal::shown::Shown;
 
 use crate::node::{Coverage, RecordedVoter, Replica, ReplicaKey, Replicas};
@@ -92,6 +93,13 @@ fn recorded_voters(replica: &Replica) -> BTreeSet<ReplicaKey> {
         .iter()
         .map(RecordedVoter::key)
         .collect()
+}
+
+/// Kafka identifies the voter of a dynamic quorum by its node id and its directory id. krabka lets a
+/// node vote and lead with another directory id.
+fn is_voter(replica: &Replica, voter: ReplicaKey) -> bool {
+    let has_directory = [Uuid::ZERO, replica.directory_id()].contains(&voter.directory_id);
+    voter.node_id == replica.node_id() && (has_directory || replica.is_krabka())
 }
 
 /// Returns the latest voters that a node knows. A static quorum defines its voters in the
@@ -207,6 +215,15 @@ impl<'a> Quorum<'a> {
         needed.into_iter().map(|replica| replica.number).collect()
     }
 
+    /// Returns the broker that the members run.
+    pub(crate) fn broker(&self) -> Layout {
+        if self.members.iter().any(|member| member.is_krabka()) {
+            Layout::Krabka
+        } else {
+            Layout::Kafka
+        }
+    }
+
     /// Returns the node with the most up-to-date log.
     pub(crate) fn most_up_to_date(&self) -> Option<&'a Replica> {
         self.members.first().copied()
@@ -280,10 +297,7 @@ impl<'a> Quorum<'a> {
 
     /// Returns the node's entry in the voter set, or `None` for an observer.
     pub(crate) fn voter_key(&self, replica: &Replica) -> Option<ReplicaKey> {
-        self.voters.iter().copied().find(|voter| {
-            voter.node_id == replica.node_id()
-                && [Uuid::ZERO, replica.directory_id()].contains(&voter.directory_id)
-        })
+        (self.voters.iter().copied()).find(|voter| is_voter(replica, *voter))
     }
 
     /// Lists the voters that have a disk among the members, each once, the most up to date first.
@@ -339,7 +353,7 @@ impl<'a> Quorum<'a> {
         voting.retain(|survivor| !has_finding(survivor, Fails));
         let can_win = |candidate: &&Replica| {
             let is_candidate = self.voter_records().is_empty()
-                || recorded_voters(candidate).contains(&candidate.key());
+                || (recorded_voters(candidate).into_iter()).any(|voter| is_voter(candidate, voter));
             let votes = voting.iter().filter(|voter| voter.end() <= candidate.end());
             is_candidate && votes.count() >= self.majority()
         };

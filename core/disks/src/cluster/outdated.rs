@@ -149,6 +149,6 @@ pub(super) fn check(quorum: &Quorum<'_>) -> Option<Finding> {
     Some(
         Fails
             .about(&outdated.witness.path, problem)
-            .with(start_no_node()),
+            .with(start_no_node().for_broker(quorum.broker())),
     )
 }

@@ -12,7 +12,6 @@ use krabka_format_formatter::internal::diagnostics::Consequence::{
 use krabka_format_formatter::internal::diagnostics::{
     Detail, DirectoryFacts, Finding, NodeFacts, Problem, Remedy, id_conflicts, problems,
 };
-use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::internal::log_directories::{
     EnsembleError, State, Survey, SurveyError, Unreadable, node_id_mismatch,
 };
@@ -80,15 +79,10 @@ pub(crate) fn unfinished_restore(survey: &Survey) -> Option<Finding> {
     Some(finding.with(restore_again()))
 }
 
-/// Reports directories that could not be inspected. Nested directories always stop Kafka. They
-/// stop krabka only if it boots through this library, which the disks do not show.
-pub(crate) fn survey_failure(error: &SurveyError, broker: Option<Layout>) -> Finding {
+/// Reports directories that could not be inspected. Nested directories stop Kafka.
+pub(crate) fn survey_failure(error: &SurveyError) -> Finding {
     let is_nested = matches!(error, SurveyError::Nested { .. });
-    let consequence: Consequence = if is_nested && broker != Some(Layout::Krabka) {
-        Fails
-    } else {
-        Unknown
-    };
+    let consequence: Consequence = if is_nested { Fails } else { Unknown };
     consequence.about(error.path(), Problem::from_error(error.code(), error))
 }
 

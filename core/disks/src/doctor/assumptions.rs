@@ -102,9 +102,12 @@ pub(super) fn not_read(question: &Question, start: &Startup<'_>) -> Vec<String> 
             "the partitions, since the node is not a broker",
         ),
         (
-            has_partitions && is_krabka,
-            "the checkpoints, indexes and other auxiliary files of partitions, and which are \
-             missing",
+            has_partitions && is_krabka && !start.is_registered_broker(),
+            "which partitions are missing, since the node has no metadata log that lists them",
+        ),
+        (
+            has_partitions && is_krabka && !start.log_dirs().any(|it| it.disk.was_shut_down_cleanly),
+            "whether a log has lost its last records: krabka stores their end only at a clean shutdown",
         ),
         (
             has_partitions && is_krabka,
@@ -117,7 +120,7 @@ pub(super) fn not_read(question: &Question, start: &Startup<'_>) -> Vec<String> 
         ),
         (
             start.log.is_some_and(|log| log.snapshots.len() > 1),
-            "the snapshots before the latest one",
+            unread_snapshots(start),
         ),
         (
             start.is_running,
@@ -137,11 +140,21 @@ pub(super) fn not_read(question: &Question, start: &Startup<'_>) -> Vec<String> 
     .collect()
 }
 
+fn unread_snapshots(start: &Startup<'_>) -> &'static str {
+    if start.node.broker == Layout::Krabka {
+        "the snapshots other than the latest one, and the one at which the log begins"
+    } else {
+        "the snapshots before the latest one"
+    }
+}
+
 fn unread_segments(start: &Startup<'_>) -> &'static str {
     let is_recovered =
         |log_dir: LogDir<'_>| log_dir.disk.has_partitions() && start.recovers(log_dir);
     if start.node.broker == Layout::Kafka && start.is_broker && start.log_dirs().any(is_recovered) {
         "all but the tails of the segments that Kafka does not recover (--deep reads them in full)"
+    } else if start.node.broker == Layout::Krabka {
+        "all but the tails of the segments before each last one (--deep reads them in full)"
     } else {
         "all but the tails of segments and indexes (--deep reads them in full)"
     }

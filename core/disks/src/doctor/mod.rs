@@ -46,7 +46,7 @@ use crate::remedy::Offers;
 use crate::startup::directories::check_aliases;
 use crate::startup::misplaced_records::Guarded;
 use crate::startup::stored_quorum;
-use crate::startup::{GivenConfig, Startup};
+use crate::startup::{GivenConfig, Startup, krabka};
 use collect::Collector;
 use repair_flags::RepairFlags;
 use repairs::StoppedNode;
@@ -172,7 +172,7 @@ pub(crate) fn examine_for_repair(
     let survey = match survey(question, filesystem) {
         Ok(survey) => survey,
         Err(error) => {
-            return stop_early(question, &identity::survey_failure(&error, question.broker));
+            return stop_early(question, &identity::survey_failure(&error));
         }
     };
     if let Some(finding) = identity::unfinished_restore(&survey) {
@@ -194,7 +194,14 @@ pub(crate) fn examine_for_repair(
         node_user,
     };
     let open = OpenNode::open(files, &mut directories);
-    let inferred = open.detect_kafka_on_krabka_layout();
+    let has_krabka_run = open.has_krabka_run();
+    if let (true, Some(Layout::Kafka), Some(first)) =
+        (has_krabka_run, question.broker, directories.first())
+    {
+        return stop_early(question, &krabka::refuse_kafkas_rules(&first.path));
+    }
+    let inferred = has_krabka_run.then_some(Layout::Krabka);
+    let inferred = inferred.or_else(|| open.detect_kafka_on_krabka_layout());
     let inferred = inferred.unwrap_or_else(|| NodeFacts::infer_broker(&directories));
     let broker = question.broker.unwrap_or(inferred);
     let question = &question.for_broker(broker);
@@ -241,7 +248,7 @@ fn collect_entries(
     findings: Vec<Guarded>,
 ) -> Collector {
     let mut collector = Collector::default();
-    if start.node.broker == Layout::Kafka && start.is_broker {
+    if start.is_broker {
         for finding in aliases {
             collector.add(&Guarded::without_actions(finding));
         }
@@ -266,12 +273,16 @@ fn collect_entries(
 /// Surveys the log directories. Unless a known Kafka version is given, newer file versions are
 /// accepted.
 fn survey(question: &Question, filesystem: &dyn Filesystem) -> Result<Survey, SurveyError> {
-    let mut survey = observe(
-        filesystem,
-        &question.paths,
-        Layout::Kafka,
-        nesting(question),
-    )?;
+    let observe = |nesting| observe(filesystem, &question.paths, Layout::Kafka, nesting);
+    let mut survey = observe(nesting(question)).or_else(|error| {
+        // krabka starts with any log directory inside another.
+        let survey = observe(Nesting::ANY)?;
+        let directories = NodeFacts::observe(&survey, Depth::Names).directories;
+        match (question.broker).unwrap_or_else(|| NodeFacts::infer_broker(&directories)) {
+            Layout::Krabka => Ok(survey),
+            Layout::Kafka => Err(error),
+        }
+    })?;
     if question.kafka.is_none() {
         survey.accept_newer_versions();
     }

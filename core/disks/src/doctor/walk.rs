@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::internal::diagnostics::Finding;
+use krabka_format_formatter::internal::layout::METADATA_PARTITION;
 
 use crate::node::search::Search;
 use crate::node::{OpenNode, PartitionFacts, SegmentReader};
@@ -100,11 +101,30 @@ pub(super) fn check_krabka(
     reader: &mut SegmentReader<'_>,
 ) -> Vec<Guarded> {
     let mut findings = krabka::check(start);
-    for log_directory in start.log_dirs() {
-        for name in krabka::served_partitions(log_directory) {
-            let facts = open.partition(log_directory.number, name, reader, &|_| None);
-            findings.extend(krabka::check_partition(log_directory, name, &facts));
-        }
+    if start.log.is_some() {
+        let facts = open.krabka_log(0, METADATA_PARTITION, reader);
+        findings.extend(krabka::metadata_log::check_segments(start, &facts));
+    }
+    if start.is_broker {
+        let emit = &mut |finding| findings.push(finding);
+        check_krabka_partitions(start, open, reader, emit, &mut |_, _, _| ());
     }
     findings.into_iter().map(Guarded::without_actions).collect()
+}
+
+/// Checks the partitions of a krabka node, and passes each to `visit`.
+pub(crate) fn check_krabka_partitions(
+    start: &Startup<'_>,
+    open: &OpenNode<'_>,
+    reader: &mut SegmentReader<'_>,
+    emit: EmitFinding<'_>,
+    visit: PartitionVisitor<'_>,
+) {
+    for directory in krabka::partitions::served(start) {
+        let facts = open.krabka_log(directory.log_dir.number, directory.name, reader);
+        let (findings, loaded) = krabka::partitions::check(start, directory, &facts);
+        findings.into_iter().for_each(&mut *emit);
+        visit(directory, &facts, loaded);
+    }
+    (krabka::partitions::check_inventory(start).into_iter()).for_each(emit);
 }

@@ -11,7 +11,8 @@ use krabka_format_formatter::internal::diagnostics::{Depth, DirectoryFacts, Targ
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, BROKER_FILES, CLEAN_SHUTDOWN,
-    LOST_AND_FOUND, METADATA_PARTITION, OBSERVER, ZERO_CHECKPOINT,
+    LEADER_EPOCHS, LOST_AND_FOUND, METADATA_PARTITION, OBSERVER, PARTITION_METADATA,
+    ZERO_CHECKPOINT,
 };
 use krabka_format_formatter::internal::partition_name::{PartitionName, PartitionState};
 use krabka_format_formatter::internal::records::kafka::log::{Log, ReadEnd};
@@ -27,7 +28,8 @@ use crate::metadata_log::order::{list, not_a_directory, reads_file, sort_key};
 use crate::metadata_log::recognition::log_kind_from_listing;
 use crate::metadata_log::segments::SegmentSequence;
 use crate::metadata_log::tally::Tally;
-use crate::metadata_log::verdict::{Contents, NotRead, State};
+use crate::metadata_log::verdict::{Contents, Findings, NotRead, State};
+use crate::node::is_padding;
 use crate::startup::segments::torn_tail;
 
 /// The number of files in a directory and below it, by verdict.
@@ -280,9 +282,7 @@ impl Scan<'_> {
                 break;
             }
             let path = join(path, name);
-            let read = directory
-                .open_file(name)
-                .and_then(|mut file| self.read(entries.log, &path, file.as_mut()));
+            let read = self.read_without_padding(&path, directory, name, entries);
             let state = read.as_ref().ok().and_then(Option::as_ref);
             if let Some(damage) = segments.add_file(name, state) {
                 tally.add_damage(None, &damage);
@@ -302,6 +302,39 @@ impl Scan<'_> {
             }
         }
         counts
+    }
+
+    /// Reads a file. If it ends in krabka's padding, reads it again up to there.
+    fn read_without_padding(
+        &mut self,
+        path: &str,
+        directory: &dyn Directory,
+        name: &str,
+        entries: &Entries,
+    ) -> Result<Option<State>, Fault> {
+        let mut file = directory.open_file(name)?;
+        let size = file.size();
+        let state = self.read(entries.log, path, file.as_mut())?;
+        let Some(State::Damaged(Findings {
+            code: Code::Zeros,
+            place: Some((_, position)),
+            ..
+        })) = state
+        else {
+            return Ok(state);
+        };
+        // Kafka stores a topic id in each partition, and its zeros are the trace of a power cut.
+        let has = |name| !matches!(directory.lookup(name), Ok(None));
+        let is_of_krabka = has(LEADER_EPOCHS) && !has(PARTITION_METADATA);
+        let is_last = entries.files.iter().rfind(|file| is_segment(file)) == Some(&name.into());
+        if !is_of_krabka || !is_last || !is_padding(size, size.saturating_sub(position)) {
+            return Ok(state);
+        }
+        let max_bytes = self.max_bytes.replace(position);
+        let reopened = directory.open_file(name);
+        let state = reopened.and_then(|mut file| self.read(entries.log, path, file.as_mut()));
+        self.max_bytes = max_bytes;
+        state
     }
 
     /// Notes that an entry cannot be read, and counts it if it exists.

@@ -123,7 +123,7 @@ impl Info {
             }
             Err(error) => {
                 if matches!(error, SurveyError::Nested { .. })
-                    && let Some(node) = observe_kafka_node(filesystem, paths)
+                    && let Some(node) = observe_nested_node(filesystem, paths)
                 {
                     info.add_node(&node);
                     info.add_finding(&identity::nested_directory_note(error.path()));
@@ -194,9 +194,9 @@ impl Info {
     }
 }
 
-/// Reads log directories that are nested in each other, if all are formatted and not for krabka.
-/// Whether Kafka starts on them depends on its configuration.
-fn observe_kafka_node(filesystem: &dyn Filesystem, paths: &[String]) -> Option<NodeFacts> {
+/// Reads log directories that are nested in each other, if all are formatted. krabka starts on them.
+/// Whether Kafka does depends on its configuration.
+fn observe_nested_node(filesystem: &dyn Filesystem, paths: &[String]) -> Option<NodeFacts> {
     let nesting = Nesting {
         outer: AllowedParents::None,
         keeps_formatted: true,
@@ -204,8 +204,7 @@ fn observe_kafka_node(filesystem: &dyn Filesystem, paths: &[String]) -> Option<N
     let survey = observe(filesystem, paths, Layout::Kafka, nesting).ok()?;
     let node = NodeFacts::from_directories(NodeFacts::observe(&survey, Depth::Copies).directories);
     let is_formatted = survey.formatted().count() == survey.directories.len();
-    let is_krabka = node.directories.first()?.layout == Some(Layout::Krabka);
-    (is_formatted && !is_krabka).then_some(node)
+    is_formatted.then_some(node)
 }
 
 impl InfoResult {

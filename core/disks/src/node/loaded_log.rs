@@ -7,21 +7,23 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use krabka_format_formatter::internal::layout::QUORUM_STATE;
+use krabka_format_formatter::internal::layout::{PARTITION_METADATA, QUORUM_STATE};
 use serde::{Deserialize, Serialize};
 
 use super::folder::{AccessProblems, Folder};
 use super::history::{History, LogEnd};
 use super::indexes::last_used_entry;
+use super::krabka_files::KrabkaFiles;
 use super::partition::{PartitionFiles, segment_file};
 use super::records::{LogReplay, ReplayScope, ReplayedFile, ReplayedPrefix};
 use super::small_files::QuorumState;
 use super::transactions::{TransactionIndex, TxnIndexCheck};
 use crate::diagnostics::ParserException;
-use crate::metadata_log::Output;
 use crate::metadata_log::continuity::lacks_beginning;
 use crate::metadata_log::file_name::snapshot_id;
 use crate::metadata_log::image::ClusterImage;
+use crate::metadata_log::verdict::State;
+use crate::metadata_log::{Output, Silent};
 
 /// The result of loading `__cluster_metadata-0`.
 #[derive(Debug, Default)]
@@ -30,12 +32,12 @@ pub(crate) struct LoadedLog {
     pub(crate) files: PartitionFiles,
     pub(crate) access_problems: AccessProblems,
     pub(crate) quorum_state: Option<Result<QuorumState, ParserException>>,
-    /// True if `quorum-state` exists, and krabka's stricter parser rejects it.
-    pub(crate) krabka_rejects_quorum_state: bool,
     /// The snapshots, the latest one last.
     pub(crate) snapshots: Vec<SnapshotFile>,
     /// The result of replaying the latest snapshot.
     pub(crate) snapshot: Option<ReplayedFile>,
+    /// The name of an earlier snapshot that is damaged, and at which the log begins. Only krabka reads it.
+    pub(crate) damaged_base_snapshot: Option<String>,
     pub(crate) last_segment: Option<SegmentFile>,
     /// True if the last segment has zero bytes, but its offset index has an entry.
     pub(crate) has_index_of_empty_segment: bool,
@@ -59,16 +61,13 @@ pub(crate) struct SegmentFile {
 impl LoadedLog {
     /// Reads the file names and the small text files, but no segment or snapshot.
     fn list(folder: &Folder<'_>) -> Self {
-        let krabka_result = folder.parse(QUORUM_STATE, |bytes| {
-            Ok(QuorumState::is_valid_for_krabka(bytes))
-        });
         let mut log = Self {
             path: folder.path.clone(),
             files: PartitionFiles::observe(folder),
             quorum_state: folder.parse(QUORUM_STATE, QuorumState::parse),
-            krabka_rejects_quorum_state: krabka_result.is_some_and(|result| result != Ok(true)),
             ..Self::default()
         };
+        log.files.krabka = KrabkaFiles::observe(folder);
         for name in folder.entries.iter().map(|entry| &entry.name) {
             // Kafka also parses the names of unfinished and deleted snapshots.
             let leftover = name
@@ -100,6 +99,9 @@ impl LoadedLog {
         let mut records = LogReplay::new(scope, latest.map_or_default(|file| file.end));
         log.snapshot = latest.and_then(|file| records.read_snapshot(folder, &file.name, output));
         records.end = log.start();
+        if !folder.has(PARTITION_METADATA) {
+            log.damaged_base_snapshot = log.find_damaged_base_snapshot(folder, scope);
+        }
         for (base, name) in &log.files.segments {
             // If the offset index is missing, Kafka rebuilds the transaction index instead of
             // checking it.
@@ -125,6 +127,24 @@ impl LoadedLog {
         log.records = records;
         log.access_problems = folder.access_problems.take();
         log
+    }
+
+    fn find_damaged_base_snapshot(
+        &self,
+        folder: &Folder<'_>,
+        scope: ReplayScope,
+    ) -> Option<String> {
+        let start = self
+            .start()
+            .max(self.files.krabka.log_start.value().unwrap_or(0));
+        let (_, earlier) = self.snapshots.split_last()?;
+        let file = earlier.iter().find(|file| file.end.offset == start)?;
+        let read = LogReplay::new(scope, file.end).read_snapshot(
+            folder,
+            &file.name,
+            &mut Silent::default(),
+        )?;
+        matches!(read.state, State::Damaged(_)).then(|| file.name.clone())
     }
 
     /// Describes a directory that could not be listed.
@@ -162,7 +182,7 @@ impl LoadedLog {
 
     pub(crate) fn has_valid_snapshot(&self) -> bool {
         let state = self.snapshot.as_ref().map(|file| &file.state);
-        matches!(state, Some(crate::metadata_log::verdict::State::Sound(_)))
+        matches!(state, Some(State::Sound(_)))
     }
 
     pub(crate) fn has_had_records(&self) -> bool {

@@ -7,6 +7,7 @@
 //! | `folder`, `listing` | directory access that follows symbolic links |
 //! | `disk`, `small_files`, `names` | a log directory, its text files, and Kafka's file names |
 //! | `partition`, `segment`, `indexes`, `transactions` | the files of a partition |
+//! | `krabka_files` | the files that identify krabka, and those that only it reads |
 //! | `walk` | steps through a segment as Kafka does |
 //! | `loaded_log`, `records` | the metadata log, loaded as Kafka would load it |
 //! | `history`, `topic_history`, `directory_history`, `required_versions` | facts collected during that load |
@@ -21,6 +22,7 @@ mod folder;
 mod history;
 mod holdings;
 mod indexes;
+mod krabka_files;
 mod listing;
 mod loaded_log;
 pub(crate) mod names;
@@ -44,6 +46,7 @@ pub(crate) use folder::{AccessProblems, NodeFiles};
 pub use folder::{OpenLinked, node_user};
 pub(crate) use history::LogEnd;
 pub(crate) use holdings::{HeldTopic, Holdings, NO_EPOCH, StoredReplica};
+pub(crate) use krabka_files::{HIGH_WATERMARK, Parsed, is_padding};
 pub(crate) use listing::Listing;
 pub(crate) use loaded_log::LoadedLog;
 pub(crate) use on_disk::{NodeOnDisk, OpenNode, PartitionFacts};

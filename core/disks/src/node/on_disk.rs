@@ -15,6 +15,7 @@ use krabka_format_formatter::internal::layout::{
 use krabka_format_formatter::internal::partition_name::{PartitionName, PartitionState};
 
 use super::folder::{AccessProblems, Folder, NodeFiles};
+use super::krabka_files::{KrabkaFiles, has_krabka_run};
 use super::transactions::OpenTransactions;
 use super::{
     Disk, LoadedLog, PartitionFiles, ReplayScope, ReplayedFile, ReplayedPrefix, Segment,
@@ -151,6 +152,18 @@ impl<'a> OpenNode<'a> {
         }
     }
 
+    /// Returns whether krabka was the last broker to run on the directories.
+    pub(crate) fn has_krabka_run(&self) -> bool {
+        let directories: Vec<&Folder<'_>> = self.folders.iter().flatten().collect();
+        let log = self.open_metadata_partition().and_then(Result::ok);
+        has_krabka_run(&directories, log.as_ref())
+    }
+
+    /// Describes the node for the broker that has run on it, or else for that of its format.
+    pub(crate) fn infer_facts(&self, directories: Vec<DirectoryFacts>) -> NodeFacts {
+        NodeFacts::for_broker(directories, self.has_krabka_run().then_some(Layout::Krabka))
+    }
+
     /// Returns `Layout::Kafka` if the directories were formatted for krabka, but only Kafka has run
     /// on them. Kafka writes a topic id for the metadata log at its first start, and krabka never
     /// does.
@@ -191,6 +204,21 @@ impl<'a> OpenNode<'a> {
     pub(crate) fn partition_files(&self, disk: usize, name: &str) -> Option<PartitionFiles> {
         let folder = self.folder(disk)?.enter(name).ok()?;
         Some(PartitionFiles::observe(&folder))
+    }
+
+    /// Reads a partition or the metadata log as krabka opens it: with all batches of its last segment.
+    pub(crate) fn krabka_log(
+        &self,
+        disk: usize,
+        name: &str,
+        reader: &mut SegmentReader<'_>,
+    ) -> PartitionFacts {
+        reader.recovery_point = Some(i64::MAX);
+        let mut facts = self.partition(disk, name, reader, &|_| None);
+        if let Some(Ok(folder)) = self.folder(disk).map(|folder| folder.enter(name)) {
+            facts.files.krabka = KrabkaFiles::observe(&folder);
+        }
+        facts
     }
 
     /// Reads the partition directory `name` of the log directory with the index `disk`.

@@ -11,6 +11,7 @@ use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::internal::layout::{LEADER_EPOCHS, PARTITION_METADATA};
 
 use super::folder::Folder;
+use super::krabka_files::KrabkaFiles;
 use super::names::is_kafka_file_name;
 use super::small_files::{self, EpochStart};
 use crate::diagnostics::ParserException;
@@ -64,6 +65,8 @@ pub(crate) struct PartitionFiles {
     pub(crate) has_foreign_entries: bool,
     /// The lowest base offset of a `.cleaned` file, which an interrupted compaction leaves behind.
     first_cleaned_base: Option<i64>,
+    /// Read for a metadata log, and for the partitions of a krabka node.
+    pub(crate) krabka: KrabkaFiles,
 }
 
 /// Returns the name that Kafka gives a file of a segment.

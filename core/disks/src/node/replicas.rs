@@ -8,7 +8,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::{Depth, DirectoryFacts, NodeFacts};
+use krabka_format_formatter::internal::diagnostics::{Depth, DirectoryFacts};
 use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::internal::log_directories::{State, Unreadable};
 use krabka_format_formatter::internal::records::kafka::batch::BatchHeader;
@@ -198,7 +198,7 @@ impl Replica {
     ) -> (Self, OpenNode<'a>) {
         let mut directories = Vec::from([observe_directory(files, path, Depth::Seed)]);
         let open = OpenNode::open(files, &mut directories);
-        let node = open.read(NodeFacts::from_directories(directories), scope, output);
+        let node = open.read(open.infer_facts(directories), scope, output);
         let replica = Self {
             number,
             path: path.into(),

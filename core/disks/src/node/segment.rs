@@ -40,6 +40,8 @@ pub(crate) struct Segment {
     pub(crate) wrong_index: Option<&'static str>,
     /// The offset in the last entry of the offset index.
     pub(crate) last_indexed: Option<i64>,
+    /// The position in that entry, unless it is negative.
+    pub(crate) last_indexed_position: Option<u64>,
     /// The offset in the last entry of the time index. It is read only if the segment may be
     /// truncated.
     pub(crate) last_time_indexed: Option<i64>,
@@ -47,6 +49,8 @@ pub(crate) struct Segment {
     pub(crate) txn_index_check: TxnIndexCheck,
     /// True if the transaction index ends within an entry.
     pub(crate) has_torn_txn_index: bool,
+    /// True if krabka stops on the transaction index.
+    pub(crate) stops_krabka: bool,
     /// The offsets of an aborted transaction that the transaction index lacks.
     pub(crate) unlisted_abort: Option<RangeInclusive<i64>>,
 }
@@ -200,6 +204,7 @@ impl<'a> SegmentReader<'a> {
             base,
             has_index: folder.kind(&index).is_some(),
             has_torn_txn_index: self.txn_index.is_torn,
+            stops_krabka: self.txn_index.is_refused_by_krabka,
             ..Segment::default()
         };
         // If the offset index is missing, Kafka rebuilds all indexes and checks none.
@@ -213,6 +218,7 @@ impl<'a> SegmentReader<'a> {
         segment.last_indexed =
             (relative_offset > 0).then(|| base.saturating_add(relative_offset.into()));
         let from = u64::try_from(position).ok();
+        segment.last_indexed_position = from;
         let mut is_batch_boundary = from == Some(0);
         let mut visit =
             |batch: &VisitedBatch<'_>| is_batch_boundary |= Some(batch.position) == from;

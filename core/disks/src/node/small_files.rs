@@ -231,14 +231,22 @@ impl QuorumState {
         let fields = serde_json::from_slice::<BTreeMap<String, IgnoredAny>>(bytes);
         let has_required_fields = match (state.version, fields.map(|fields| fields.len())) {
             (0, Ok(7)) => {
-                state.cluster_id.is_some()
+                state.krabka_cluster_id().is_some()
                     && state.applied_offset == Some(0)
                     && state.current_voters.is_some()
             }
-            (1, Ok(5)) => state.voted_directory_id.is_some(),
+            (1, Ok(5)) => state.voted_directory_id.as_deref().is_some_and(|text| {
+                let id = Uuid::parse(text).ok().filter(|id| format!("{id}") == text);
+                id.is_some_and(|id| state.voted_id != -1 || id.as_bytes() == &[0; 16])
+            }),
             _ => false,
         };
-        has_required_fields && state.leader_epoch >= 0
+        has_required_fields && state.leader_epoch >= 0 && state.voted_id >= -1
+    }
+
+    /// Returns the cluster id, which krabka writes with hyphens, and only for a static quorum.
+    pub(crate) fn krabka_cluster_id(&self) -> Option<Uuid> {
+        Uuid::parse_hyphenated(self.cluster_id.as_deref()?)
     }
 
     /// Returns the voters, which only the file of a static quorum lists.

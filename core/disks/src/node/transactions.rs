@@ -47,6 +47,8 @@ pub(super) struct TransactionIndex {
     pub(super) check: TxnIndexCheck,
     /// True if the file ends inside an entry.
     pub(super) is_torn: bool,
+    /// True if the file is torn, or has an entry that cannot be a transaction.
+    pub(super) is_refused_by_krabka: bool,
 }
 
 /// The offsets of each producer's records since its last transaction marker, by producer id.
@@ -85,7 +87,13 @@ impl TransactionIndex {
             _ => (entry.marker_offset < base).then_some(TxnIndexCheck::Recovers),
         });
         entries.sort_unstable_by_key(|entry| entry.marker_offset);
+        let is_possible = |entry: &AbortedTxn| {
+            entry.version == 0
+                && entry.producer_id >= 0
+                && entry.first_offset <= entry.marker_offset
+        };
         Self {
+            is_refused_by_krabka: !rest.is_empty() || !entries.iter().all(is_possible),
             entries,
             check: check.unwrap_or_default(),
             is_torn: !rest.is_empty(),

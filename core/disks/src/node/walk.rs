@@ -40,6 +40,8 @@ pub(crate) struct WalkSummary {
     pub(crate) epoch_before_damage: Option<i32>,
     /// The reason why bytes remain after the last complete batch.
     pub(crate) tail_damage: Option<LogDamage>,
+    /// The number of those bytes.
+    pub(crate) tail_bytes: u64,
     /// The expected offset and the damage of the first batch that is complete but invalid.
     pub(crate) damage: Option<(i64, LogDamage)>,
     /// True if valid batches skip offsets or show other signs of compaction.
@@ -69,6 +71,12 @@ pub(crate) struct VisitedBatch<'a> {
 }
 
 impl WalkSummary {
+    /// Notes that the last `bytes` are no complete batch.
+    fn end_with(&mut self, damage: LogDamage, bytes: u64) {
+        self.tail_damage = Some(damage);
+        self.tail_bytes = bytes;
+    }
+
     /// Updates the epochs after a batch. `valid_header` is `None` for a damaged or legacy batch.
     fn track_epoch(&mut self, valid_header: Option<&BatchHeader>) {
         if let Some(header) = valid_header {
@@ -118,12 +126,12 @@ pub(crate) fn walk(
         let header = BatchHeader::read(front).ok();
         let prefix = BatchPrefix::read(front).ok();
         let Some(prefix) = prefix.filter(|_| left > to_u64(LENGTH_TO_MAGIC)) else {
-            walk.tail_damage = Some(LogDamage::Trailing(left));
+            walk.end_with(LogDamage::Trailing(left), left);
             break;
         };
         let Some(length) = prefix.size().filter(|length| *length <= left) else {
             let torn = prefix.size().map(|size| LogDamage::Torn { size, left });
-            walk.tail_damage = torn.or(Some(LogDamage::Length(prefix.length)));
+            walk.end_with(torn.unwrap_or(LogDamage::Length(prefix.length)), left);
             break;
         };
         // The offset of the first record is inside the compressed value, so a gap cannot be seen.

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::internal::json::encoded;
+use krabka_format_formatter::internal::layout::Layout;
 use serde::Serialize;
 
 use crate::cluster::leader_risks::Risk;
@@ -19,6 +20,9 @@ use crate::quorum::report_file::Sealed;
 pub struct Description {
     /// The version of the JSON schema.
     pub schema: u32,
+    /// The broker that the nodes run. It decides what advice is printed.
+    #[serde(skip)]
+    pub broker: Layout,
     /// The exit code of the program.
     pub exit_code: ExitCode,
     /// The most common cluster id among the directories.

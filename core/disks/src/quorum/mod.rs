@@ -18,6 +18,7 @@ use krabka_format_formatter::filesystem::Filesystem;
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::internal::diagnostics::{Consequence, Finding};
 use krabka_format_formatter::internal::format::SCHEMA;
+use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
 
@@ -32,6 +33,7 @@ use partitions::OtherDirectories;
 use report_file::Sealed;
 
 pub use crate::cluster::leader_risks::{Risk, RiskCause};
+pub use crate::remedy::krabka::OWN_TOOLS as KRABKA_TOOLS_ADVICE;
 pub use description::{Broker, Changed, Description, Recovery, Row, Voter};
 
 /// Reads the log directories of some nodes, and compares them. A path may also be a node's report:
@@ -140,6 +142,7 @@ fn build_description(quorum: &Quorum<'_>, replicas: &Replicas) -> Description {
     };
     Description {
         schema: SCHEMA,
+        broker: quorum.broker(),
         exit_code: findings_exit_code(&findings),
         cluster_id: quorum
             .most_up_to_date()
@@ -276,7 +279,13 @@ fn node_row(quorum: &Quorum<'_>, replica: &Replica, findings: &[Finding]) -> Row
             .as_ref()
             .map(|election| election.leader_epoch),
         path: Some(replica.path.clone()),
-        ..Row::new(voter.unwrap_or(key), voter.is_some())
+        // Only a static voter's row has another directory id than the node: zero.
+        ..Row::new(
+            voter
+                .filter(|it| it.directory_id == Uuid::ZERO)
+                .unwrap_or(key),
+            voter.is_some(),
+        )
     }
 }
 
@@ -317,7 +326,7 @@ fn describe_change(change: &QuorumChange) -> Changed {
 }
 
 fn describe_recovery(quorum: &Quorum<'_>) -> Option<Recovery> {
-    if !recovery::needs_restore(quorum) {
+    if !recovery::needs_restore(quorum) || quorum.broker() == Layout::Krabka {
         return None;
     }
     let survivor = recovery::choose_source(quorum)?;

@@ -7,7 +7,8 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::{Depth, DirectoryFacts, Finding, NodeFacts};
+use krabka_format_formatter::internal::diagnostics::{Depth, DirectoryFacts, Finding};
+use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::internal::partition_name::PartitionState;
 
 use crate::cluster::leaders::latest_log_end;
@@ -36,7 +37,7 @@ pub(crate) struct HoldingsBuilder<'a> {
     topic_positions: BTreeMap<Uuid, BTreeMap<String, usize>>,
 }
 
-/// Scans the partitions of a node, or returns `None` unless it is a stopped broker of Apache Kafka.
+/// Scans the partitions of a node, or returns `None` unless it is a stopped broker.
 /// The scan replays the whole metadata log, which is stored in `replica` for reuse.
 pub(super) fn scan_broker(
     replica: &mut Replica,
@@ -49,25 +50,22 @@ pub(super) fn scan_broker(
     let is_registered = summary.brokers.iter().any(|all| all.contains(&node_id));
     let is_used = replica.node.disks.iter().flatten().any(Disk::is_used);
     let may_be_a_broker = is_registered || is_used || !others.paths.is_empty();
-    let is_apache_kafka = !replica.is_krabka() && replica.node.other_product().is_none();
-    if !may_be_a_broker || replica.is_reported || !is_apache_kafka || summary.is_running {
+    let is_other_product = replica.node.other_product().is_some();
+    if !may_be_a_broker || replica.is_reported || is_other_product || summary.is_running {
         return None;
     }
     let mut directories = Vec::from([observe_directory(files, &replica.path, Depth::Seed)]);
     directories
         .extend((others.paths.iter()).map(|path| observe_directory(files, path, Depth::Names)));
     let open = OpenNode::open(files, &mut directories);
-    let node = open.read(
-        NodeFacts::from_directories(directories),
-        ReplayScope::All,
-        output,
-    );
+    let node = open.read(open.infer_facts(directories), ReplayScope::All, output);
     let given = GivenConfig {
         node_id: Some(node_id),
         ..GivenConfig::default()
     };
     let startup = &Startup::infer(&node, given);
-    let partitions = startup.is_broker.then(|| {
+    let is_new_krabka = replica.is_krabka() && !is_registered && !startup.has_partitions();
+    let partitions = (startup.is_broker && !is_new_krabka).then(|| {
         let reader = &mut SegmentReader::new(false, output);
         scan_partitions(startup, others.is_exhaustive, &open, reader)
     });
@@ -97,15 +95,15 @@ fn scan_partitions(
                         loaded: Option<LoadedReplica>| {
         builder.add(directory, facts, loaded.as_ref());
     };
-    let identity_findings = walk::check_partitions(
-        startup,
-        &[],
-        open,
-        reader,
-        &mut emit,
-        walk::Purpose::Compare(collect),
-    );
-    identity_findings.into_iter().for_each(emit);
+    match startup.node.broker {
+        Layout::Kafka => {
+            let purpose = walk::Purpose::Compare(collect);
+            let of_identity =
+                walk::check_partitions(startup, &[], open, reader, &mut emit, purpose);
+            of_identity.into_iter().for_each(emit);
+        }
+        Layout::Krabka => walk::check_krabka_partitions(startup, open, reader, &mut emit, collect),
+    }
     partitions.holdings = builder.finish();
     partitions
 }
@@ -170,8 +168,17 @@ impl<'a> HoldingsBuilder<'a> {
             self.holdings.is_complete = false;
             return;
         };
-        // Kafka renames a directory without the id of a topic to `-stray`.
-        let Some(id) = facts.files.stored_topic_id() else {
+        let id = match self.startup.node.broker {
+            // Kafka renames a directory without the id of a topic to `-stray`.
+            Layout::Kafka => facts.files.stored_topic_id(),
+            // krabka stores no id, and a node that is only a broker has no log to look it up in.
+            Layout::Krabka => {
+                self.holdings.is_complete &= self.startup.is_registered_broker();
+                let topics = self.startup.image().map(|image| &image.metadata.topics);
+                topics.and_then(|all| Some(all.named(directory.parsed.topic)?.id))
+            }
+        };
+        let Some(id) = id else {
             return;
         };
         let log_dir = self.startup.node.directories.get(directory.log_dir.number);

@@ -7,6 +7,7 @@
 //! |---|---|
 //! | `directories`, `metadata_log`, `partitions` | the remedies for one node |
 //! | `peers` | all other advice that involves other nodes |
+//! | `krabka` | all advice for krabka, and the type of advice that is only for Kafka |
 //! | `restore` | advice before and after a restore |
 //! | `release` | advice before an upgrade or downgrade of Kafka |
 //! | `work`, `offer`, `id` | the changes that `repair` makes, and the id that selects them |
@@ -16,6 +17,7 @@
 
 pub(crate) mod directories;
 mod id;
+pub(crate) mod krabka;
 pub(crate) mod metadata_log;
 mod offer;
 pub(crate) mod partitions;

@@ -15,6 +15,7 @@ use krabka_format_formatter::internal::diagnostics::rejoin::{
 };
 use serde::{Deserialize, Serialize};
 
+use super::krabka::KafkaOnly;
 use crate::metadata_log::image::{Partition, PartitionList};
 
 /// The state of a partition's other replicas, according to this node's metadata. Their disks may
@@ -74,15 +75,15 @@ pub(crate) fn copy_topic_id() -> Remedy {
 }
 
 /// For brokers that have lost all their disks.
-pub(crate) fn replace_brokers() -> Remedy {
+pub(crate) fn replace_brokers() -> KafkaOnly {
     let lost = "For each such node that has lost its disks, proceed as follows.";
-    steps(&[
+    KafkaOnly(steps(&[
         lost,
         WAIT_FOR_OTHER_LEADERS,
         VERIFY_SAME_CLUSTER,
         FORMAT,
         START_LAST,
-    ])
+    ]))
 }
 
 /// For a node that has lost the disk with its metadata log.

@@ -4,11 +4,13 @@ use alloc::format;
 
 use krabka_format_formatter::internal::diagnostics::Remedy;
 
-pub(crate) fn restore_the_cluster() -> Remedy {
-    Remedy::new(
+use super::krabka::KafkaOnly;
+
+pub(crate) fn restore_the_cluster() -> KafkaOnly {
+    KafkaOnly(Remedy::new(
         "If all nodes are stopped, do not start any: krabka-format restore lets the best \
          replicas lead.",
-    )
+    ))
 }
 
 pub(crate) fn compare_the_replicas() -> Remedy {
@@ -29,11 +31,10 @@ pub(crate) fn release_cleanup() -> Remedy {
     )
 }
 
-pub(crate) fn start_no_node() -> Remedy {
-    Remedy::new(
-        "Do not start any node, and keep all directories. Restore the quorum from the \
-                 latest log.",
-    )
+pub(crate) fn start_no_node() -> KafkaOnly {
+    KafkaOnly(Remedy::new(
+        "Do not start any node, and keep all directories. Restore the quorum from the latest log.",
+    ))
 }
 
 pub(crate) fn plan_again() -> Remedy {

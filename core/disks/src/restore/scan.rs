@@ -9,9 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::{
-    Consequence, Depth, Finding, NodeFacts, Target,
-};
+use krabka_format_formatter::internal::diagnostics::{Consequence, Depth, Finding, Target};
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::layout::{Layout, METADATA_PARTITION};
 use krabka_format_formatter::internal::partition_name::{PartitionName, PartitionState};
@@ -70,7 +68,7 @@ pub(super) fn scan_replicas(
         .map(|path| observe_directory(files, path, Depth::Seed))
         .collect();
     let open = OpenNode::open(files, &mut facts);
-    let node_facts = NodeFacts::from_directories(facts);
+    let node_facts = open.infer_facts(facts);
     let node = open.read(node_facts, ReplayScope::All, machine.output);
     require_apache_kafka(&node, report.node_id)?;
     let given = GivenConfig {

@@ -146,7 +146,7 @@ impl<'a> Startup<'a> {
             .copied()
     }
 
-    fn is_registered_broker(&self) -> bool {
+    pub(crate) fn is_registered_broker(&self) -> bool {
         let known = self.image().zip(self.node_id);
         known.is_some_and(|(image, id)| image.metadata.brokers.contains_key(&id))
     }

@@ -348,13 +348,17 @@ fn loss_finding(
         return Note.at(path, cause).with(restore::fetch_from_leader());
     }
     let others = replica.map_or(Peers::None, |replica| replica.peers);
-    let finding = if others.any_in_sync() {
-        Unknown.at(path, cause.with_replicas_in_sync())
-    } else {
-        Degraded.at(path, cause.without_replicas_in_sync())
-    };
-    finding.with(match others {
+    loss_without_remedy(others, path, cause).with(match others {
         Peers::None => if_unreplicated,
         _ => peers::start_last(),
     })
+}
+
+/// The part of [`loss_finding`] that holds for both brokers.
+fn loss_without_remedy(others: Peers, path: &str, cause: Problem) -> Finding {
+    if others.any_in_sync() {
+        Unknown.at(path, cause.with_replicas_in_sync())
+    } else {
+        Degraded.at(path, cause.without_replicas_in_sync())
+    }
 }

@@ -16,9 +16,9 @@ use crate::shown::Shown;
 
 problems! {
     holds_data() => HoldsData, "these log directories may hold the only copy of a node's data";
-    new_cluster(partitions: Detail<'_>, metadata: Shown<'_>) => NewClusterBesidePartitions,
+    new_cluster(partitions: Detail<'_>, metadata: Shown<'_>, effect: &str) => NewClusterBesidePartitions,
         "is {partitions}, but {metadata} starts an empty cluster with this node as its only voter. The \
-         node will not serve these partitions: Kafka renames them to -stray";
+         node will not serve these partitions{effect}";
     not_migrated(partitions: Detail<'_>) => NotMigrated,
         "is {partitions}, but it has the meta.properties of a ZooKeeper broker, and none of \
          these directories holds a metadata log. Unless the metadata was migrated from \
@@ -85,8 +85,15 @@ impl<'a> Orphans<'a> {
         let path = Shown(&metadata.path);
         let lacks_log = !metadata.has_log_files();
         let properties = holder.properties();
+        let effect = match node.broker {
+            Layout::Kafka => ": Kafka renames them to -stray",
+            Layout::Krabka => "",
+        };
         let (cause, problem) = match planned.or_else(|| new_log_on_disk(node.broker, metadata))? {
-            TopicSource::EmptyCluster => (OrphanCause::NewCluster, new_cluster(partitions, path)),
+            TopicSource::EmptyCluster => (
+                OrphanCause::NewCluster,
+                new_cluster(partitions, path, effect),
+            ),
             _ if lacks_log && properties.is_some_and(|stored| stored.version() == 0) => {
                 (OrphanCause::NotMigrated, not_migrated(partitions))
             }

@@ -27,6 +27,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             repair_is_a_command_of_kafka_storage,
             repair_takes_findings_that_overlap_together,
             repair_accepts_a_directory_list_and_prints_help,
+            no_repair_is_offered_for_krabka,
             repair_asks_whether_krabka_is_stopped,
             repair_asks_for_confirmation_if_krabka_ran_after_doctor,
             repair_follows_no_link,
@@ -215,14 +216,11 @@ fn assert_asks_whether_stopped(context: &Context, command: &str) {
     assert_ne!(context.tree().contents(), before.contents());
 }
 
-/// In these three cases, `doctor` applies Kafka's rules to krabka's disks. A running krabka has
-/// `incarnation_id` and `audit-spool`, but holds no lock.
-fn repair_asks_whether_krabka_is_stopped(context: &Context) {
+/// A running krabka has `incarnation_id` and `audit-spool`, but holds no lock.
+fn no_repair_is_offered_for_krabka(context: &Context) {
     for (damage, flags) in [
         ("true", "--broker kafka d1 d2"),
         ("rm d1/meta.properties", "d1 d2"),
-        // Any repair leaves a lock file.
-        (": > d2/.lock", "d2"),
     ] {
         let context = &Context::new(context.form());
         assert!(run_script(
@@ -232,13 +230,27 @@ fn repair_asks_whether_krabka_is_stopped(context: &Context) {
         let has_run = "echo x > d1/incarnation_id; mkdir d1/audit-spool d2/x";
         shell(&format!("{has_run}; {damage}"), context.dir());
         let answer = json(context, &flags.split(' ').collect::<Vec<_>>());
-        let mut all = findings(&answer).iter();
-        let first = all.find(|finding| finding["command"].is_string()).unwrap();
-        let [remedy, command] = ["remedy", "command"].map(|name| first[name].as_str().unwrap());
-        assert!(remedy.ends_with("add --stopped=yes."), "{remedy}");
-        assert!(!command.contains("stopped"), "{command}");
-        assert_asks_whether_stopped(context, command);
+        assert!(!findings(&answer).is_empty(), "{answer}");
+        let has_command = findings(&answer).iter().any(|it| it["command"].is_string());
+        assert!(!has_command, "{answer}");
     }
+}
+
+/// A data directory alone does not show its broker, so `doctor` applies Kafka's rules.
+fn repair_asks_whether_krabka_is_stopped(context: &Context) {
+    assert!(run_script(
+        context,
+        "krabka-format --node-id 1 --log-dir d1,d2"
+    ));
+    // Any repair leaves a lock file.
+    shell("mkdir d2/x; : > d2/.lock", context.dir());
+    let answer = json(context, &["d2"]);
+    let mut all = findings(&answer).iter();
+    let first = all.find(|finding| finding["command"].is_string()).unwrap();
+    let [remedy, command] = ["remedy", "command"].map(|name| first[name].as_str().unwrap());
+    assert!(remedy.ends_with("add --stopped=yes."), "{remedy}");
+    assert!(!command.contains("stopped"), "{command}");
+    assert_asks_whether_stopped(context, command);
 }
 
 fn repair_asks_for_confirmation_if_krabka_ran_after_doctor(context: &Context) {

@@ -9,7 +9,7 @@ use memchr::{memmem, memrchr_iter};
 
 use super::line::{Level, Line};
 use super::matcher::{Matcher, Pattern};
-use crate::explain::causes::CauseKind;
+use crate::explain::causes::{CauseKind, Program};
 
 /// The maximum number of bytes to quote on each side of a match.
 const MAX_QUOTED_BYTES: usize = 1024;
@@ -206,9 +206,9 @@ impl LogEntry {
     }
 
     /// Ends the entry, and returns the first cause in the table that it matches. If only a stack
-    /// frame shows that cause, the first cause that the message shows takes its place. The causes of
-    /// clients count only if `is_client` is true.
-    pub(super) fn close(&mut self, matcher: &Matcher, is_client: bool) -> Option<CauseMatch> {
+    /// frame shows that cause, the first cause that the message shows takes its place. Only the causes
+    /// of `program` count.
+    pub(super) fn close(&mut self, matcher: &Matcher, program: Program) -> Option<CauseMatch> {
         if self.seen.is_empty() {
             return None;
         }
@@ -219,7 +219,7 @@ impl LogEntry {
                 .fragment(seen.id)
                 .into_iter()
                 .flat_map(|fragment| &fragment.patterns)
-                .filter(|pattern| is_client || !matcher.is_for_client(pattern));
+                .filter(|pattern| matcher.applies(pattern, program));
             for candidate in
                 patterns.filter_map(|pattern| self.candidate(pattern, position, matcher))
             {

@@ -73,7 +73,12 @@ pub(super) fn each_line(outer: &Line<'_>, matcher: &Matcher, visit: &mut dyn FnM
     let name = field(&object, &LEVEL_FIELDS).or_else(|| field(object.get("log")?, &LEVEL_FIELDS));
     let mut text = name.map_or_default(|name| [&name.to_ascii_uppercase(), " "].concat());
     text.push_str(field(&object, &MESSAGE_FIELDS).unwrap_or_default());
-    add_exception_fields(&object, &mut text);
+    // krabka's `error` is the reason for its message, and no exception with lines of its own.
+    let target = field(&object, &["target"]).unwrap_or_default();
+    match field(&object, &["error"]).filter(|_| target.starts_with("krabka_")) {
+        Some(reason) => text.extend([" ", reason]),
+        None => add_exception_fields(&object, &mut text),
+    }
     let time = time_of(&object);
     let is_from_systemd = field(&object, &["SYSLOG_IDENTIFIER"]) == Some("systemd");
     for inner in text.lines().filter(|inner| !inner.is_empty()) {

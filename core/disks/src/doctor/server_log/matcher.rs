@@ -11,7 +11,7 @@ use aho_corasick::automaton::Automaton;
 use aho_corasick::dfa::DFA;
 use aho_corasick::nfa::contiguous::NFA;
 
-use crate::explain::causes::{self, Cause, MARKS, Mark, VERSION_PREFIXES};
+use crate::explain::causes::{self, Cause, MARKS, Mark, Program, VERSION_PREFIXES};
 
 /// The program that a string in a log points to, from the weakest evidence to the strongest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -166,9 +166,12 @@ impl Matcher {
         self.fragments.get(id)
     }
 
-    pub(super) fn is_for_client(&self, pattern: &Pattern) -> bool {
-        let cause = self.causes.get(pattern.cause_index);
-        cause.is_some_and(|cause| cause.is_for_client)
+    /// Returns whether a pattern counts in the log of this program.
+    pub(super) fn applies(&self, pattern: &Pattern, program: Program) -> bool {
+        self.causes.get(pattern.cause_index).is_some_and(|cause| {
+            cause.program == program
+                || (cause.program, program) == (Program::Kafka, Program::Client)
+        })
     }
 
     /// Calls `visit` with the id and the start position of each fragment in `line`.
@@ -199,7 +202,7 @@ impl Matcher {
             .iter()
             .filter_map(|fragment| self.fragment(*fragment))
             .flat_map(|fragment| &fragment.patterns)
-            .filter(|pattern| !self.is_for_client(pattern));
+            .filter(|pattern| self.applies(pattern, Program::Kafka));
         patterns.any(|pattern| {
             pattern
                 .fragments

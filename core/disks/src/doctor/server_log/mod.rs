@@ -6,7 +6,7 @@
 //! | file | job |
 //! |---|---|
 //! | `input`, `loki`, `timestamp`, `line_splitter` | turn the input into lines |
-//! | `line`, `json` | parse a line into source, time, level and message |
+//! | `line`, `json`, `krabka` | parse a line into source, time, level and message |
 //! | `matcher`, `sampled_search` | find pattern fragments in a message |
 //! | `node`, `entry` | group one node's lines into entries and start attempts |
 //! | `start` | decides the outcome of one start attempt |
@@ -17,6 +17,7 @@ mod entry;
 mod input;
 mod json;
 mod known_messages;
+mod krabka;
 mod line;
 mod line_splitter;
 mod loki;
@@ -94,8 +95,11 @@ pub fn is_server_log(head: &[u8]) -> bool {
         let is_banner = |(text, mark): &(&str, Mark)| matches!(mark, Mark::Begins(_)) && has(text);
         let is_comment = matches!(bytes.trim_ascii_start().first(), Some(b'#' | b'!'));
         let is_json_log = line.origin == Origin::Json && json::looks_like_log(line.message);
-        is_log |=
-            !is_comment && (line.looks_like_log() || is_json_log || MARKS.iter().any(is_banner));
+        is_log |= !is_comment
+            && (line.looks_like_log()
+                || krabka::exit_message(&line, false).is_some()
+                || is_json_log
+                || MARKS.iter().any(is_banner));
     };
     let mut lines = LineSplitter::default();
     lines.feed(head, &mut check_line);

@@ -9,20 +9,26 @@ use memchr::memmem;
 use smallvec::SmallVec;
 
 use super::entry::{CauseMatch, LogEntry, Quote, is_in_stack_frame};
+use super::krabka;
 use super::line::{Level, Line, Origin};
 use super::matcher::{Author, Matcher, STORAGE_TOOL};
 use super::start::{Outcome, StartAttempt};
-use crate::explain::causes::{FormatScript, Mark, STRIMZI_BANNER};
+use crate::explain::causes::{FormatScript, KRABKA_BANNER, Mark, Program, STRIMZI_BANNER};
 
 /// A service whose name ends in one of these words is taken for a Kafka node.
 const NODE_NAMES: [&str; 5] = ["kafka", "broker", "controller", "kraft", "node"];
 
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "each is a separate observation"
+)]
 pub(super) struct Node {
     /// The service or pod. Empty if the lines name none.
     pub(super) name: Vec<u8>,
     /// The Kubernetes operator that generates the node's configuration.
     pub(super) operator: Option<&'static str>,
     has_kafka_output: bool,
+    is_krabka: bool,
     /// The strongest evidence so far of the program that has written the lines.
     author: Option<Author>,
     /// True if any line has a known layout, or a known startup message.
@@ -72,6 +78,7 @@ impl Node {
             name: name.into(),
             operator: None,
             has_kafka_output: false,
+            is_krabka: false,
             author: None,
             is_understood: false,
             format: None,
@@ -88,6 +95,7 @@ impl Node {
         let mut words = self.name.rsplit(|byte| !byte.is_ascii_alphabetic());
         let last = words.find(|word| word.len() > 1).unwrap_or_default();
         self.has_kafka_output
+            || self.is_krabka
             || NODE_NAMES
                 .iter()
                 .any(|name| last.ends_with(name.as_bytes()))
@@ -128,12 +136,34 @@ impl Node {
                 matcher,
             );
         }
+        if let Some(error) = krabka::exit_message(line, self.is_krabka) {
+            return self.add_krabka_exit(line_number, &error, line, matcher);
+        }
         if !self.entry.accepts_continuation(line) {
             self.close_entry(matcher);
             self.entry.begin(line.level);
             self.start.next_entry(line.time);
         }
         self.match_fragments(line_number, line, matcher);
+    }
+
+    /// Adds the error with which krabka exits.
+    fn add_krabka_exit(&mut self, number: u64, error: &str, line: &Line<'_>, matcher: &Matcher) {
+        self.is_krabka = true;
+        self.close_entry(matcher);
+        // krabka checks its directories before it prints its banner.
+        if self.start.has_come_up() && krabka::is_startup_error(error) {
+            self.begin_start();
+        }
+        self.entry.begin(None);
+        self.start.next_entry(line.time);
+        self.add_mark(Mark::Initializes, number, line, matcher);
+        self.add_mark(Mark::Dies, number, line, matcher);
+        let message = error.as_bytes();
+        self.match_fragments(number, &Line { message, ..*line }, matcher);
+        // The next start may fail without a banner too.
+        self.close_entry(matcher);
+        self.start.exit();
     }
 
     /// Adds the pattern fragments and the marks in a line to the current entry and start attempt.
@@ -149,6 +179,7 @@ impl Node {
             if fragment.text == STRIMZI_BANNER {
                 self.operator = Some("Strimzi");
             }
+            self.is_krabka |= fragment.text == KRABKA_BANNER;
             self.is_entry_of_tool |= fragment.text == STORAGE_TOOL;
             self.has_kafka_output |=
                 matches!(fragment.author, Some(Author::Distribution | Author::Node));
@@ -227,7 +258,12 @@ impl Node {
 
     fn close_entry(&mut self, matcher: &Matcher) {
         let error = self.entry.error.take();
-        let hit = self.entry.close(matcher, self.is_client());
+        let program = match (self.is_krabka, self.is_client()) {
+            (true, _) => Program::Krabka,
+            (false, true) => Program::Client,
+            (false, false) => Program::Kafka,
+        };
+        let hit = self.entry.close(matcher, program);
         let cause = hit
             .as_ref()
             .and_then(|hit| matcher.causes.get(hit.cause_index));

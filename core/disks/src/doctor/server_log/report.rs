@@ -21,7 +21,7 @@ use crate::doctor::{Effect, Entry, Examination, Verdict};
 use crate::explain::causes::{Advice, Cause, CauseKind, FormatScript};
 
 const SEARCH_FOR_ERROR: &str = "doctor does not know this error, and cannot tell whether it \
-    matters. If the node misbehaves, search Kafka's issue tracker for its text. Delete nothing.";
+    matters. If the node misbehaves, search the broker's issue tracker for its text. Delete nothing.";
 const PASS_LATER_LINES: &str = "Run doctor again with more of the log. kubectl logs --previous \
     shows the previous start. A killed process logs nothing: check kubectl describe pod or dmesg.";
 const BEGINNING_MISSING: &str = "The log does not include the beginning of startup, and the rest \

@@ -148,6 +148,10 @@ impl StartAttempt {
         }
     }
 
+    pub(super) const fn has_come_up(&self) -> bool {
+        self.started.is_some()
+    }
+
     fn is_up(&self) -> bool {
         self.started.is_some() && self.has_leader != Some(false)
     }

@@ -47,6 +47,7 @@ pub(crate) enum Mark {
 }
 
 pub(crate) const STRIMZI_BANNER: &str = "STRIMZI_BROKER_ID=";
+pub(crate) const KRABKA_BANNER: &str = "selected bootstrap mode";
 
 /// The texts that precede Kafka's version: in its banner, and in the jar names of a stack trace.
 pub(crate) const VERSION_PREFIXES: [&str; 5] = [
@@ -102,4 +103,7 @@ pub(crate) const MARKS: &[(&str, Mark)] = &[
     ("Terminating due to java.lang", Mark::Dies),
     ("A fatal error has been detected", Mark::Dies),
     ("Terminating process due to signal", Mark::Signalled),
+    (KRABKA_BANNER, Mark::Begins(Stage::Node)),
+    ("krabka-broker started", Mark::Started),
+    ("krabka-broker stopped", Mark::Signalled),
 ];

@@ -38,6 +38,7 @@ mod degraded;
 mod disks;
 mod general;
 mod java;
+mod krabka;
 mod launchers;
 mod logged;
 mod machine;
@@ -47,7 +48,9 @@ mod scripts;
 mod security;
 
 pub(crate) use advice::Advice;
-pub(crate) use marks::{FormatScript, MARKS, Mark, STRIMZI_BANNER, Stage, VERSION_PREFIXES};
+pub(crate) use marks::{
+    FormatScript, KRABKA_BANNER, MARKS, Mark, STRIMZI_BANNER, Stage, VERSION_PREFIXES,
+};
 
 /// Predicted log lines that are not used as patterns, because other failures or healthy nodes log
 /// them too.
@@ -93,6 +96,15 @@ impl CauseKind {
     }
 }
 
+/// The program that has written a log.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Program {
+    Kafka,
+    /// A client of Kafka. The causes of a node apply to it too, since both run in a JVM.
+    Client,
+    Krabka,
+}
+
 struct CauseRow {
     kind: CauseKind,
     codes: &'static [Code],
@@ -105,8 +117,7 @@ struct CauseRow {
 #[derive(Debug)]
 pub(crate) struct Cause {
     pub(crate) kind: CauseKind,
-    /// True if the cause applies only to the log of a client.
-    pub(crate) is_for_client: bool,
+    pub(crate) program: Program,
     /// True if only a start script or the storage tool prints the cause, and never a running node.
     pub(crate) is_from_script: bool,
     /// The possible codes, the likeliest first. The log does not distinguish them.
@@ -132,7 +143,7 @@ pub(crate) fn all() -> Vec<Cause> {
     ];
     let from_row = |row: &CauseRow| Cause {
         kind: row.kind,
-        is_for_client: false,
+        program: Program::Kafka,
         is_from_script: false,
         codes: row.codes.into(),
         patterns: row.patterns.into(),
@@ -140,7 +151,7 @@ pub(crate) fn all() -> Vec<Cause> {
         advice: row.advice,
     };
     let for_client = |row: &CauseRow| Cause {
-        is_for_client: true,
+        program: Program::Client,
         ..from_row(row)
     };
     let mut causes: Vec<Cause> = clients::ROWS.iter().map(for_client).collect();
@@ -158,12 +169,13 @@ pub(crate) fn all() -> Vec<Cause> {
         }
     }
     for (line, codes) in predicted {
-        let has_line = |cause: &Cause| !cause.is_for_client && cause.patterns.contains(&line);
+        let has_line =
+            |cause: &Cause| cause.program == Program::Kafka && cause.patterns.contains(&line);
         if !causes.iter().any(has_line) {
             let explained = codes.first().and_then(|code| explanation(*code));
             causes.push(Cause {
                 kind: CauseKind::Fatal,
-                is_for_client: false,
+                program: Program::Kafka,
                 is_from_script: false,
                 codes,
                 patterns: [line].into(),
@@ -173,6 +185,10 @@ pub(crate) fn all() -> Vec<Cause> {
         }
     }
     causes.extend(general::ROWS.iter().map(from_row));
+    causes.extend(krabka::ROWS.iter().map(|row| Cause {
+        program: Program::Krabka,
+        ..from_row(row)
+    }));
     causes
 }
 

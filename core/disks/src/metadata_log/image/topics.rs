@@ -162,6 +162,10 @@ impl Topics {
             partition.leader = leader;
             partition.leader_epoch = partition.leader_epoch.wrapping_add(1);
         }
+        // krabka has one value for node 0 and for no leader, and stores it as -1. Clients see node 0.
+        if is_krabka && partition.leader == -1 && partition.list(PartitionList::Isr).contains(&0) {
+            partition.leader = 0;
+        }
         if let Some(epochs) = update.epochs {
             (new.leader_epoch, new.epoch) = epochs;
             let is_added = topic.partitions.insert(index, new);

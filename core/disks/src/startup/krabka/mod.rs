@@ -1,0 +1,148 @@
+//! Runs the rules for a krabka node. The tables in `tests/data/krabka` have what a real broker does.
+//!
+//! | file | job |
+//! |---|---|
+//! | this one | the log directories and the bootstrap files |
+//! | `log` | what the metadata log and a partition have in common |
+//! | `metadata_log` | the snapshots, the vote, and a log that is absent |
+//! | `partitions` | damaged, missing and duplicate partitions |
+
+pub(crate) mod log;
+pub(crate) mod metadata_log;
+pub(crate) mod partitions;
+
+use alloc::vec::Vec;
+
+use krabka_format_formatter::ids::NodeId;
+use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Fails, Note, Unknown};
+use krabka_format_formatter::internal::diagnostics::{
+    DirectoryFacts, Finding, Remedy, UnreadReason, bootstrap, id_conflicts, placement, problems,
+};
+use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::layout::{BOOTSTRAP_RECORDS, LOST_AND_FOUND, Layout};
+use krabka_format_formatter::internal::log_directories::{State, Unreadable};
+
+use super::{Startup, bootstrap_agreement};
+use crate::diagnostics::identity;
+use crate::node::LoadedLog;
+use crate::remedy::directories::check_the_ids;
+use crate::remedy::krabka as remedy;
+
+problems! {
+    adopted() => NotFormatted, "is not formatted: krabka adopts it";
+    may_be_unmounted() => NewDirectory,
+        "is not formatted, and nothing shows that no disk is missing. krabka adopts it, and recreates \
+         the partitions of a missing disk without records";
+    marker_lost() => DirectoryIdChanged,
+        "has lost its meta.properties. krabka gives it a new directory id";
+    left_out() => MetaProperties, "has a damaged meta.properties, so krabka serves none of its partitions";
+    bootstrap_refused() => BootstrapRecords, "is damaged, so a controller stops";
+    formatted_for_kafka() => LayoutDiffers,
+        "is formatted for Apache Kafka. krabka starts on it, but without the users, the ACLs and the \
+         release of the format";
+    not_for_kafka() => LayoutDiffers,
+        "has the files of a krabka broker, so the rules of Apache Kafka do not apply";
+}
+
+/// The finding that replaces all others if Kafka's rules are asked for on krabka's disks. Their repairs
+/// would move krabka's files.
+pub(crate) fn refuse_kafkas_rules(path: &str) -> Finding {
+    let remedy = "Run doctor with only the log directories, and without a Kafka version.";
+    Unknown.at(path, not_for_kafka()).with(Remedy::new(remedy))
+}
+
+/// Checks everything except the segments and the partitions.
+pub(crate) fn check(startup: &Startup<'_>) -> Vec<Finding> {
+    let mut findings = check_identity(startup);
+    findings.extend(placement::check(startup.node));
+    let metadata = startup.node.directories.first();
+    if let Some(facts) = metadata.filter(|first| first.properties().is_some()) {
+        findings.extend(check_bootstrap_files(startup, facts));
+        findings.extend(metadata_log::check_presence(startup));
+    }
+    findings.extend(metadata_log::check(startup));
+    findings
+}
+
+/// Checks the ids in `meta.properties`, and the metadata log.
+pub(super) fn check_controller(startup: &Startup<'_>) -> Vec<Finding> {
+    let mut findings = check_identity(startup);
+    findings.extend(metadata_log::check(startup));
+    findings.extend(metadata_log::check_replay(startup));
+    findings
+}
+
+fn check_identity(startup: &Startup<'_>) -> Vec<Finding> {
+    let node = startup.node;
+    let all = node.directories.iter().enumerate();
+    let mut findings: Vec<Finding> = all
+        .filter_map(|(number, facts)| check_unformatted(startup, number, facts))
+        .collect();
+    let Some(Ok(node_id)) = startup.node_id.map(NodeId::new) else {
+        findings.extend(identity::check_ids(node));
+        return findings;
+    };
+    let formatted = node.formatted().collect();
+    let errors = id_conflicts(node.broker, formatted, startup.given_cluster_id, node_id);
+    findings.extend(errors.iter().map(|error| {
+        let problem = identity::id_conflict_problem(error).not_logged();
+        Fails.about(error.path(), problem).with(check_the_ids())
+    }));
+    findings
+}
+
+/// Checks a directory that is not formatted. Only the metadata log directory stops the node.
+fn check_unformatted(
+    startup: &Startup<'_>,
+    number: usize,
+    facts: &DirectoryFacts,
+) -> Option<Finding> {
+    let path = &facts.path;
+    if number == 0 {
+        let stops = identity::meta_properties_problem(facts).map(|it| Fails.about(path, it));
+        return stops.or_else(|| identity::check_formatted(facts));
+    }
+    match &facts.state {
+        State::Foreign { entries, .. } if entries.iter().any(|it| it.name != LOST_AND_FOUND) => {
+            Some(Unknown.at(path, marker_lost()))
+        }
+        // With a registration, the rules about partitions find what a missing disk has held.
+        State::Absent | State::Empty | State::Foreign { .. } => {
+            let is_unproven = startup.has_partitions() && !startup.is_registered_broker();
+            Some(if is_unproven {
+                (Unknown.at(path, may_be_unmounted())).with(remedy::mount_the_disk())
+            } else {
+                Note.at(path, adopted())
+            })
+        }
+        State::Unreadable(Unreadable::MetaProperties { .. }) => Some(Degraded.at(path, left_out())),
+        _ => identity::check_formatted(facts),
+    }
+}
+
+fn check_bootstrap_files(startup: &Startup<'_>, facts: &DirectoryFacts) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    let has_run = startup.log.is_some_and(LoadedLog::has_had_metadata_records);
+    // A controller parses this file at every start, and uses it only at the first.
+    let is_refused = matches!(facts.bootstrap.krabka_records, Err(UnreadReason::Damaged));
+    if is_refused && startup.is_controller == Some(true) {
+        let path = join(&facts.path, BOOTSTRAP_RECORDS);
+        let finding = Fails.at(&path, bootstrap_refused());
+        return [finding.with(has_run.then(remedy::move_aside))].into();
+    }
+    if has_run || startup.has_partitions() {
+        return findings;
+    }
+    findings.extend(bootstrap::check_files(facts));
+    let without_voters_record = match startup.is_controller {
+        Some(true) => Fails,
+        None => Unknown,
+        Some(false) => Note,
+    };
+    findings.extend(bootstrap::check_voters_record(facts, without_voters_record));
+    findings.extend(bootstrap_agreement::check(facts));
+    if facts.layout == Some(Layout::Kafka) && !startup.is_observer() {
+        findings.push(Degraded.at(&facts.path, formatted_for_kafka()));
+    }
+    findings
+}
