@@ -53,7 +53,7 @@ spec:
           terminationMessagePolicy: FallbackToLogsOnError
           args:
             # The lowest version of krabka that the nodes run.
-            - --krabka-version=1.0
+            - --krabka-version=1.2
             - --ignore-formatted
             # Refuses likely mistakes, such as an unexpanded variable. It never blocks a restart.
             - --strict
@@ -96,7 +96,11 @@ spec:
             - --broker-id=$(ORDINAL)
             - --log-dir=/data/node
             - --cluster-id=5L6g3nShT-eMCtK--X86sw
-            # Not --controller-quorum-voters, which gives a node on an empty volume a vote.
+            # A controller publishes its entry as its address. Without one, it publishes the pod's
+            # bare host name, which no other pod can resolve.
+            - --controller-quorum-voters=0@controller-0.controller:9093,1@controller-1.controller:9093,2@controller-2.controller:9093
+            # A node on a new volume replaces its old directory id in the voter set.
+            - --controller-auto-join
             - --controller-bootstrap-servers=controller-0.controller:9093,controller-1.controller:9093,controller-2.controller:9093
             - --process-roles=controller,broker
             # By default, these two listen only on the loopback interface.

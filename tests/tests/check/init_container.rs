@@ -114,6 +114,14 @@ fn checks_each_flag_of_krabka() {
             ),
             ("/- --listen-addr/d", NotChecked("loopback")),
             (
+                "/quorum-voters=/s/,2@.*//",
+                NotChecked("quorum-voters may differ"),
+            ),
+            (
+                "/quorum-voters=/s/9093/9094/",
+                NotChecked("quorum-voters may differ"),
+            ),
+            (
                 "s/addr=0.0.0.0:9093/addr=0.0.0.0:9094/",
                 NotChecked("controller port differs"),
             ),

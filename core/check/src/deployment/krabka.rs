@@ -2,7 +2,7 @@
 //!
 //! Each flag and `KRABKA_*` variable is checked, listed as harmless, or reported as not checked.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -60,12 +60,13 @@ declare_rules! {
 }
 
 /// The flags that are compared with the format, and whether each can be set by a variable.
-const CHECKED_FLAGS: [(&str, bool); 10] = [
+const CHECKED_FLAGS: [(&str, bool); 11] = [
     ("--advertised-listener", true),
     ("--broker-id", false),
     ("--cluster-id", true),
     ("--controller-bootstrap-servers", true),
     ("--controller-listen-addr", true),
+    ("--controller-quorum-voters", true),
     ("--extra-log-dirs", true),
     ("--listen-addr", false),
     ("--log-dir", false),
@@ -230,7 +231,7 @@ pub(crate) fn check(
 }
 
 /// Returns the reasons why the broker may be unreachable. They are only notes, because they are
-/// derived from krabka's source and not confirmed with a running 1.x broker.
+/// derived from krabka's source and not confirmed with a running broker.
 fn unreachability_reasons(format: &FormatContainer, flags: &BrokerFlags) -> Vec<StaticText> {
     let voters = format.initial_voters().voters;
     let mut reasons = Vec::new();
@@ -264,6 +265,19 @@ fn unreachability_reasons(format: &FormatContainer, flags: &BrokerFlags) -> Vec<
         );
         let lacks_address = flags.known_or("--advertised-listener", "") == Some("");
         add_if(lacks_address, "it has no --advertised-listener");
+    }
+    if let Some(list) = flags.values.get("--controller-quorum-voters") {
+        let voter_id = |entry: &str| {
+            let (id, address) = entry.split_once('@')?;
+            let (id, address) = (id.parse().ok()?, Address::<u16>::parse(address)?);
+            (!voters.get(&id)?.differs_from(&address)).then_some(id)
+        };
+        let ids: Option<BTreeSet<i32>> =
+            (list.known()).and_then(|list| list.split(',').map(voter_id).collect());
+        add_if(
+            ids.is_none_or(|ids| ids.len() < voters.len()),
+            "its --controller-quorum-voters may differ from the initial controllers",
+        );
     }
     let servers = flags.known_or("--controller-bootstrap-servers", "");
     let is_voter = |server: &str| {
