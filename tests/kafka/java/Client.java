@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
@@ -38,6 +39,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -92,6 +94,7 @@ public final class Client {
         switch (call.get("call").textValue()) {
             case "produce": return produce(call);
             case "consume": return consume(call);
+            case "readAll": return readAll(call);
             default: return administer(admin(call), call);
         }
     }
@@ -251,17 +254,59 @@ public final class Client {
         try {
             List<TopicPartition> partitions = consumer.partitionsFor(text(call, "topic")).stream()
                 .map(partition -> new TopicPartition(partition.topic(), partition.partition())).toList();
-            consumer.assign(partitions);
+            boolean isMember = call.path("subscribe").booleanValue();
+            if (isMember) {
+                consumer.subscribe(List.of(text(call, "topic")));
+            } else {
+                consumer.assign(partitions);
+            }
             long deadline = System.nanoTime() + PATIENCE.toNanos();
             while (values.size() < call.get("count").intValue() && System.nanoTime() < deadline) {
                 for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(200))) {
                     values.add(record.value());
                 }
             }
+            if (isMember) {
+                consumer.commitSync();
+            }
         } finally {
             consumer.close(Duration.ZERO);
         }
         return values;
+    }
+
+    /**
+     * Reads every partition to its end, and returns the place and a hash of each record. A partition that
+     * has no leader or cannot be read lacks records once the time limit is over.
+     */
+    private Object readAll(JsonNode call) {
+        Map<String, Object> config = config(call);
+        config.put("auto.offset.reset", "earliest");
+        config.put("fetch.max.wait.ms", 20);
+        config.put("isolation.level", text(call, "isolation"));
+        Duration limit = Duration.ofSeconds(call.get("seconds").intValue());
+        StringDeserializer text = new StringDeserializer();
+        List<String> records = new ArrayList<>();
+        Consumer<String, String> consumer = new KafkaConsumer<>(config, text, text);
+        try {
+            List<TopicPartition> partitions = consumer.listTopics(limit).values().stream().flatMap(List::stream)
+                .map(partition -> new TopicPartition(partition.topic(), partition.partition())).toList();
+            consumer.assign(partitions);
+            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, limit);
+            long deadline = System.nanoTime() + limit.toNanos();
+            while (System.nanoTime() < deadline
+                && partitions.stream().anyMatch(partition -> consumer.position(partition, limit) < ends.get(partition))) {
+                for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(50))) {
+                    records.add(record.topic() + "-" + record.partition() + " " + record.offset() + " "
+                        + Objects.hash(record.key(), record.value()));
+                }
+            }
+        } catch (KafkaException unreadable) {
+            System.err.println("readAll ends early: " + unreadable);
+        } finally {
+            consumer.close(Duration.ZERO);
+        }
+        return records;
     }
 
     private Admin admin(JsonNode call) {

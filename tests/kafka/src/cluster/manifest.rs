@@ -179,6 +179,23 @@ impl StatefulSet {
             .collect()
     }
 
+    /// Returns the arguments for a pod that has a network of its own, so only the paths are replaced.
+    pub fn arguments_in_network(&self, pod: usize, container: &Value) -> Vec<String> {
+        let localize = |argument: String| match argument.split_once("=/") {
+            Some((flag, path)) => {
+                format!(
+                    "{flag}={}",
+                    self.local_path(pod, container, &format!("/{path}"))
+                )
+            }
+            None => argument,
+        };
+        let arguments = list(&container["args"]).iter();
+        arguments
+            .map(|argument| localize(self.expand(pod, container, text(argument))))
+            .collect()
+    }
+
     /// Returns the variables of a container, each as `NAME=VALUE`.
     pub fn variables(&self, pod: usize, container: &Value) -> Vec<String> {
         let names = list(&container["env"]).iter();
