@@ -101,7 +101,7 @@ fn compares_the_init_container_with_its_node() {
 #[test]
 fn compares_the_init_container_with_krabka() {
     assert_edit(KRABKA_YAML, "", 0, "3 nodes checked");
-    let for_kafka = r"s/- --krabka-version=1.0/- --kafka-version=4.3.1\n            - -r4.3/";
+    let for_kafka = r"s/- --krabka-version=1.2/- --kafka-version=4.3.1\n            - -r4.3/";
     assert_edit(KRABKA_YAML, for_kafka, 3, "the node is krabka");
     assert_edit(
         KRABKA_YAML,

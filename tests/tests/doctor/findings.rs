@@ -121,13 +121,12 @@ fn doctor_reads_quorum_state_as_krabka_does(context: &Context) {
     let election = r#""leaderId":1,"leaderEpoch":2,"votedId":1"#;
     let dynamic = format!(r#"{election},"votedDirectoryId":"{CLUSTER}","data_version":1"#);
     let voters = r#""appliedOffset":0,"currentVoters":[{"voterId":1}],"data_version":0"#;
+    let of_cluster = |id: &str| format!(r#"{{"clusterId":"{id}",{election},{voters}}}"#);
     for (text, verdict) in [
         (format!("{{{dynamic}}}"), "starts"),
         (format!("{{\n{dynamic}\n}}\n"), "starts"),
-        (
-            format!(r#"{{"clusterId":"c",{election},{voters}}}"#),
-            "starts",
-        ),
+        (of_cluster("01020304-0506-0708-090a-0b0c0d0e0f10"), "starts"),
+        (of_cluster("01020304-0506-0708-090a-0b0c0d0e0f11"), "fails"),
         (String::new(), "fails"),
         (format!("{{{dynamic}"), "fails"),
         (format!("{{{dynamic}}}\0\0"), "fails"),
