@@ -1,7 +1,8 @@
 //! Replays what a real krabka 1.2.0 has done, from the tables that `make test-nodes SUITE=krabka` records.
 
 use krabka_format_tests::cases;
-use krabka_format_tests::command_line::run_line;
+use krabka_format_tests::command_line::invocation;
+use krabka_format_tests::forms::Run;
 use krabka_format_tests::golden::{self, shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 
@@ -27,6 +28,13 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             the_format_has_the_exit_code_of_krabkas_formatter,
         ]
     )
+}
+
+fn run_line(context: &Context, line: &str) -> Run {
+    let directory = context.dir().to_str().expect("UTF-8");
+    invocation(context, line)
+        .preopened(directory, directory)
+        .run()
 }
 
 fn assert_no_advice_of_kafka(output: &str) {

@@ -41,7 +41,7 @@ use krabka_format_formatter::internal::log_directories::{
 use crate::diagnostics::identity;
 use crate::metadata_log::{Output, order};
 use crate::node::search::Search;
-use crate::node::{NodeFiles, OpenNode, ReplayScope, SegmentReader};
+use crate::node::{HIGH_WATERMARK, NodeFiles, OpenNode, ReplayScope, SegmentReader};
 use crate::remedy::Offers;
 use crate::startup::directories::check_aliases;
 use crate::startup::misplaced_records::Guarded;
@@ -137,7 +137,7 @@ pub fn reads_file(name: &str) -> bool {
         || PARTITION_FILES.contains(&name)
         || is_checkpoint
         || is_index
-        || name == META_PROPERTIES_TMP
+        || [META_PROPERTIES_TMP, HIGH_WATERMARK].contains(&name)
 }
 
 /// Returns whether the startup checks enter a directory with this name, although it is not a
