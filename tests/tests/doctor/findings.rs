@@ -94,8 +94,11 @@ fn a_standalone_voter_without_its_checkpoint_fails(context: &Context) {
     let flags =
         "--kafka-version=4.4.0 -r4.3 -s --controller-listener=h:1 --node-id=1 --log-dir=@/a";
     run_line(context, &format!("{flags} -t {CLUSTER}")).assert_code(0);
-    shell("rm a/__cluster_metadata-0/*.checkpoint", context.dir());
+    shell("rm a/__*/*.checkpoint; chmod 755 a/__*", context.dir());
     assert_eq!(json(context, &["a"])["verdict"], "fails");
+    // A format for SCRAM leaves such a directory too. A third-party runtime shows no modes.
+    shell("chmod 700 a/__*", context.dir());
+    assert_ne!(json(context, &["a"])["verdict"], "starts");
 }
 
 fn doctor_advises_a_format_with_kafka_version(context: &Context) {

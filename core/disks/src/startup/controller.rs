@@ -17,6 +17,7 @@ use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::layout::{
     BOOTSTRAP_CHECKPOINT, METADATA_PARTITION, ZERO_CHECKPOINT,
 };
+use krabka_format_formatter::records::MetadataRecord;
 
 use super::{LogDir, Startup, migration, newer_format, raft, seed};
 use crate::diagnostics::Effects as _;
@@ -35,6 +36,9 @@ problems! {
     bootstrap_tolerated() => BootstrapRecords, "is damaged, but Kafka can read it";
     log_is_no_directory() => NotADirectory, "is not a directory, so the node stops";
     dangling_link() => NotADirectory, "is a dangling symlink, so the node stops";
+    empty_and_private() => MetadataLogMissing,
+        "is empty: either the configuration enables SCRAM, or the zero checkpoint is lost. Pass the \
+         configuration with -c";
     without_records() => MetadataLogMissing,
         "has no records and no voters. Whether the node starts depends on other controllers";
 }
@@ -121,10 +125,18 @@ fn check_non_directory(log_dir: LogDir<'_>) -> Option<Finding> {
 /// hold the zero checkpoint. Without that file, the node is not a voter (`KRaftControlRecordStateMachine`),
 /// unless its configuration lists the voters.
 fn check_missing_bootstrap_file(startup: &Startup<'_>, facts: &DirectoryFacts) -> Option<Finding> {
-    let problem = bootstrap::missing_file_problem(&facts.bootstrap)?;
     let is_used = startup.log_dirs().any(|log_dir| log_dir.disk.is_used());
     let is_new = facts.bootstrap.log == Ok(MetadataLogState::Empty) && !is_used;
-    let finding = if is_new && startup.voters.is_empty() {
+    let lacks_voters = is_new && startup.voters.is_empty();
+    let Some(problem) = bootstrap::missing_file_problem(&facts.bootstrap) else {
+        // An ordinary user's directory is private without SCRAM too, so its mode proves nothing.
+        let is_credential = |record| matches!(record, &MetadataRecord::ScramCredential(_));
+        let records = facts.bootstrap.records();
+        let is_unexplained = records.is_ok_and(|records| !records.iter().any(is_credential));
+        let path = join(&facts.path, METADATA_PARTITION);
+        return (lacks_voters && is_unexplained).then(|| Unknown.at(&path, empty_and_private()));
+    };
+    let finding = if lacks_voters {
         Fails.within(&facts.path, problem.unless_others_lead())
     } else {
         Degraded.within(&facts.path, problem)
