@@ -161,7 +161,9 @@ impl Node {
         let config = context.path("tried.properties");
         let words = format!("kafka-storage format -g {KAFKA} --cluster-id={cluster_id} {flags}");
         let words = words.split_whitespace().chain(["-c", &config]);
-        context.run(&words.collect::<Vec<_>>())
+        let directory = context.dir().to_str().expect("UTF-8");
+        let invocation = context.invocation(&words.collect::<Vec<_>>());
+        invocation.preopened(directory, directory).run()
     }
 }
 

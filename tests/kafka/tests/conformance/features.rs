@@ -199,8 +199,11 @@ enum Outcome {
 
 /// Returns the message that krabka-format has instead of Kafka's. Listed: if kraft.version
 /// contradicts the quorum mode, the message names the quorum flags instead of
-/// `controller.quorum.voters`.
+/// `controller.quorum.voters`. The supported features include krabka's own.
 pub(crate) fn expected_message(message: &str, node: &Node) -> String {
+    if message.starts_with("Unsupported feature: ") {
+        return message.replace(", kraft.version", ", krabka.version, kraft.version");
+    }
     let Some(rest) = message.strip_prefix("Cannot set kraft.version to ") else {
         return message.to_owned();
     };

@@ -37,6 +37,8 @@ fn directories_that_are_added_later_are_used_after_a_restart() {
         "--no-initial-controllers",
         &log_directories,
         "--ignore-formatted",
+        // A format for krabka reads no registration, so it needs consent.
+        "--replaced-nodes=1",
     ];
     context.run(&arguments).assert_code(0);
     settings.log_directories(&[&first, &second, &third]);

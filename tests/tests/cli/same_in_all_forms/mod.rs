@@ -59,7 +59,7 @@ fn compare(row: &Row, forms: &[Form], as_nobody: bool) {
         match &first {
             None => first = Some((form, outcome)),
             Some((first_form, expected)) => assert!(
-                *expected == outcome,
+                expected.within_reach_of(form) == outcome.within_reach_of(form),
                 "{first_form}:\n{expected}\n\n{form}:\n{outcome}"
             ),
         }

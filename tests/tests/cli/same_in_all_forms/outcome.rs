@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use krabka_format_tests::forms::Run;
+use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::tree::Tree;
 
 use super::fixture::Fixture;
@@ -31,7 +31,7 @@ pub(crate) struct Limits {
 }
 
 /// Exit code, lines and tree of a run.
-#[derive(PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 pub(crate) struct Outcome {
     code: i32,
     stdout: String,
@@ -62,6 +62,16 @@ impl Outcome {
                 &before.to_string(),
             ),
         }
+    }
+
+    /// Returns the outcome that a form can reach. A third-party runtime cannot set modes, so the
+    /// metadata log of an ordinary user is not private there.
+    pub(crate) fn within_reach_of(&self, form: Form) -> Self {
+        let mut outcome = self.clone();
+        if form.is_third_party() {
+            outcome.tree = self.tree.replace("_metadata-0 0700 ", "_metadata-0 0755 ");
+        }
+        outcome
     }
 }
 

@@ -132,7 +132,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             for path in tree
                 .paths()
                 .into_iter()
-                .filter(|path| path.starts_with('d'))
+                // The metadata log of an ordinary user is private, which the format's own tests cover.
+                .filter(|path| path.starts_with('d') && !path.ends_with("__cluster_metadata-0"))
             {
                 let is_file = tree.bytes(path).is_some();
                 let expected = if is_file { file_mode } else { directory_mode };
