@@ -33,7 +33,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         (
             "no_voters_of_kafka",
             KAFKA_LAYOUT,
-            "rm a/__*/*",
+            // A format for SCRAM leaves an empty directory too, but a private one.
+            "rm a/__*/*; chmod 755 a/__*",
             "files-disagree",
         ),
         ("lost_records", "", "rm a/*.bin", "files-disagree"),
