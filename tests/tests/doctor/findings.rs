@@ -98,7 +98,7 @@ fn a_standalone_voter_without_its_checkpoint_fails(context: &Context) {
     assert_eq!(json(context, &["a"])["verdict"], "fails");
     // A format for SCRAM leaves such a directory too. A third-party runtime shows no modes.
     shell("chmod 700 a/__*", context.dir());
-    assert_ne!(json(context, &["a"])["verdict"], "starts");
+    doctor(context, &["a"]).assert_stdout_contains("__cluster_metadata-0");
 }
 
 fn doctor_advises_a_format_with_kafka_version(context: &Context) {

@@ -37,8 +37,7 @@ problems! {
     log_is_no_directory() => NotADirectory, "is not a directory, so the node stops";
     dangling_link() => NotADirectory, "is a dangling symlink, so the node stops";
     empty_and_private() => MetadataLogMissing,
-        "is empty: either the configuration enables SCRAM, or the zero checkpoint is lost. Pass the \
-         configuration with -c";
+        "is empty: either the configuration enables SCRAM, or the zero checkpoint is lost";
     without_records() => MetadataLogMissing,
         "has no records and no voters. Whether the node starts depends on other controllers";
 }
@@ -130,11 +129,12 @@ fn check_missing_bootstrap_file(startup: &Startup<'_>, facts: &DirectoryFacts) -
     let lacks_voters = is_new && startup.voters.is_empty();
     let Some(problem) = bootstrap::missing_file_problem(&facts.bootstrap) else {
         // An ordinary user's directory is private without SCRAM too, so its mode proves nothing.
+        // This is only a note, because every new broker with SCRAM looks like this (INV-17).
         let is_credential = |record| matches!(record, &MetadataRecord::ScramCredential(_));
         let records = facts.bootstrap.records();
         let is_unexplained = records.is_ok_and(|records| !records.iter().any(is_credential));
         let path = join(&facts.path, METADATA_PARTITION);
-        return (lacks_voters && is_unexplained).then(|| Unknown.at(&path, empty_and_private()));
+        return (lacks_voters && is_unexplained).then(|| Note.at(&path, empty_and_private()));
     };
     let finding = if lacks_voters {
         Fails.within(&facts.path, problem.unless_others_lead())
