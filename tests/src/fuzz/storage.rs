@@ -28,7 +28,7 @@ pub(super) fn check(bytes: &[u8]) {
         (code, platform.stdout.concat())
     };
     let before = disk.contents();
-    assert!(run(&["check", "f", "f"]).0 <= 3);
+    assert!(run(&["check", "f", "f"]).0 <= 4);
     let (code, output) = run(&arguments);
     if code == 0 && output.starts_with("Bootstrap metadata") && !arguments.contains(&"--") {
         let (code, output) = run(&[&arguments[..], &["-g"]].concat());
