@@ -81,7 +81,7 @@ run:
 		$(CARGO) build $(SHARED) $(RUN_FEATURES) --bin krabka-format --target-dir $(TARGET)/run
 	$(if $(ARGS),@)$(TARGET)/run/debug/krabka-format $(or $(ARGS),$(EXAMPLE_ARGS))
 
-CRATE := formatter disks check
+CRATE := formatter config disks check
 unit:
 	$(CARGO) test --locked --profile unit $(addprefix -p krabka-format-,$(CRATE)) --lib -- $(TEST)
 

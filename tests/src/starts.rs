@@ -20,10 +20,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
-use krabka_format_check::properties::{
+use krabka_format_config::finding::Place;
+use krabka_format_config::properties::{
     Entry, Review, ServerProperties, Sources, Surroundings, parse_version,
 };
-use krabka_format_config::finding::Place;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 
 use crate::storage::{KafkaHome, ScriptOutput};

@@ -8,37 +8,23 @@ use alloc::vec::Vec;
 
 use krabka_format_config::definitions::typos::is_within_edit_distance;
 use krabka_format_config::finding::{Refuses, Rule, Severity};
+use krabka_format_config::registry;
+use krabka_format_config::rule::{RuleTexts, register, with_readable_placeholders};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::internal::format::declared_warnings;
 
 use crate::discovery::selector::Selector;
-use crate::properties::Refusal;
 use crate::report::finding::Finding;
-use crate::rule::RuleTexts;
-
-/// Collects the rules of each module.
-///
-/// `RULE_TEXTS` holds a second copy of every message. Only explanations, hints and reference pages
-/// read it, so that the linker can drop it from a program without them.
-macro_rules! register {
-    ($($($module:ident)::+,)+) => {
-        const RULES: &[&[Rule]] = &[$($($module)::+::DECLARED_RULES),+];
-        const RULE_TEXTS: &[&[RuleTexts]] = &[$($($module)::+::DECLARED_TEXTS),+];
-    };
-}
 
 // One line for each file that uses `declare_rules!`.
 register! {
     crate::cluster::addresses,
     crate::cluster::authorizers,
     crate::cluster::initial_controllers,
-    crate::cluster::listeners,
     crate::cluster::logins,
     crate::cluster::missing_controllers,
-    crate::cluster::replicas,
     crate::cluster::rules,
     crate::cluster::servers,
-    crate::cluster::voters,
     crate::command::compose::overlays,
     crate::command::compose::project,
     crate::command::manifests,
@@ -90,17 +76,6 @@ register! {
     crate::deployment::volumes,
     crate::discovery::unsupported,
     crate::discovery::walk,
-    crate::images::apache,
-    crate::images::bitnami::format,
-    crate::images::bitnami::names,
-    crate::images::bitnami::passwords,
-    crate::images::bitnami::security,
-    crate::images::bitnami::validation,
-    crate::images::configure,
-    crate::images::confluent,
-    crate::images::service_links,
-    crate::images::misnamed,
-    crate::images::shell,
     crate::kubernetes::chart,
     crate::kubernetes::container,
     crate::kubernetes::fields,
@@ -115,42 +90,6 @@ register! {
     crate::kubernetes::services,
     crate::kubernetes::controller_routes,
     crate::kubernetes::variables,
-    crate::properties::dialect,
-    crate::properties::initial_controllers,
-    crate::properties::format::levels,
-    crate::properties::format::kafka_version,
-    crate::properties::format::restart,
-    crate::properties::format::settings,
-    crate::properties::hidden_keys,
-    crate::properties::identity,
-    crate::properties::listeners,
-    crate::properties::listeners::parse,
-    crate::properties::listeners::releases,
-    crate::properties::migration,
-    crate::properties::node,
-    crate::properties::own_addresses,
-    crate::properties::persistence,
-    crate::properties::providers,
-    crate::properties::quorum,
-    crate::properties::release,
-    crate::properties::review,
-    crate::properties::security::allow_lists,
-    crate::properties::security::authorizer,
-    crate::properties::security::classes,
-    crate::properties::security::bootstrap_users,
-    crate::properties::security::literal_passwords,
-    crate::properties::security::principals,
-    crate::properties::security::sasl,
-    crate::properties::security::tls,
-    crate::properties::server_properties,
-    crate::properties::edit_mistakes,
-    crate::properties::storage,
-    crate::properties::values,
-    crate::properties::values::broker,
-    crate::properties::values::coordinators,
-    crate::properties::values::ignored,
-    crate::properties::values::validator,
-    crate::properties::values::startup,
     crate::report::finding,
     crate::shell::builtins,
     crate::shell::processes,
@@ -169,6 +108,15 @@ fails the check.
 
 fn find_rule(name: &str) -> Option<&'static Rule> {
     all_rules().find(|rule| rule.name == name)
+}
+
+fn find_texts(name: &str) -> Option<&'static RuleTexts> {
+    let mut rows = RULE_TEXTS
+        .iter()
+        .chain(registry::RULE_TEXTS)
+        .copied()
+        .flatten();
+    rows.find(|row| row.rule.name == name)
 }
 
 impl Selector {
@@ -214,8 +162,7 @@ pub struct RuleExplanation {
 
 /// Returns the explanation of the rule with this name.
 pub fn rule_explanation(name: &str) -> Option<RuleExplanation> {
-    let mut rows = RULE_TEXTS.iter().copied().flatten();
-    let row = rows.find(|row| row.rule.name == name)?;
+    let row = find_texts(name)?;
     Some(RuleExplanation {
         rule: row.rule,
         meaning: with_readable_placeholders(row.meaning),
@@ -223,38 +170,14 @@ pub fn rule_explanation(name: &str) -> Option<RuleExplanation> {
     })
 }
 
-impl Refusal {
-    /// Returns the rule's advice, unless the message already includes a help text.
-    pub fn hint(&self) -> Option<String> {
-        unprinted_advice(self.rule?)
-    }
-}
-
 /// Returns a rule's advice, unless its message includes a help text.
 pub(crate) fn unprinted_advice(name: &str) -> Option<String> {
-    let mut rows = RULE_TEXTS.iter().copied().flatten();
-    let row = rows.find(|row| row.rule.name == name && row.help.is_empty())?;
-    Some(with_readable_placeholders(row.advice))
-}
-
-/// Turns `{host}` in a format string into `<host>`, and a doubled brace into a single one.
-fn with_readable_placeholders(template: &str) -> String {
-    let mut text = String::new();
-    let mut characters = template.chars().peekable();
-    while let Some(character) = characters.next() {
-        text.push(match character {
-            '{' | '}' if characters.next_if_eq(&character).is_some() => character,
-            '{' => '<',
-            '}' => '>',
-            _ => character,
-        });
-    }
-    text
+    find_texts(name)?.unprinted_advice()
 }
 
 /// Returns every rule.
 pub fn all_rules() -> impl Iterator<Item = &'static Rule> {
-    RULES.iter().copied().flatten()
+    RULES.iter().chain(registry::RULES).copied().flatten()
 }
 
 /// Returns the page that lists every rule under its code.

@@ -1,5 +1,6 @@
-//! What `check` and `doctor` both need to know about a configuration: Kafka's definitions of the
-//! keys, the findings about their values, and the masking of secrets. This crate does no I/O.
+//! A node's configuration, for `kafka-storage format`, `check` and `doctor`: how it is read from a file
+//! or from an image's variables, the rules about one node, and the masking of secrets. This crate
+//! does no I/O.
 //!
 //! This crate is internal: programs use `krabka-format`.
 #![no_std]
@@ -34,8 +35,15 @@ extern crate alloc;
 #[cfg(test)]
 extern crate std;
 
+pub mod cluster;
 pub mod definitions;
 pub mod finding;
+pub mod image_table;
+pub mod images;
+pub mod java;
 pub mod mask;
 pub mod node;
+pub mod properties;
+pub mod registry;
+pub mod rule;
 pub mod text;

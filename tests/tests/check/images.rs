@@ -3,12 +3,12 @@
 
 use std::collections::BTreeMap;
 
-use krabka_format_check::image_table::Image;
-use krabka_format_check::images::{Container, Translation, Variable, run_script};
-use krabka_format_check::properties::{
+use krabka_format_config::finding::Place;
+use krabka_format_config::image_table::Image;
+use krabka_format_config::images::{Container, Translation, Variable, run_script};
+use krabka_format_config::properties::{
     Dialect, Review, ServerProperties, Sources, Surroundings, parse_version,
 };
-use krabka_format_config::finding::Place;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
 

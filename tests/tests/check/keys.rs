@@ -1,8 +1,8 @@
 //! Tests how `format` and `check` validate configuration keys and values. `tests/kafka/tests/keys`
 //! compares the validation with Kafka's.
 
-use krabka_format_check::properties::{Review, Surroundings};
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::properties::{Review, Surroundings};
 use krabka_format_formatter::Code;
 use krabka_format_tests::combined_node::{FORMAT, STATIC, node};
 use krabka_format_tests::random::Random;
@@ -129,8 +129,10 @@ fn check_finds_conflict_markers_and_repeated_keys() {
 /// Checks a node without the values of the `unknown` keys. The `omitted` keys are left out, as if a
 /// file that cannot be read set them.
 fn review_without(version: &str, keys: &Keys, unknown: &[&str], omitted: &[&str]) -> Review {
-    let mut surroundings = Surroundings::default();
-    surroundings.is_complete = omitted.is_empty();
+    let surroundings = Surroundings {
+        is_complete: omitted.is_empty(),
+        ..Surroundings::default()
+    };
     let given = keys
         .iter()
         .map(|(key, value)| (key.as_str(), value.as_str()));

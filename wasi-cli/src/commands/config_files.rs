@@ -1,9 +1,9 @@
 //! `-c FILE` for `check`, `dump` and `quorum`, where a configuration stands for paths.
 
 use clap::{ArgMatches, Args, ValueHint};
-use krabka_format_check::properties::Storage;
 use krabka_format_command::console::Console;
 use krabka_format_command::form::{Form, Inputs};
+use krabka_format_config::properties::Storage;
 use krabka_format_formatter::ExitCode;
 
 use super::configuration::{CommandContext, NodeOptions, load, variable};

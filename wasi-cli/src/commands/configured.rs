@@ -1,9 +1,9 @@
 //! Runs `info`, `doctor`, `repair` and `restore` with `--config` or `--from-environment`, where the
 //! node's configuration supplies the log directories.
 
-use krabka_format_check::properties::{Refusal, Sources as _};
 use krabka_format_command::console::Console;
 use krabka_format_command::form::{Form, Inputs};
+use krabka_format_config::properties::{Refusal, Sources as _};
 use krabka_format_disks::doctor::Question;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::Fault;

@@ -1,9 +1,9 @@
 //! Turns the arguments of `kafka-storage format` into the invocation of a format.
 
-use krabka_format_check::properties::{FormatFlags, QuorumFlag, Refusal};
 use krabka_format_command::form::Inputs;
 use krabka_format_command::format::{ParsedFormat, found_until};
 use krabka_format_command::usage::Usage;
+use krabka_format_config::properties::{FormatFlags, QuorumFlag, Refusal};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::RunOptions;
 use krabka_format_formatter::internal::format::{NeededFor, RawSettings, note_on_product};

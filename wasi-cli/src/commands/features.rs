@@ -1,10 +1,10 @@
 //! `krabka-format version-mapping` and `feature-dependencies`, as `kafka-storage` has them.
 
 use clap::{ArgAction, Parser};
-use krabka_format_check::properties::{Kafka, Refusal};
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::{finish, finish_with_error};
 use krabka_format_command::names;
+use krabka_format_config::properties::{Kafka, Refusal};
 use krabka_format_formatter::features::{Feature, MetadataVersion};
 use krabka_format_formatter::internal::features::{
     Dependency, DependencyError, FeatureError, KafkaRelease, feature_dependency, version_mapping,

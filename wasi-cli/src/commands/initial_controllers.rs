@@ -2,11 +2,11 @@
 
 use clap::{Parser, ValueHint};
 use krabka_format_check::cluster::InitialControllers;
-use krabka_format_check::properties::Refusal;
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::finish;
 use krabka_format_command::form::{Form, Inputs};
 use krabka_format_command::names;
+use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::filesystem::Fault;
 use krabka_format_formatter::internal::voters::{Voter, VoterSet};
 use krabka_format_formatter::{ExitCode, Note};

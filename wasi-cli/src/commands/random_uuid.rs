@@ -1,11 +1,11 @@
 //! `krabka-format random-uuid`: new ids.
 
 use clap::Parser;
-use krabka_format_check::properties::Refusal;
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::{finish, finish_with_format_error};
 use krabka_format_command::form::Form;
 use krabka_format_command::names;
+use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::internal::format::FormatError;

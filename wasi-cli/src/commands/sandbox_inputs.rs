@@ -6,10 +6,10 @@ use std::path::Path;
 
 use krabka_format_check::compose::implied_files;
 use krabka_format_check::discovery::{MAX_FILE_BYTES, list_tracked_files};
-use krabka_format_check::properties::{
+use krabka_format_command::form::{Form, Inputs, MAX_INPUT_BYTES};
+use krabka_format_config::properties::{
     Entry, JAVA_OPTIONS, Kafka, ParsedConfig, ServerProperties, Sources, parse_version,
 };
-use krabka_format_command::form::{Form, Inputs, MAX_INPUT_BYTES};
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use zeroize::Zeroizing;
 

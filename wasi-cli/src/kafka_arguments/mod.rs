@@ -4,10 +4,10 @@ pub(crate) mod parser;
 
 use std::cmp::Reverse;
 
-use krabka_format_check::properties::Refusal;
 use krabka_format_command::names;
 use krabka_format_command::secret_arguments::{HiddenArgument, is_secret_setting};
 use krabka_format_command::slips::{KnownFlag, KnownFlags, Swallowed};
+use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::internal::shown::{Shown, looks_like_a_credential};
 use zeroize::Zeroizing;

@@ -1,7 +1,7 @@
 //! `kafka-storage version-mapping` and `feature-dependencies`, limited to the feature levels of the
 //! detected Kafka version.
 
-use krabka_format_check::properties::Refusal;
+use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::ExitCode;
 
 use crate::commands::configuration::{CommandContext, kafka_version};

@@ -6,13 +6,13 @@
 use std::ffi::OsString;
 use std::ops::ControlFlow;
 
-use krabka_format_check::properties::{
-    Dialect, FormatCommand, Kafka, NodeConfig, ParsedConfig, Refusal, Review, Sources, Storage,
-    Surroundings,
-};
 use krabka_format_command::form::{Form, MAX_INPUT_BYTES};
 use krabka_format_command::format::{Prepared, finish_success, has_meta_properties, hint, prepare};
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::properties::{
+    Dialect, FormatCommand, Kafka, NodeConfig, ParsedConfig, Refusal, Review, Sources, Storage,
+    Surroundings,
+};
 use krabka_format_disks::doctor::PlannedFormat;
 use krabka_format_formatter::filesystem::Fault;
 use krabka_format_formatter::format::{Event, Report};

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use krabka_format_check::properties::Dialect;
+use krabka_format_config::properties::Dialect;
 use krabka_format_formatter::format::Report;
 use krabka_format_formatter::internal::format::{CheckedRequest, FormatError};
 use krabka_format_formatter::internal::log_directories::DirectoryState;

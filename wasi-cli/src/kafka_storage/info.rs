@@ -1,7 +1,7 @@
 //! `kafka-storage info`, with the output of Kafka's tool.
 
-use krabka_format_check::properties::{Refusal, Storage};
 use krabka_format_command::exit::finish;
+use krabka_format_config::properties::{Refusal, Storage};
 use krabka_format_disks::info::DirectoryInfo;
 use krabka_format_formatter::internal::log_directories::DirectoryState;
 use krabka_format_formatter::internal::shown::Shown;

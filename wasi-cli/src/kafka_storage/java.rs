@@ -1,6 +1,6 @@
 //! Reproduces Java's hash order and path normalisation, so that the output matches Kafka's.
 
-use krabka_format_check::java::order::sorted;
+use krabka_format_config::java::order::sorted;
 
 /// Orders texts as a `HashMap` with the default capacity does, if they are added in sorted order.
 pub(super) fn hash_map_order(texts: Vec<&str>) -> Vec<&str> {

@@ -3,7 +3,7 @@
 //! Unlike `krabka-format info`, it follows a symbolic link. If the Kafka version is unknown or
 //! newer than the known ones, it also accepts a newer version of the file.
 
-use krabka_format_check::properties::{Disks, StoredIds};
+use krabka_format_config::properties::{Disks, StoredIds};
 use krabka_format_disks::info::Info;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::features::Feature;

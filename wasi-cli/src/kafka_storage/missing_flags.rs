@@ -1,7 +1,7 @@
 //! Lists all flags that a first `kafka-storage format` lacks. Kafka's tool reports only one per
 //! attempt.
 
-use krabka_format_check::properties::{FormatCommand, NodeConfig};
+use krabka_format_config::properties::{FormatCommand, NodeConfig};
 
 use crate::commands::configuration::CommandContext;
 use crate::kafka_arguments::{Arguments, Flag};

@@ -2,7 +2,7 @@
 
 use krabka_format_check::cluster::OutsideName;
 use krabka_format_check::discovery::{Program, Request};
-use krabka_format_check::properties::Refusal;
+use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::internal::shown::Shown;
 use zeroize::Zeroizing;

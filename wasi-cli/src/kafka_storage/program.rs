@@ -2,11 +2,11 @@
 
 use std::ffi::OsString;
 
-use krabka_format_check::properties::Refusal;
 use krabka_format_command::console::{Console, Styled};
 use krabka_format_command::exit::{finish, print_usage};
 use krabka_format_command::form::{Form, Inputs};
 use krabka_format_command::names;
+use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::ExitCode;
 
 use super::{features, format, help, info, options, properties};

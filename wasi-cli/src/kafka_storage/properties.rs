@@ -1,10 +1,10 @@
 //! `kafka-storage properties`: writes the `server.properties` that the other commands read from the
 //! same flags.
 
-use krabka_format_check::properties::Refusal;
 use krabka_format_command::exit::finish;
 use krabka_format_config::mask;
 use krabka_format_config::mask::known::is_harmless;
+use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::filesystem::{Directory, EntryKind, Fault, Owner, Readers};
 use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode, Note};

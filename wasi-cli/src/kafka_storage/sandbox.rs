@@ -7,10 +7,10 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
-use krabka_format_check::properties::Sources as _;
 use krabka_format_command::console::{Console, Styled};
 use krabka_format_command::form::{Form, Inputs};
 use krabka_format_command::format::Prepared;
+use krabka_format_config::properties::Sources as _;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::{Fault, Filesystem, ReadFile};
 use krabka_format_formatter::format::Platform;

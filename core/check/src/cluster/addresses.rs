@@ -5,17 +5,16 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::ptr;
 
+use krabka_format_config::cluster::node::{ClusterNode, brokers};
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::properties::address::is_unknown_host;
+use krabka_format_config::properties::keys::{ADVERTISED, BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
+use krabka_format_config::properties::listeners::Listener;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::internal::diagnostics::Detail;
 use krabka_format_formatter::internal::voters::reachability::{
     Destination, is_own_machine, is_wildcard,
 };
-
-use super::node::{ClusterNode, brokers};
-use crate::properties::address::is_unknown_host;
-use crate::properties::keys::{ADVERTISED, BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
-use crate::properties::listeners::Listener;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn localhost_among_hosts(key: &str, host: &str, other: Detail<'_>, other_host: &str) {

@@ -4,12 +4,11 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
+use krabka_format_config::cluster::node::{ClusterNode, controllers};
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::properties::keys::{AUTHORIZER, SUPER_USERS};
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::internal::diagnostics::Detail;
-
-use super::node::{ClusterNode, controllers};
-use crate::properties::keys::{AUTHORIZER, SUPER_USERS};
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn authorizer_missing(other: Detail<'_>) {

@@ -7,7 +7,16 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use krabka_format_config::cluster::node::{ClusterNode, controllers};
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::properties::address::Address;
+use krabka_format_config::properties::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
+use krabka_format_config::properties::node::NodeConfig;
+use krabka_format_config::properties::refusal::Refusal;
+use krabka_format_config::properties::review::Review;
+use krabka_format_config::properties::server_properties::ServerProperties;
+use krabka_format_config::properties::surroundings::Surroundings;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::ids::{Entropy, NodeId, Uuid};
 use krabka_format_formatter::internal::diagnostics::Detail;
 use krabka_format_formatter::internal::pasted;
@@ -19,16 +28,7 @@ use krabka_format_formatter::internal::voters::{VoterSet, parse_initial_controll
 use krabka_format_formatter::voters::ListenerName;
 use krabka_format_formatter::{Code, Note};
 
-use super::node::{ClusterNode, controllers};
 use super::rules;
-use crate::properties::address::Address;
-use crate::properties::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
-use crate::properties::node::NodeConfig;
-use crate::properties::refusal::Refusal;
-use crate::properties::review::Review;
-use crate::properties::server_properties::ServerProperties;
-use crate::properties::surroundings::Surroundings;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn static_quorum() {

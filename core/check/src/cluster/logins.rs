@@ -4,12 +4,11 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
+use krabka_format_config::cluster::node::ClusterNode;
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::properties::security::plain::PlainLogin;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::internal::diagnostics::Detail;
-
-use super::node::ClusterNode;
-use crate::properties::security::plain::PlainLogin;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn plain_login_refused(listener: &str, other: Detail<'_>) {

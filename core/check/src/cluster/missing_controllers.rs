@@ -3,13 +3,13 @@
 
 use alloc::collections::BTreeSet;
 
+use krabka_format_config::cluster::node::{ClusterNode, controllers};
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::properties::address::Address;
+use krabka_format_config::properties::keys::{BOOTSTRAP_SERVERS, VOTERS};
+use krabka_format_config::rule::declare_rules;
 
-use super::node::{ClusterNode, controllers};
 use crate::cluster::outside::OutsideNames;
-use crate::properties::address::Address;
-use crate::properties::keys::{BOOTSTRAP_SERVERS, VOTERS};
-use crate::rule::declare_rules;
 
 declare_rules! {
     pub(crate) fn voter_not_given(id: i32, host: &str) {

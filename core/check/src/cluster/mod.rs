@@ -4,20 +4,15 @@
 pub(crate) mod addresses;
 pub(crate) mod authorizers;
 pub(crate) mod flags;
-mod for_doctor;
 pub(crate) mod initial_controllers;
-pub(crate) mod listeners;
 pub(crate) mod logins;
 pub(crate) mod missing_controllers;
-mod node;
 pub(crate) mod outside;
-pub(crate) mod replicas;
 mod report;
 pub(crate) mod rules;
 pub(crate) mod servers;
 #[cfg(test)]
 mod tests;
-pub(crate) mod voters;
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -26,13 +21,13 @@ use core::mem;
 use krabka_format_config::finding::{ClusterFacts, ConfigFinding};
 
 use crate::cluster::outside::OutsideNames;
-use crate::properties::review::Review;
-use crate::properties::server_properties::ServerProperties;
-use crate::properties::surroundings::Surroundings;
 use crate::report::result::Checked;
 pub use flags::CheckedNode;
 pub use initial_controllers::InitialControllers;
-pub(crate) use node::ClusterNode;
+pub(crate) use krabka_format_config::cluster::node::ClusterNode;
+use krabka_format_config::properties::review::Review;
+use krabka_format_config::properties::server_properties::ServerProperties;
+use krabka_format_config::properties::surroundings::Surroundings;
 pub use outside::OutsideName;
 use report::ClusterReport;
 

@@ -7,12 +7,12 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use krabka_format_config::cluster::node::ClusterNode;
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::properties::node::NodeConfig;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::internal::shown::joined;
 
-use super::node::ClusterNode;
-use crate::properties::node::NodeConfig;
 use crate::report::finding::Finding;
 use crate::report::result::Checked;
 use crate::report::verdict::ClusterVerdict;

@@ -3,18 +3,17 @@
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
-use core::slice;
 
+use krabka_format_config::cluster::{listeners, replicas, voters};
 use krabka_format_config::finding::{ClusterFacts, ConfigFinding, ConfigProblem, Suspicion};
+use krabka_format_config::properties::keys::NODE_ID;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::internal::diagnostics::Detail;
 use krabka_format_formatter::internal::features::KafkaRelease;
 use krabka_format_formatter::internal::format::{CheckedRequest, FormatError, notes_on_request};
 use krabka_format_formatter::internal::log_directories::refuse_nested_paths;
 
-use super::node::ClusterNode;
-use super::{addresses, listeners, logins, replicas, voters};
-use crate::properties::keys::NODE_ID;
-use crate::rule::declare_rules;
+use super::{ClusterNode, addresses, logins};
 
 declare_rules! {
     fn node_id_repeated(id: i32, other: Detail<'_>) {
@@ -52,25 +51,6 @@ pub(crate) fn check_all(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<Co
     findings.extend(addresses::compare(nodes));
     findings.extend(at_first_start(replicas::compare(nodes, is_whole_cluster)));
     findings
-}
-
-/// The subset of the rules that `doctor` runs on one node. It checks the directories itself, and
-/// the remaining rules need two nodes.
-impl ClusterNode {
-    pub(crate) fn single_node_findings(&self) -> Vec<ConfigFinding> {
-        let nodes = slice::from_ref(self);
-        let mut findings = voters::compare(nodes, false);
-        findings.extend(listeners::compare(nodes));
-        findings
-    }
-
-    /// Returns the findings that depend on the state of the node's disks.
-    pub(crate) fn single_node_conditional_findings(&self) -> Vec<Suspicion> {
-        let nodes = slice::from_ref(self);
-        let mut suspicions = voters::compare_ports(nodes);
-        suspicions.extend(replicas::compare(nodes, false));
-        suspicions
-    }
 }
 
 /// Returns the request of a format without flags. The paths do not depend on the release.

@@ -5,14 +5,13 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_config::cluster::node::{ClusterNode, controllers};
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::properties::address::Address;
+use krabka_format_config::properties::keys::BOOTSTRAP_SERVERS;
+use krabka_format_config::properties::listeners::Listener;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::internal::voters::reachability::Destination;
-
-use super::node::{ClusterNode, controllers};
-use crate::properties::address::Address;
-use crate::properties::keys::BOOTSTRAP_SERVERS;
-use crate::properties::listeners::Listener;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn no_server_listens(host: &str, port: u16) {

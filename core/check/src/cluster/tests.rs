@@ -4,16 +4,50 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::node::ClusterNode;
+use krabka_format_config::cluster::node::ClusterNode;
+use krabka_format_config::properties::surroundings::Surroundings;
+use krabka_format_config::properties::{NodeConfig, ServerProperties, parse_version};
+
 use super::{Cluster, rules};
-use crate::properties::surroundings::Surroundings;
-use crate::properties::testing::{accepted, file_named};
+use crate::deployment::container_spec::NoSources;
 use crate::report::Finding;
 
 const TWO_REPLICAS: [&str; 2] = [
     "offsets.topic.replication.factor=2",
     "transaction.state.log.replication.factor=2",
 ];
+
+/// Kafka 4.3.1 starts with these lines.
+const BASE: [&str; 9] = [
+    "process.roles=broker,controller",
+    "node.id=1",
+    "controller.quorum.voters=1@localhost:23093",
+    "listeners=PLAINTEXT://localhost:23092,CONTROLLER://localhost:23093",
+    "advertised.listeners=PLAINTEXT://localhost:23092",
+    "controller.listener.names=CONTROLLER",
+    "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
+    "inter.broker.listener.name=PLAINTEXT",
+    "log.dirs=data",
+];
+
+/// Returns [`BASE`] with changes. `KEY=VALUE` replaces or adds a line, and `KEY` blanks one.
+fn file_named(path: &str, changes: &[&str]) -> ServerProperties<'static> {
+    let mut lines = Vec::from(BASE);
+    for change in changes {
+        let start = format!("{}=", change.split('=').next().unwrap());
+        let line = if change.contains('=') { change } else { "" };
+        match lines.iter().position(|line| line.starts_with(&start)) {
+            Some(index) => lines[index] = line,
+            None => lines.push(line),
+        }
+    }
+    let dialect = parse_version("4.3.1", "test").unwrap();
+    ServerProperties::of_file(path, lines.join("\n").into(), dialect, &NoSources).unwrap()
+}
+
+fn accepted(changes: &[&str]) -> NodeConfig {
+    NodeConfig::read(&file_named("test", changes)).unwrap()
+}
 
 fn check(changes: &[&str]) -> Vec<Finding> {
     let mut cluster = Cluster::default();
@@ -30,7 +64,7 @@ fn check(changes: &[&str]) -> Vec<Finding> {
             .chain(changes.iter().copied());
         let lines: Vec<&str> = lines.chain(TWO_REPLICAS).collect();
         let path = format!("n{id}");
-        cluster.add_file(&path, Ok(file_named(&path, "4.3.1", &lines)));
+        cluster.add_file(&path, Ok(file_named(&path, &lines)));
     }
     cluster.check().findings
 }

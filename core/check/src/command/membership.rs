@@ -4,12 +4,14 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_config::properties::keys::{
+    ADVERTISED, BOOTSTRAP_SERVERS, LISTENERS, NODE_ID, ROLES, VOTERS,
+};
 use krabka_format_formatter::internal::java::properties::load_with_lines;
 use krabka_format_formatter::internal::voters::reachability::is_own_machine;
 use zeroize::Zeroizing;
 
 use crate::discovery::input::{Input, folders};
-use crate::properties::keys::{ADVERTISED, BOOTSTRAP_SERVERS, LISTENERS, NODE_ID, ROLES, VOTERS};
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Address {

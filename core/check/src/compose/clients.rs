@@ -9,6 +9,9 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_config::properties::address::Address;
+use krabka_format_config::properties::keys::ADVERTISED;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::internal::voters::reachability::is_own_machine;
 
 use super::networks::Networks;
@@ -19,9 +22,6 @@ use crate::container::text::Assignment;
 use crate::deployment::advertised::{clients_may_fail, not_advertised};
 use crate::deployment::member::Member;
 use crate::deployment::network::HostTarget;
-use crate::properties::address::Address;
-use crate::properties::keys::ADVERTISED;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn client_port_closed(client: &str, port: i32) {

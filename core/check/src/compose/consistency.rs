@@ -9,12 +9,12 @@ use alloc::vec::Vec;
 use core::net::IpAddr;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::rule::{StaticText, declare_rules};
 
 use super::project::Project;
 use super::runtime::{MEMORY_LIMIT, parse_size};
 use super::service::{ScopedValue, Service};
 use crate::container::files::FileCache;
-use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn values_conflict(key: StaticText, other: StaticText) {

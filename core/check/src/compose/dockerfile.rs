@@ -5,6 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::internal::filesystem::join;
 
 use super::interpolation::Interpolation;
@@ -15,7 +16,6 @@ use crate::container::mounts::{Mount, MountSource, VolumeKind};
 use crate::container::reference::KafkaImage;
 use crate::container::runtime::{Located, Security};
 use crate::container::text::{Assignment, PartialText, Variables};
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn instruction_not_checked(name: &str) {

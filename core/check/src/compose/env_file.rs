@@ -3,13 +3,13 @@
 use alloc::string::String;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::rule::declare_rules;
 use zeroize::Zeroizing;
 
 use super::interpolation::{Interpolation, Lookup};
 use crate::container::file::{EncodingQuirk, File};
 use crate::container::limits::ExpansionBudget;
 use crate::container::text::{Assignment, PartialText, Variables};
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn line_malformed() {

@@ -6,6 +6,7 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::rule::declare_rules;
 
 use super::dockerfile::BuiltImage;
 use super::service::Service;
@@ -19,7 +20,6 @@ use crate::deployment::format::{
     image_name, runtime_unknown, unrecognised_run,
 };
 use crate::deployment::krabka;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn not_awaited(name: &str) {

@@ -5,6 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::rule::declare_rules;
 
 use super::networks::Networks;
 use super::service::{ScopedValue, Service};
@@ -12,7 +13,6 @@ use crate::container::files::FileCache;
 use crate::container::reference::KafkaImage;
 use crate::deployment::member::Member;
 use crate::deployment::probes::ProbeConnection;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn never_healthy(cause: &ConfigProblem, waiting: &str) {

@@ -6,10 +6,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::rule::declare_rules;
 
 use super::service::{ScopedValue, Service};
 use crate::container::files::FileCache;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn port_published_twice(port: u16, other: &str) {

@@ -1,10 +1,10 @@
 //! Expands `$NAME`, `${NAME}`, `${NAME:-default}` and the other forms of the Compose Specification.
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::rule::{StaticText, declare_rules};
 
 use crate::container::limits::{ExpansionBudget, check_depth};
 use crate::container::text::{PartialText, before};
-use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn interpolation_malformed() {

@@ -6,13 +6,13 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::rule::StaticText;
 
 use super::service::{ScopedValue, Service};
 use crate::container::files::{FileCache, resolve};
 use crate::container::mounts::{Mount, MountSource, Mounts, VolumeKind};
 use crate::container::text::PartialText;
 use crate::deployment::fields::field_needs;
-use crate::rule::StaticText;
 
 /// Adds the mounts of a service, with a "not checked" note for each unknown path.
 pub(super) fn add_all(

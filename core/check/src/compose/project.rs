@@ -7,6 +7,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::properties::providers::Sources;
+use krabka_format_config::rule::{StaticText, declare_rules};
 use krabka_format_formatter::Code;
 
 use super::env_file::EnvFileParser;
@@ -17,8 +19,6 @@ use crate::container::files::{FileCache, resolve, split_path};
 use crate::container::limits::{VALUE_BYTES, check_compose_size, check_depth};
 use crate::container::text::{PartialText, Variables};
 use crate::container::yaml::Yaml;
-use crate::properties::providers::Sources;
-use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn base_not_found(name: &str) {

@@ -3,6 +3,9 @@
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::properties::keys::ADVERTISED;
+use krabka_format_config::properties::listeners::Listener;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::internal::voters::reachability::{is_loopback, is_own_machine};
 
 use super::networks::{Networks, PublishedPort};
@@ -10,9 +13,6 @@ use crate::container::files::FileCache;
 use crate::deployment::advertised::{clients_may_fail, not_advertised};
 use crate::deployment::member::Member;
 use crate::deployment::network::{HostTarget, Network as _};
-use crate::properties::keys::ADVERTISED;
-use crate::properties::listeners::Listener;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn published_elsewhere(name: &str, advertised: i32, target: i32, bound: i32) {

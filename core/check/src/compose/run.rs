@@ -9,6 +9,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::properties::dialect::Dialect;
+use krabka_format_config::properties::providers::Sources;
+use krabka_format_config::rule::declare_rules;
 
 use super::clients::Clients;
 use super::format_services::FormatServices;
@@ -30,10 +33,7 @@ use crate::deployment::format::{self, FormatContainer, FormatParser};
 use crate::deployment::member::Member;
 use crate::deployment::network::{HOST_MACHINE, Placement};
 use crate::deployment::probes;
-use crate::properties::dialect::Dialect;
-use crate::properties::providers::Sources;
 use crate::report::result::Checked;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn override_file() {

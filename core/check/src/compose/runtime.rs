@@ -4,13 +4,13 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::rule::StaticText;
 
 use super::health::HealthCheck;
 use super::service::{ScopedValue, Service};
 use crate::container::files::FileCache;
 use crate::container::runtime::{Located, Probe, Runtime, Security, User};
 use crate::deployment::fields::{field_needs, field_not_checked};
-use crate::rule::StaticText;
 
 pub(super) const MEMORY_LIMIT: [&str; 4] = ["deploy", "resources", "limits", "memory"];
 

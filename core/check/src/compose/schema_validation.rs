@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 
 use krabka_format_config::definitions::typos::is_within_edit_distance;
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::rule::{StaticText, declare_rules};
 
 use super::project::Project;
 use super::schema::{DOCUMENT, Keys, SERVICE, Shape};
@@ -17,7 +18,6 @@ use crate::container::files::FileCache;
 use crate::container::limits::MAX_DEPTH;
 use crate::container::reference::KafkaImage;
 use crate::container::yaml::Yaml;
-use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn key_misspelt(key: &str, meant: StaticText) {

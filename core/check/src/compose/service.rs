@@ -8,13 +8,13 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::rule::declare_rules;
 
 use super::interpolation::Interpolation;
 use crate::container::file::File;
 use crate::container::files::{FileCache, resolve};
 use crate::container::text::{PartialText, Variables};
 use crate::container::yaml::Yaml;
-use crate::rule::declare_rules;
 
 declare_rules! {
     /// The message has no part of the URL, which may hold a token.

@@ -5,7 +5,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::image_table::traits::SHARED_CONFIG;
+use krabka_format_config::images::bitnami::names::MOUNTED_CONFIG;
 use krabka_format_config::mask::is_name_of_secret;
+use krabka_format_config::rule::declare_rules;
 
 use super::dockerfile::{self, BuiltImage};
 use super::service::{ScopedValue, Service};
@@ -20,9 +23,6 @@ use crate::deployment::command::Argument;
 use crate::deployment::container_spec::{ContainerSpec, has_node_variables, image_unknown};
 use crate::deployment::env_references::EnvReferences;
 use crate::deployment::influence::Influence;
-use crate::image_table::traits::SHARED_CONFIG;
-use crate::images::bitnami::names::MOUNTED_CONFIG;
-use crate::rule::declare_rules;
 use crate::shell::HostNames;
 
 declare_rules! {

@@ -5,13 +5,13 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_config::properties::providers::Sources;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 
 use super::project::Project;
 use super::project::Selection;
 use super::variables::Environment;
 use crate::container::files::FileCache;
-use crate::properties::providers::Sources;
 
 /// A folder with `.env`, and with this text in `k.env`.
 struct EnvFolder<'a>(&'a str);

@@ -5,6 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::ErrorKind;
 use zeroize::Zeroizing;
@@ -14,7 +15,6 @@ use super::schema_validation::item_is_map;
 use super::service::{ScopedValue, Service};
 use crate::container::files::FileCache;
 use crate::container::text::{Assignment, PartialText, Variables};
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn value_not_text(name: &str) {

@@ -7,6 +7,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::properties::providers::Sources;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_config::text::TextFile;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault};
 use krabka_format_formatter::internal::diagnostics::Detail;
@@ -16,8 +18,6 @@ use zeroize::Zeroizing;
 use super::file::{EncodingQuirk, File};
 use super::limits::{ExpansionBudget, MAX_FILES};
 use super::yaml::{self, RepeatedKeys, Yaml};
-use crate::properties::providers::Sources;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn undecodable(fault: Detail<'_>) {

@@ -6,11 +6,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::properties::address::UNKNOWN_HOST;
+use krabka_format_config::rule::declare_rules;
 use zeroize::Zeroizing;
 
 use super::text::{PartialText, UNKNOWN};
-use crate::properties::address::UNKNOWN_HOST;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn host_needs(name: &str, variable: &str) {

@@ -5,8 +5,7 @@
 use core::cell::Cell;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
-
-use crate::rule::{StaticText, declare_rules};
+use krabka_format_config::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn file_too_large(mebibytes: usize) {

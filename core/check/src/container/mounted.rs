@@ -5,6 +5,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::properties::entry::Entry;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::internal::diagnostics::Detail;
 use krabka_format_formatter::internal::java::properties::load_with_lines;
 use zeroize::Zeroizing;
@@ -14,8 +16,6 @@ use super::hosts::checkable_value;
 use super::limits::ExpansionBudget;
 use super::mounts::{MountedText, Mounts};
 use super::text::PartialText;
-use crate::properties::entry::Entry;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn mounted_file_malformed(error: Detail<'_>) {

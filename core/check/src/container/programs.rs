@@ -1,9 +1,10 @@
 //! Classifies the programs in a container's command, using what is known about the image.
 
+use krabka_format_config::image_table::Image;
+
 use super::mounts::Mounts;
 use super::reference::KafkaImage;
 use super::text::PartialText;
-use crate::image_table::Image;
 
 /// The scripts that the images run by default. Bitnami's has two paths.
 pub(crate) const START_SCRIPTS: [&str; 4] = [

@@ -1,12 +1,12 @@
 //! Derives the image family and the Kafka version from an image reference, such as
 //! `apache/kafka:4.1.0`.
 
-use super::text::UNKNOWN;
+use krabka_format_config::image_table::Image;
+use krabka_format_config::image_table::traits::ImageTraits;
+use krabka_format_config::properties::dialect::Dialect;
 use krabka_format_formatter::internal::features::{Numbering, ParsedVersion};
 
-use crate::image_table::Image;
-use crate::image_table::traits::ImageTraits;
-use crate::properties::dialect::Dialect;
+use super::text::UNKNOWN;
 
 const NATIVE_REPOSITORY: &str = "apache/kafka-native";
 

@@ -4,9 +4,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::Place;
-
-use crate::image_table::traits::{ImageUser, Writers};
-use crate::properties::surroundings::Runner;
+use krabka_format_config::image_table::traits::{ImageUser, Writers};
+use krabka_format_config::properties::surroundings::Runner;
 
 /// A value, and the line that sets it.
 #[derive(Clone)]

@@ -6,10 +6,11 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 
 use krabka_format_config::finding::Place;
+use krabka_format_config::mask::Secret;
 use krabka_format_config::mask::{Masked, has_secret};
 use zeroize::Zeroizing;
 
-use crate::mask::{Secret, is_masked_setting};
+use crate::harmless_fields::is_masked_setting;
 
 /// The placeholder for an unknown part. No environment variable can contain NUL.
 pub(crate) const UNKNOWN: char = '\0';

@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 
 use granit_parser::{ErrorKind, Event, Parser, ScalarStyle, ScanError, StrInput, Tag};
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_config::rule::{StaticText, declare_rules};
 use krabka_format_formatter::internal::pasted::invisible_character;
 use zeroize::Zeroizing;
 
@@ -17,7 +18,6 @@ use super::file::File;
 use super::go_yaml::{first_error, is_alias_across_documents, rewrite_as_standard};
 use super::limits::{ExpansionBudget, MAX_DEPTH, VALUE_BYTES, check_depth, too_deep};
 use super::scalar;
-use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn not_yaml(why: &str) {

@@ -1,14 +1,14 @@
 //! Checks that each address in a broker's `advertised.listeners` leads back to that listener.
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::properties::keys::ADVERTISED;
+use krabka_format_config::properties::listeners::Listener;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::internal::voters::reachability::{is_ip_literal, is_loopback};
 
 use super::member::Member;
 use super::network::{HOST_MACHINE, HostTarget};
 use super::reachability::{Reachability, host_not_given, listener_on_loopback};
-use crate::properties::keys::ADVERTISED;
-use crate::properties::listeners::Listener;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn host_maybe_outside(key: &str, host: &str) {

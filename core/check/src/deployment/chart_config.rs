@@ -4,13 +4,13 @@
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::properties::dialect::Dialect;
+use krabka_format_config::properties::entry::Entry;
+use krabka_format_config::properties::node::NodeConfig;
+use krabka_format_config::rule::{StaticText, declare_rules};
 
 use super::member::InitialVoters;
 use crate::container::text::Variables;
-use crate::properties::dialect::Dialect;
-use crate::properties::entry::Entry;
-use crate::properties::node::NodeConfig;
-use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     pub(crate) fn chart_needs(what: StaticText) {

@@ -9,6 +9,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::image_table::Image;
+use krabka_format_config::image_table::steps::Step;
+use krabka_format_config::rule::{StaticText, declare_rules};
 
 use super::command_influence::Scripts;
 use super::influence::Influence;
@@ -19,9 +22,6 @@ use crate::container::mounted;
 use crate::container::mounts::MountedText;
 use crate::container::programs::{BITNAMI_ENTRYPOINT, file_name, is_bitnami};
 use crate::container::text::{Assignment, PartialText, Variables};
-use crate::image_table::Image;
-use crate::image_table::steps::Step;
-use crate::rule::{StaticText, declare_rules};
 use crate::shell::{self, Interpretation, Invocation, ShellContext, Stop, Trace};
 
 declare_rules! {

@@ -6,14 +6,14 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_config::image_table::Image;
+use krabka_format_config::image_table::steps::Step;
 use krabka_format_formatter::internal::filesystem::components;
 
 use super::influence::Influence;
 use super::word_scan::is_client;
 use crate::container::programs::{BITNAMI_ENTRYPOINT, START_SCRIPTS, file_name};
 use crate::container::text::UNKNOWN;
-use crate::image_table::Image;
-use crate::image_table::steps::Step;
 use crate::shell::split_commands;
 
 /// The words after which a command follows.

@@ -10,8 +10,25 @@ use alloc::vec::Vec;
 use core::mem::take;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::image_table::Image;
+use krabka_format_config::images::configure::is_format_failure;
+use krabka_format_config::images::{Container, Translation, Variable, run_script};
+use krabka_format_config::properties::dialect::Dialect;
+use krabka_format_config::properties::dialect::spares_latest_kafka;
+use krabka_format_config::properties::edit_mistakes;
+use krabka_format_config::properties::entry::Entry;
+use krabka_format_config::properties::identity::is_legacy;
+use krabka_format_config::properties::keys::{ROLES, ZOOKEEPER};
+use krabka_format_config::properties::providers::Sources;
+use krabka_format_config::properties::review::{Review, UNCHECKED_INITIAL_CONTROLLERS};
+use krabka_format_config::properties::server_properties::ServerProperties;
+use krabka_format_config::properties::surroundings::{
+    ContainerDetails, JAVA_OPTIONS, Surroundings,
+};
+use krabka_format_config::rule::{StaticText, declare_rules};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
+use krabka_format_formatter::internal::diagnostics::Detail;
 use zeroize::Zeroizing;
 
 use super::chart_config::ChartConfig;
@@ -32,22 +49,7 @@ use crate::container::programs::{is_below, is_bitnami};
 use crate::container::reference::{ImageVersion, KafkaImage};
 use crate::container::runtime::Runtime;
 use crate::container::text::{Assignment, PartialText, Variables, is_set};
-use crate::image_table::Image;
-use crate::images::configure::is_format_failure;
-use crate::images::{Container, Translation, Variable, run_script};
-use crate::properties::dialect::Dialect;
-use crate::properties::dialect::spares_latest_kafka;
-use crate::properties::edit_mistakes;
-use crate::properties::entry::Entry;
-use crate::properties::identity::is_legacy;
-use crate::properties::keys::{ROLES, ZOOKEEPER};
-use crate::properties::providers::Sources;
-use crate::properties::review::{Review, UNCHECKED_INITIAL_CONTROLLERS};
-use crate::properties::server_properties::ServerProperties;
-use crate::properties::surroundings::{ContainerDetails, JAVA_OPTIONS, Surroundings};
-use crate::rule::{StaticText, declare_rules};
 use crate::shell::{HostNames, ShellContext};
-use krabka_format_formatter::internal::diagnostics::Detail;
 
 declare_rules! {
     pub(crate) fn image_unknown(image: &str) {

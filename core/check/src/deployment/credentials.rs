@@ -3,13 +3,13 @@
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigProblem;
+use krabka_format_config::rule::{StaticText, declare_rules};
 use krabka_format_formatter::internal::diagnostics::Detail;
 use krabka_format_formatter::internal::seed::parse_scram_file;
 use krabka_format_formatter::seed::ScramSpecification;
 
 use crate::container::mounts::{MountSource, Mounts, VolumeKind};
 use crate::container::text::PartialText;
-use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     /// No message about credentials shows the path: a user may have written a secret in its place.

@@ -7,6 +7,8 @@ use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::mask::masked;
+use krabka_format_config::properties::keys::NODE_ID;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::internal::diagnostics::Detail;
 
@@ -17,9 +19,7 @@ use super::network::{Network, Placement};
 use super::reachability::Reachability;
 use super::{advertised, shared_namespace, volumes};
 use crate::cluster::{Cluster, ClusterNode, rules};
-use crate::properties::keys::NODE_ID;
 use crate::report::result::Checked;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn cluster_ids_differ(id: &str, other: Detail<'_>, expected: &str) {

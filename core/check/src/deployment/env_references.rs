@@ -6,9 +6,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::rule::declare_rules;
 
 use crate::container::text::Variables;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn reference_too_early(name: &str, variable: &str) {

@@ -5,8 +5,9 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_config::rule::{StaticText, declare_rules};
+
 use crate::container::yaml::Yaml;
-use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     pub(crate) fn field_not_checked(name: &str) {

@@ -9,6 +9,12 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place, PlannedBootstrap};
+use krabka_format_config::images::Variable;
+use krabka_format_config::properties::address::Address;
+use krabka_format_config::properties::dialect::Dialect;
+use krabka_format_config::properties::node::NodeConfig;
+use krabka_format_config::properties::review::UNCHECKED_INITIAL_CONTROLLERS;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::ids::GivenClusterId;
 use krabka_format_formatter::internal::features::ZeroCheckpointRecords;
@@ -27,14 +33,8 @@ use crate::cluster::flags::CheckedNode;
 use crate::container::mounts::Mounts;
 use crate::container::runtime::{Security, User};
 use crate::container::text::{PartialText, Variables};
-use crate::images::Variable;
-use crate::properties::address::Address;
-use crate::properties::dialect::Dialect;
-use crate::properties::node::NodeConfig;
-use crate::properties::review::UNCHECKED_INITIAL_CONTROLLERS;
 use crate::report::finding::Finding;
 use crate::report::result::Checked;
-use crate::rule::declare_rules;
 use crate::source_mask::HiddenWords;
 
 declare_rules! {

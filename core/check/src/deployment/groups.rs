@@ -8,11 +8,11 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_config::properties::address::is_unknown_host;
 use krabka_format_formatter::internal::voters::reachability::is_own_machine;
 
 use super::member::{ControllerAddress, Member};
 use super::network::{HOST_MACHINE, HostTarget, Network};
-use crate::properties::address::is_unknown_host;
 
 /// The maximum number of profiles checked per cluster. Nodes without a profile are part of each.
 pub(super) const MAX_PROFILES: usize = 32;

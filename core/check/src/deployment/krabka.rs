@@ -7,6 +7,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::properties::address::Address;
+use krabka_format_config::rule::{StaticText, declare_rules};
 use krabka_format_formatter::ids::GivenClusterId;
 use krabka_format_formatter::internal::format::Quorum;
 use krabka_format_formatter::internal::layout::Layout;
@@ -14,8 +16,6 @@ use krabka_format_formatter::internal::voters::reachability::is_loopback;
 
 use super::format::{ContainerProcess, FormatContainer, other_cluster_id};
 use crate::container::text::{PartialText, Variables};
-use crate::properties::address::Address;
-use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn krabka_flag(name: &str) {

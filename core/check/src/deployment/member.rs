@@ -5,18 +5,18 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::Place;
+use krabka_format_config::images::Variable;
+use krabka_format_config::properties::address::{Address, is_unknown_host};
+use krabka_format_config::properties::dialect::Dialect;
+use krabka_format_config::properties::keys::{BOOTSTRAP_SERVERS, VOTERS};
+use krabka_format_config::properties::listeners::Listener;
+use krabka_format_config::properties::node::NodeConfig;
 use krabka_format_formatter::internal::voters::reachability::is_own_machine;
 use krabka_format_formatter::internal::voters::{Voter, parse_initial_controllers};
 use krabka_format_formatter::voters::ListenerName;
 
 use super::network::{HostTarget, Network, Placement};
 use crate::cluster::ClusterNode;
-use crate::images::Variable;
-use crate::properties::address::{Address, is_unknown_host};
-use crate::properties::dialect::Dialect;
-use crate::properties::keys::{BOOTSTRAP_SERVERS, VOTERS};
-use crate::properties::listeners::Listener;
-use crate::properties::node::NodeConfig;
 
 /// The voters with which an init container formats a node of a dynamic quorum.
 #[derive(Clone)]

@@ -5,14 +5,14 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigProblem;
+use krabka_format_config::image_table::Image;
+use krabka_format_config::properties::address::{Address, is_unknown_host};
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::internal::voters::reachability::{is_loopback, is_own_machine};
 
 use super::container_spec::ContainerSpec;
 use super::member::Member;
 use super::network::{HostTarget, Network};
-use crate::image_table::Image;
-use crate::properties::address::{Address, is_unknown_host};
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn probed_host_unknown(host: &str) {

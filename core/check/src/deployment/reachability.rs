@@ -7,6 +7,10 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::properties::address::Address;
+use krabka_format_config::properties::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
+use krabka_format_config::properties::listeners::Listener;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::internal::voters::reachability::{is_loopback, is_own_machine};
 
@@ -14,10 +18,6 @@ use super::member::{ControllerAddress, InitialVoters, Member};
 use super::network::{HOST_MACHINE, HostTarget, Network};
 use crate::cluster::missing_controllers::voter_not_given;
 use crate::cluster::servers::{self, ServerPort};
-use crate::properties::address::Address;
-use crate::properties::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
-use crate::properties::listeners::Listener;
-use crate::rule::declare_rules;
 
 declare_rules! {
     pub(crate) fn host_not_given(key: &str, host: &str) {

@@ -4,11 +4,11 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::properties::keys::LISTENERS;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::internal::voters::reachability::is_wildcard;
 
 use super::member::Member;
-use crate::properties::keys::LISTENERS;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn port_of_neighbour(port: i32, other: &str) {

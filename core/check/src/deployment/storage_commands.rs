@@ -9,6 +9,11 @@ use alloc::vec::Vec;
 
 use krabka_format_config::definitions::typos::is_within_edit_distance;
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place, PlannedBootstrap};
+use krabka_format_config::images::Variable;
+use krabka_format_config::properties::dialect::Dialect;
+use krabka_format_config::properties::node::NodeConfig;
+use krabka_format_config::properties::review::Review;
+use krabka_format_config::rule::{StaticText, declare_rules};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::RunOptions;
 use krabka_format_formatter::internal::Severity;
@@ -23,11 +28,6 @@ use crate::container::files::resolve;
 use crate::container::mounts::Mounts;
 use crate::container::programs::is_below;
 use crate::container::text::{PartialText, Variables, kafka_variables};
-use crate::images::Variable;
-use crate::properties::dialect::Dialect;
-use crate::properties::node::NodeConfig;
-use crate::properties::review::Review;
-use crate::rule::{StaticText, declare_rules};
 use crate::shell::Invocation;
 
 declare_rules! {

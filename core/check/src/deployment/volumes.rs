@@ -4,11 +4,11 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::properties::storage::Storage;
+use krabka_format_config::rule::declare_rules;
 
 use super::member::{Member, StoredDirectory};
 use crate::container::mounts::Mounts;
-use crate::properties::storage::Storage;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn directory_shared(path: &str, other: &str) {

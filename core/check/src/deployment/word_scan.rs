@@ -4,9 +4,10 @@
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 
+use krabka_format_config::image_table::Image;
+use krabka_format_config::image_table::steps::Step;
+
 use crate::container::programs::{START_SCRIPTS, file_name};
-use crate::image_table::Image;
-use crate::image_table::steps::Step;
 
 /// Substrings of the words that may start a node.
 const NODE_START_HINTS: [&str; 6] = [

@@ -3,12 +3,12 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_config::properties::providers::Sources;
 use krabka_format_formatter::filesystem::{Fault, Filesystem};
 
 use super::selector::Selector;
 use crate::cluster::outside::OutsideNames;
 use crate::deployment::format::FormatParser;
-use crate::properties::providers::Sources;
 use crate::report::result::Checked;
 
 /// The maximum size of a file, and of standard input.

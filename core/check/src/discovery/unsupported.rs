@@ -1,6 +1,7 @@
 //! Reports the files that may describe a node, but that `check` cannot evaluate, such as templates.
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::rule::{StaticText, declare_rules};
 
 use super::evidence::{Producer, defines_node};
 use crate::cluster::Cluster;
@@ -8,7 +9,6 @@ use crate::container::yaml::template;
 use crate::deployment::container_spec::needs_zookeeper;
 use crate::deployment::cross_node::into_result;
 use crate::report::result::Checked;
-use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn chart() {

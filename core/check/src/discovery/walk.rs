@@ -8,10 +8,12 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::rule::declare_rules;
 use krabka_format_config::text::TextFile;
 use krabka_format_formatter::filesystem::{
     Directory, Entry, EntryKind, ErrorKind, Fault, Operation,
 };
+use krabka_format_formatter::internal::diagnostics::Detail;
 use krabka_format_formatter::internal::filesystem::join;
 use zeroize::Zeroizing;
 
@@ -26,9 +28,6 @@ use super::patterns::Patterns;
 use super::request::Inputs;
 use super::scanner::{ScanResult, Scanner};
 use crate::container::files::unreadable;
-use krabka_format_formatter::internal::diagnostics::Detail;
-
-use crate::rule::declare_rules;
 
 declare_rules! {
     pub(crate) fn nothing_found(skipped: Detail<'_>) {

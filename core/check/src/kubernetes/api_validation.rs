@@ -9,13 +9,13 @@ use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::rule::{StaticText, declare_rules};
 
 use super::cluster_dns::{ClusterDns, is_headless};
 use super::kustomize::kustomization_not_applied;
 use super::objects::KubernetesObject;
 use super::workload::{Workload, number};
 use crate::container::yaml::Yaml;
-use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn other_api_version(expected: StaticText) {

@@ -9,6 +9,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigProblem;
+use krabka_format_config::properties::address::is_unknown_host;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::internal::voters::reachability::is_own_machine;
 
 use super::objects::{KubernetesObject, Lookup, MAX_OBJECTS_PER_NAME, ObjectKind, Objects};
@@ -16,8 +18,6 @@ use super::workload::{DOMAIN, POD_NAME, Pod, Workload, number};
 use crate::cluster::outside::OutsideNames;
 use crate::container::yaml::Yaml;
 use crate::deployment::network::{HostTarget, Network, Placement};
-use crate::properties::address::is_unknown_host;
-use crate::rule::declare_rules;
 
 declare_rules! {
     pub(super) fn name_not_given(key: &str, host: &str) {

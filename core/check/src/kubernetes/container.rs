@@ -3,6 +3,8 @@
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::properties::surroundings::Runner;
+use krabka_format_config::rule::declare_rules;
 
 use super::chart::{InitContainer, is_chart_init_container};
 use super::cluster_dns::is_headless;
@@ -21,8 +23,6 @@ use crate::deployment::command::Argument;
 use crate::deployment::container_spec::{ContainerSpec, has_node_variables};
 use crate::deployment::format::{self, FormatterImage};
 use crate::deployment::influence::Influence;
-use crate::properties::surroundings::Runner;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn init_container_not_checked() {

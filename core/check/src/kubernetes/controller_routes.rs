@@ -8,6 +8,7 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::rule::declare_rules;
 
 use super::cluster_dns::{
     ClusterDns, DnsTarget, SelectedPods, is_headless, no_cluster_dns, no_selector,
@@ -20,7 +21,6 @@ use super::services::{
 use super::workload::{Pod, Workload};
 use crate::container::yaml::Yaml;
 use crate::deployment::member::{ControllerAddress, Member};
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn namespaces_differ(first: &str, second: &str) {

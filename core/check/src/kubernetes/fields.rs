@@ -9,12 +9,12 @@ use alloc::vec::Vec;
 
 use krabka_format_config::definitions::typos::is_within_edit_distance;
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::rule::{StaticText, declare_rules};
 
 use super::workload::Workload;
 use crate::container::yaml::Yaml;
 use crate::deployment::fields::NestedField::{HarmlessIf, ListOf, MapOf};
 use crate::deployment::fields::{FieldTable, UncheckedField, field_not_checked};
-use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn field_misspelt(name: &str, meant: StaticText) {

@@ -6,6 +6,7 @@ use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::rule::declare_rules;
 
 use super::cluster_dns::{ClusterDns, DnsTarget};
 use super::container::{PodContainer, image_name};
@@ -18,7 +19,6 @@ use crate::deployment::format::{
     self, ContainerProcess, FormatContainer, FormatterImage, runtime_unknown,
 };
 use crate::deployment::reachability::host_not_given;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn root_refused() {

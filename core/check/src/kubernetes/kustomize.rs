@@ -7,12 +7,12 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::rule::declare_rules;
 
 use super::objects::KubernetesObject;
 use super::workload::Workload;
 use crate::container::files::{resolve, split_path};
 use crate::container::yaml::Yaml;
-use crate::rule::declare_rules;
 
 declare_rules! {
     pub(super) fn kustomization_not_applied(key: &str) {

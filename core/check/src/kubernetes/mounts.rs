@@ -6,6 +6,7 @@ use alloc::rc::Rc;
 use alloc::string::String;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::internal::filesystem::{clean, join};
 
 use super::init_containers::InitEffects;
@@ -15,7 +16,6 @@ use crate::container::mounts::{Mount, MountSource, MountedText, Mounts, VolumeKi
 use crate::container::text::PartialText;
 use crate::container::yaml::Yaml;
 use crate::deployment::fields::field_not_checked;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn volume_missing(name: &str) {

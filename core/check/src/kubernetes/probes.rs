@@ -3,6 +3,7 @@
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::rule::{StaticText, declare_rules};
 
 use super::cluster_dns::ClusterDns;
 use super::services::port_name_unknown;
@@ -10,7 +11,6 @@ use super::workload::Pod;
 use crate::container::yaml::Yaml;
 use crate::deployment::member::Member;
 use crate::deployment::probes::{ProbeConnection, ProbeFailure, ProbeProtocol};
-use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn probe_fails(cause: &ConfigProblem, effect: StaticText) {

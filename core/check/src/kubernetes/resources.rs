@@ -3,11 +3,11 @@
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::rule::declare_rules;
 
 use crate::container::runtime::Located;
 use crate::container::yaml::Yaml;
 use crate::deployment::fields::field_not_checked;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn quantity_malformed(name: &str) {

@@ -10,6 +10,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_config::properties::dialect::Dialect;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::Code;
 
 use super::cluster_dns::ClusterDns;
@@ -32,9 +34,7 @@ use crate::deployment::format::{
 };
 use crate::deployment::network::Placement;
 use crate::deployment::{krabka, probes};
-use crate::properties::dialect::Dialect;
 use crate::report::result::Checked;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn node_after_format_unknown() {

@@ -6,6 +6,9 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::properties::keys::{ADVERTISED, LISTENERS};
+use krabka_format_config::properties::listeners::Listener;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::internal::voters::reachability::is_own_machine;
 
 use super::cluster_dns::{
@@ -16,9 +19,6 @@ use super::workload::{Pod, Workload, number};
 use crate::container::yaml::Yaml;
 use crate::deployment::advertised::{AddressUsers, advertised_port_differs, clients_may_fail};
 use crate::deployment::member::Member;
-use crate::properties::keys::{ADVERTISED, LISTENERS};
-use crate::properties::listeners::Listener;
-use crate::rule::declare_rules;
 
 declare_rules! {
     pub(super) fn selects_no_given_pod(name: &str) {

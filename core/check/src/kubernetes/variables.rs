@@ -8,6 +8,7 @@ use base64::engine::general_purpose::STANDARD;
 use base64::{DecodeError, Engine as _};
 use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::mask::is_name_of_secret;
+use krabka_format_config::rule::{StaticText, declare_rules};
 use zeroize::Zeroizing;
 
 use super::objects::{KubernetesObject, Lookup, ObjectKind, Objects};
@@ -16,7 +17,6 @@ use crate::container::limits::ExpansionBudget;
 use crate::container::text::{self, Assignment, PartialText, Variables};
 use crate::container::yaml::Yaml;
 use crate::deployment::env_references::{EnvReferences, UnexpandedReference};
-use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn value_needs_quotes(name: &str) {

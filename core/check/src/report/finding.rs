@@ -6,11 +6,10 @@ use alloc::string::{String, ToString as _};
 
 use krabka_format_config::finding::{ConfigFinding, Omission, Place, Severity as RuleSeverity};
 use krabka_format_config::mask::MarkedMessage;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::internal::format::FormatError;
 use krabka_format_formatter::{Code, ExitCode};
 use serde::{Deserialize, Serialize};
-
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn behind_ignored_fault() {

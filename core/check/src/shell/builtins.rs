@@ -2,6 +2,8 @@
 //! assignments and shell builtins.
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::image_table::traits::Sh;
+use krabka_format_config::rule::declare_rules;
 
 use super::filters::{is_short_line, matched_ordinal, number, ordinal_pattern_prefix};
 use super::outcome::{SPECIAL_VARIABLE, Status, Stop, UNSUPPORTED_CONDITION, UNSUPPORTED_SYNTAX};
@@ -13,8 +15,6 @@ use super::words::known;
 use crate::container::mounted;
 use crate::container::programs::has_directory;
 use crate::container::text::{PartialText, UNKNOWN};
-use crate::image_table::traits::Sh;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn bash_refuses() {

@@ -1,12 +1,13 @@
 //! Interprets a command that calls the steps of the image's start script itself. In the script's own
 //! order, and with unchanged settings, the steps start the same node as the script.
 
+use krabka_format_config::image_table::Image;
+use krabka_format_config::image_table::steps::{CONFLUENT_CONFIG_FILE, Step};
+use krabka_format_config::image_table::traits::Sh;
+
 use super::outcome::{Status, Stop};
 use super::scope::Interpreter;
 use crate::container::text::{PartialText, is_set, kafka_variables};
-use crate::image_table::Image;
-use crate::image_table::steps::{CONFLUENT_CONFIG_FILE, Step};
-use crate::image_table::traits::Sh;
 
 const UNSUPPORTED_STEPS: Stop = Stop::Unsupported("a variation of the image's steps");
 

@@ -7,6 +7,8 @@ use alloc::vec::Vec;
 use core::mem;
 
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::image_table::traits::Sh;
+use krabka_format_config::rule::declare_rules;
 
 use super::filters::number;
 use super::image_steps::Call;
@@ -18,8 +20,6 @@ use crate::container::mounted;
 use crate::container::mounts::MountedText;
 use crate::container::programs::{Program, recognize};
 use crate::container::text::PartialText;
-use crate::image_table::traits::Sh;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn image_lacks(program: &str) {

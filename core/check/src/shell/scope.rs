@@ -4,6 +4,7 @@
 use alloc::string::String;
 
 use krabka_format_config::finding::Place;
+use krabka_format_config::image_table::traits::Sh;
 
 use super::outcome::{SPECIAL_VARIABLE, Stop, Trace, UNSET_VARIABLE};
 use super::syntax::{is_in_list, is_name};
@@ -11,7 +12,6 @@ use crate::container::files::FileCache;
 use crate::container::mounts::Mounts;
 use crate::container::reference::KafkaImage;
 use crate::container::text::{Assignment, PartialText, Variables};
-use crate::image_table::traits::Sh;
 
 /// The variables that change a shell's behaviour, or that a shell sets by itself.
 const SPECIAL_VARIABLES: &str = "_ CDPATH DIRSTACK ENV EPOCHREALTIME EPOCHSECONDS EUID FUNCNAME GROUPS \

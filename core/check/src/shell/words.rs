@@ -3,13 +3,14 @@
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
+use krabka_format_config::image_table::traits::Sh;
+
 use super::filters::{self, is_short_line, number};
 use super::outcome::{Stop, UNSET_VARIABLE, UNSUPPORTED_EXPANSION};
 use super::scope::Interpreter;
 use super::syntax::{SimpleCommand, Word, WordPart};
 use crate::container::programs::{Program, recognize};
 use crate::container::text::PartialText;
-use crate::image_table::traits::Sh;
 
 /// An expanded word.
 #[derive(Default)]

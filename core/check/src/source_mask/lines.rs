@@ -14,7 +14,7 @@ use krabka_format_formatter::internal::mask::HIDDEN;
 use zeroize::Zeroizing;
 
 use super::arguments::CommandMasker;
-use crate::mask::is_harmless_field;
+use crate::harmless_fields::is_harmless_field;
 
 const QUOTES: [char; 2] = ['"', '\''];
 

@@ -15,6 +15,8 @@
 
 pub mod known;
 mod quoting;
+mod secret;
+pub use secret::Secret;
 pub mod value;
 
 use alloc::borrow::Cow;

@@ -6,10 +6,10 @@ use std::fmt::Write as _;
 use std::io::Write as _;
 use std::process::Stdio;
 
-use krabka_format_check::properties::{
+use krabka_format_config::definitions::Scope;
+use krabka_format_config::properties::{
     Review, ServerProperties, Sources, Surroundings, parse_version,
 };
-use krabka_format_config::definitions::Scope;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_kafka_tests::release::{Release, repository};

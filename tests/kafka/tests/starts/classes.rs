@@ -18,7 +18,7 @@ fn jars(release: Release) -> String {
 #[test]
 #[ignore = "needs ten releases: make test-nodes SUITE=starts"]
 fn each_release_has_the_classes_of_the_table() {
-    let table = repository().join("core/check/src/properties/security/classes.tsv");
+    let table = repository().join("core/config/src/properties/security/classes.tsv");
     let table = fs::read_to_string(table).unwrap();
     for release in Release::EVERY {
         let jars = jars(release);

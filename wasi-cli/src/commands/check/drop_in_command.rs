@@ -4,26 +4,26 @@ use std::ffi::OsString;
 
 use krabka_format_check::cluster::CheckedNode;
 use krabka_format_check::discovery::program_name;
-use krabka_format_check::properties::{
-    Disks, Entry, FormatCommand, Kafka, ParsedConfig, Refusal, Review, ServerProperties, Sources,
-    StoredIds, Surroundings,
-};
 use krabka_format_check::report::Finding;
 use krabka_format_command::form::{Inputs, MAX_INPUT_BYTES};
 use krabka_format_command::names;
 use krabka_format_config::finding::{Place, PlannedBootstrap};
+use krabka_format_config::properties::{
+    Disks, Entry, FormatCommand, Kafka, ParsedConfig, Refusal, Review, ServerProperties, Sources,
+    StoredIds, Surroundings,
+};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault};
 use krabka_format_formatter::internal::format::FormatError;
 use krabka_format_formatter::internal::pasted::invisible_character;
 use krabka_format_formatter::internal::shown::Refused;
+use krabka_format_os::InputFiles;
 
 use crate::commands::configuration::kafka_version;
 use crate::commands::drop_in_options;
 use crate::commands::format::check_first_format;
 use crate::kafka_arguments::parser::{self, Parsed};
 use crate::kafka_arguments::{Arguments, Command, Flag};
-use krabka_format_os::InputFiles;
 
 pub(super) type ReadConfig<'a> = &'a dyn Fn(&str) -> Result<Vec<u8>, Fault>;
 

@@ -2,9 +2,9 @@
 
 use std::ffi::OsString;
 
-use krabka_format_check::properties::{Refusal, Sources};
 use krabka_format_command::console::Console;
 use krabka_format_command::form::{Form, Inputs, MAX_INPUT_BYTES};
+use krabka_format_config::properties::{Refusal, Sources};
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_formatter::format::Failure;
 use krabka_format_formatter::internal::format::RefusedRun;

@@ -5,8 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_check::properties::{Dialect, Kafka, Refusal, parse_version};
 use krabka_format_command::form::{Form, Inputs};
+use krabka_format_config::properties::{Dialect, Kafka, Refusal, parse_version};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::features::TargetKafka;
 use krabka_format_formatter::internal::features::InvalidKafkaVersion;

@@ -1,12 +1,12 @@
 //! Loads a node's configuration from `server.properties` or the environment.
 
-use krabka_format_check::properties::{
-    Dialect, Entry, JAVA_OPTIONS, NodeConfig, ParsedConfig, Refusal, Review, ServerProperties,
-    Sources as _, Storage, Surroundings,
-};
 use krabka_format_command::form::MAX_INPUT_BYTES;
 use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::mask::Masked;
+use krabka_format_config::properties::{
+    Dialect, Entry, JAVA_OPTIONS, NodeConfig, ParsedConfig, Refusal, Review, ServerProperties,
+    Sources as _, Storage, Surroundings,
+};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault};
 use krabka_format_formatter::internal::shown::Shown;
@@ -132,10 +132,11 @@ pub(crate) fn reviewed_config(
 pub(crate) fn surroundings(context: &CommandContext<'_>) -> Surroundings {
     let options = JAVA_OPTIONS.into_iter().filter_map(context.variables);
     let options = Zeroizing::new(options.collect::<Vec<String>>());
-    let mut surroundings = Surroundings::default();
-    surroundings.java_options = Some(Zeroizing::new(options.join(" ")));
-    surroundings.reads_files = true;
-    surroundings
+    Surroundings {
+        java_options: Some(Zeroizing::new(options.join(" "))),
+        reads_files: true,
+        ..Surroundings::default()
+    }
 }
 
 /// Returns the directories of the configuration, unless Kafka's tool is known to refuse it.

@@ -1,6 +1,6 @@
 //! Builds the input of `doctor` from a node's configuration and its Kafka version.
 
-use krabka_format_check::properties::{Kafka, NodeConfig, Review};
+use krabka_format_config::properties::{Kafka, NodeConfig, Review};
 use krabka_format_disks::doctor::Question;
 use krabka_format_disks::startup::release::not_known;
 use krabka_format_formatter::internal::layout::Layout;

@@ -7,6 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::internal::diagnostics::Detail;
 use krabka_format_formatter::internal::shown::Shown;
 
@@ -14,7 +15,6 @@ use super::project::{CheckedProject, Checker, add_finding};
 use crate::compose::{Layer, Selection};
 use crate::discovery::unsupported::single_finding_result;
 use crate::report::finding::Finding;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn base_ambiguous(arguments: Detail<'_>) {

@@ -7,6 +7,8 @@ use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::properties::providers::Sources;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_config::text::TextFile;
 use krabka_format_formatter::filesystem::Fault;
 use krabka_format_formatter::internal::filesystem::clean;
@@ -16,10 +18,8 @@ use crate::container::files::split_path;
 use crate::discovery::evidence::defines_node;
 use crate::discovery::input::InputResult;
 use crate::discovery::keywords::mentions_kafka;
-use crate::properties::providers::Sources;
 use crate::report::finding::Finding;
 use crate::report::result::Checked;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn variable_withheld(name: &str) {

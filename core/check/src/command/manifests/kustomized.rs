@@ -6,6 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::rule::declare_rules;
 
 use super::file::ManifestFile;
 use super::object::{ManifestObject, ObjectKind};
@@ -14,7 +15,6 @@ use crate::container::yaml::Yaml;
 use crate::discovery::keywords::is_name_byte;
 use crate::kubernetes::kustomize::{Kustomizations, PATCH_LISTS};
 use crate::kubernetes::{Manifests, is_kustomization, parse_manifests};
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn not_in_kustomization() {

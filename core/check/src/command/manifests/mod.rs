@@ -16,6 +16,8 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::properties::dialect::Dialect;
+use krabka_format_config::rule::declare_rules;
 
 use crate::cluster::outside::OutsideNames;
 use crate::deployment::format::FormatParser;
@@ -24,9 +26,7 @@ use crate::discovery::input::Input;
 use crate::discovery::keywords::ShortHash;
 use crate::discovery::unsupported::single_finding_result;
 use crate::kubernetes::Manifests;
-use crate::properties::dialect::Dialect;
 use crate::report::result::Checked;
-use crate::rule::declare_rules;
 use catalog::Catalog;
 use file::ManifestFile;
 use kustomized::{KustomizedFiles, patch_paths};

@@ -3,14 +3,14 @@
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::image_table::Image;
+use krabka_format_config::properties::surroundings::JAVA_OPTIONS;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::internal::filesystem::components;
 
 use super::java_option::may_add_classes;
 use super::node_container::NodeContainer;
 use crate::container::text::is_set;
-use crate::image_table::Image;
-use crate::properties::surroundings::JAVA_OPTIONS;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn class_not_in_image(key: &str) {

@@ -1,14 +1,14 @@
 //! Checks that the image's start script and Kafka version accept the configured cluster id.
 
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::image_table::image::Image;
+use krabka_format_config::properties::storage::Storage;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::ids::Uuid;
 
 use super::node_container::{ConfigSource, NodeContainer};
 use super::variables::value_needs;
 use crate::deployment::storage_commands::cluster_id_at_each_start;
-use crate::image_table::image::Image;
-use crate::properties::storage::Storage;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn cluster_id_no_uuid(name: &str) {

@@ -5,6 +5,8 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_config::image_table::image::Image;
+use krabka_format_config::rule::{StaticText, declare_rules};
 use krabka_format_formatter::filesystem::ErrorKind;
 use krabka_format_formatter::internal::filesystem::components;
 use zeroize::Zeroizing;
@@ -14,8 +16,6 @@ use super::java::JvmOptions;
 use super::node_container::{ConfigSource, NodeContainer};
 use crate::container::files::resolve;
 use crate::container::mounts::MountSource;
-use crate::image_table::image::Image;
-use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn file_not_mounted(what: StaticText) {

@@ -6,14 +6,14 @@
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_config::image_table::image::Image;
+use krabka_format_config::properties::surroundings::JAVA_OPTIONS;
+use krabka_format_config::rule::{StaticText, declare_rules};
 
 use super::java_option::{JavaOption, is_jmx_exporter};
 use super::node_container::{ConfigSource, NodeContainer};
 use super::variables::value_needs;
 use crate::container::runtime::Located;
-use crate::image_table::image::Image;
-use crate::properties::surroundings::JAVA_OPTIONS;
-use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn option_in_quotes(name: StaticText) {

@@ -3,10 +3,10 @@
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::rule::declare_rules;
 
 use super::java::JvmOptions;
 use super::node_container::NodeContainer;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn heap_tiny() {

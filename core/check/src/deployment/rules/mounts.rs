@@ -5,13 +5,13 @@
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::image_table::Image;
+use krabka_format_config::image_table::traits::ImageTraits;
+use krabka_format_config::rule::{StaticText, declare_rules};
 use krabka_format_formatter::internal::filesystem::components;
 
 use super::node_container::{ConfigSource, NodeContainer};
 use crate::container::mounts::{Mount, VolumeKind};
-use crate::image_table::Image;
-use crate::image_table::traits::ImageTraits;
-use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn mount_not_checked(target: &str) {

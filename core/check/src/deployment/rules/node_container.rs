@@ -4,16 +4,16 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 
 use krabka_format_config::finding::Place;
+use krabka_format_config::image_table::traits::ImageTraits;
+use krabka_format_config::images::Variable;
+use krabka_format_config::properties::entry::Entry;
+use krabka_format_config::properties::providers::Sources;
+use krabka_format_config::properties::review::Review;
 
 use crate::container::mounts::Mounts;
 use crate::container::reference::KafkaImage;
 use crate::container::runtime::Runtime;
 use crate::container::text::Variables;
-use crate::image_table::traits::ImageTraits;
-use crate::images::Variable;
-use crate::properties::entry::Entry;
-use crate::properties::providers::Sources;
-use crate::properties::review::Review;
 
 /// The origin of a node's configuration.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -4,12 +4,12 @@
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::image_table::image::Image;
+use krabka_format_config::rule::{StaticText, declare_rules};
 
 use super::java::JvmOptions;
 use super::node_container::{ConfigSource, NodeContainer};
 use crate::container::runtime::Located;
-use crate::image_table::image::Image;
-use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn port_no_number(user: StaticText) {

@@ -4,11 +4,11 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::image_table::utilities::{Presence, presence};
+use krabka_format_config::rule::declare_rules;
 
 use super::node_container::NodeContainer;
 use crate::container::reference::ImageVersion;
-use crate::image_table::utilities::{Presence, presence};
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn probe_lacks_program(program: &str, right: &str) {

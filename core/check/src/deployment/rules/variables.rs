@@ -10,14 +10,14 @@ use core::cell::LazyCell;
 
 use krabka_format_config::definitions::{Definitions, Key, Scope};
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::image_table::image::Image;
+use krabka_format_config::images::key_without_prefix;
+use krabka_format_config::properties::surroundings::JAVA_OPTIONS;
+use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::internal::mask::HIDDEN;
 
 use super::node_container::{ConfigSource, NodeContainer};
-use crate::image_table::image::Image;
-use crate::images::key_without_prefix;
-use crate::properties::surroundings::JAVA_OPTIONS;
-use crate::rule::declare_rules;
 
 declare_rules! {
     pub(super) fn value_needs(name: &str, variable: &str) {

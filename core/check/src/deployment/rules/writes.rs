@@ -4,6 +4,10 @@
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_config::image_table::image::Image;
+use krabka_format_config::image_table::traits::{ImageTraits, Writers};
+use krabka_format_config::properties::storage::{NamedPath, Storage};
+use krabka_format_config::rule::{StaticText, declare_rules};
 use krabka_format_formatter::filesystem::ErrorKind;
 use krabka_format_formatter::internal::diagnostics::Detail;
 use krabka_format_formatter::internal::filesystem::{components, is_below, join};
@@ -12,10 +16,6 @@ use super::node_container::{ConfigSource, NodeContainer};
 use crate::container::files::resolve;
 use crate::container::mounts::{MountSource, MountedPath, VolumeKind};
 use crate::container::runtime::User;
-use crate::image_table::image::Image;
-use crate::image_table::traits::{ImageTraits, Writers};
-use crate::properties::storage::{NamedPath, Storage};
-use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn named_user_refused(name: StaticText, uid: Detail<'_>) {

@@ -6,6 +6,7 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_config::properties::providers::Sources;
 use krabka_format_formatter::filesystem::{Fault, Filesystem};
 use krabka_format_formatter::internal::filesystem::clean;
 use zeroize::Zeroize as _;
@@ -14,7 +15,6 @@ use super::{WorkTree, WorkTrees, not_found};
 use crate::cluster::CheckedNode;
 use crate::deployment::format::FormatParser;
 use crate::discovery::request::{Inputs, Request};
-use crate::properties::providers::Sources;
 use crate::report::finding::Finding;
 use crate::report::result::Checked;
 

@@ -6,6 +6,10 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::properties::address::UNKNOWN_HOST;
+use krabka_format_config::properties::entry::Entry;
+use krabka_format_config::properties::keys::{NODE_ID, ROLES};
+use krabka_format_config::rule::StaticText;
 use zeroize::Zeroizing;
 
 use super::script::{Script, ScriptStep};
@@ -13,10 +17,6 @@ use crate::container::mounts::Mounts;
 use crate::container::text::{PartialText, Variables};
 use crate::deployment::chart_config::chart_needs;
 use crate::deployment::member::InitialVoters;
-use crate::properties::address::UNKNOWN_HOST;
-use crate::properties::entry::Entry;
-use crate::properties::keys::{NODE_ID, ROLES};
-use crate::rule::StaticText;
 
 const ADVERTISED: &str = "advertised.listeners";
 const ADDRESS_PLACEHOLDER: &str = "advertised-address-placeholder";

@@ -12,6 +12,7 @@ use alloc::vec::Vec;
 
 use krabka_format_config::definitions::{Key, Scope};
 use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::rule::declare_rules;
 
 use super::variables::{Environment, PodContext};
 use crate::container::mounted;
@@ -21,7 +22,6 @@ use crate::container::reference::KafkaImage;
 use crate::container::yaml::Yaml;
 use crate::deployment::chart_config::{CHART_CONFIG_FILE, ChartConfig};
 use crate::deployment::command::Argument;
-use crate::rule::declare_rules;
 use emulator::InitEmulator;
 use script::Script;
 
