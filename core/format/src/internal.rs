@@ -52,6 +52,10 @@ pub mod filesystem {
     pub use crate::filesystem::volume::{Users, VolumeOwner};
 }
 
+pub mod flags {
+    pub use crate::flags::*;
+}
+
 pub mod format {
     pub use crate::format::consent::{IGNORE_VARIABLE, how_to_accept, parse_ignore_variable};
     pub use crate::format::deferred::NeededFor;

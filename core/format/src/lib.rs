@@ -74,6 +74,7 @@ mod error;
 mod exit_code;
 pub mod features;
 pub mod filesystem;
+mod flags;
 pub mod format;
 mod heap_sort;
 pub mod ids;

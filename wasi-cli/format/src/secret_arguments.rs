@@ -6,11 +6,11 @@
 
 use std::fmt;
 
+use krabka_format_formatter::internal::flags::{Command, Flag};
 use krabka_format_formatter::internal::shown::{NOT_SHOWN, looks_like_a_credential};
 
-const SCRAM_FLAG: &str = "--add-scram";
-const SCRAM_FILE_FLAG: &str = "--add-scram-file";
-const OVERRIDE_FLAG: &str = "--override";
+const SCRAM_FILE_FLAG: &str = Flag::AddScramFile.long();
+const OVERRIDE_FLAG: &str = Flag::Override.long();
 
 /// The first words of the keys about a node's identity, directories and addresses. No such key of
 /// Kafka has a secret.
@@ -101,11 +101,9 @@ fn mentions_password(word: &str) -> bool {
 /// Returns whether a flag is `--add-scram`, an abbreviation of it, or `-S` after any short flags that
 /// take no value. An `S` in the value of another flag, such as a cluster id, does not count.
 fn is_scram_flag(name: &str) -> bool {
-    let letters = name.strip_prefix('-').unwrap_or_default();
-    let is_short = letters
-        .trim_start_matches(['s', 'N', 'g', 'q', 'h', 'V'])
-        .starts_with('S');
-    is_short || name.starts_with("--a") && SCRAM_FLAG.starts_with(name)
+    [Command::Format, Command::DropInFormat]
+        .into_iter()
+        .any(|command| matches!(command.last_flag_in(name), Some((Flag::AddScram, _))))
 }
 
 /// Rejects a credential that ends in a later argument than it begins.

@@ -4,42 +4,16 @@
 //! *swallows* the next flag. No message here repeats a value, since a swallowed flag may bring a
 //! password with it.
 
-use clap::Command;
 use krabka_format_formatter::Note;
+use krabka_format_formatter::internal::flags::{Command, Content, Flag};
 use krabka_format_formatter::internal::format::joined_argument;
 use krabka_format_formatter::internal::pasted::{NamedCharacter, is_typographic_dash};
 
 use crate::secret_arguments::is_credential;
 
-/// The flags whose value may be any text, such as a path. A swallowed flag is a warning there, and a
-/// usage error in any other value.
-const FREE_TEXT_FLAGS: [&str; 8] = [
-    "--add-acl",
-    "--add-scram-file",
-    "--cluster-id",
-    "--config",
-    "--controller-listener-name",
-    "--log-dir",
-    "--metadata-log-dir",
-    "--override",
-];
-
-/// One flag of a command.
-#[derive(Debug, Clone)]
-pub struct KnownFlag {
-    /// The long name, with its dashes.
-    pub long: String,
-    /// The letter of the short form.
-    pub short: Option<char>,
-    /// False for a switch.
-    pub takes_value: bool,
-    /// Whether the parser accepts a prefix of the long name.
-    pub may_be_abbreviated: bool,
-}
-
 /// The flags of one command.
-#[derive(Debug, Clone)]
-pub struct KnownFlags(pub Vec<KnownFlag>);
+#[derive(Debug, Clone, Copy)]
+pub struct KnownFlags(pub Command);
 
 /// The effect of a flag inside a value.
 #[derive(Debug, derive_more::Display)]
@@ -51,63 +25,50 @@ pub enum Swallowed {
 }
 
 impl KnownFlags {
-    /// Lists the flags of a clap parser.
-    pub fn of(command: &Command) -> Self {
-        let flags = command.get_arguments().filter_map(|flag| {
-            Some(KnownFlag {
-                long: format!("--{}", flag.get_long()?),
-                short: flag.get_short(),
-                takes_value: flag.get_action().takes_values(),
-                may_be_abbreviated: false,
-            })
-        });
-        Self(flags.collect())
-    }
+    /// The flags of `krabka-format [format]`.
+    pub const FORMAT: Self = Self(Command::Format);
 
     /// Finds the flag that the parser would read if the word were an argument of its own.
-    fn named_by(&self, word: &str) -> Option<&KnownFlag> {
+    fn named_by(self, word: &str) -> Option<Flag> {
         if word.starts_with("--") {
-            self.long_flag(word.split('=').next()?)
+            self.0.long_flag(word.split('=').next()?)
         } else {
             self.first_short_flag(word.strip_prefix('-')?)
         }
     }
 
-    fn long_flag(&self, name: &str) -> Option<&KnownFlag> {
-        let is_abbreviated = |flag: &&KnownFlag| {
-            flag.may_be_abbreviated && name != "--" && flag.long.starts_with(name)
-        };
-        let exact = self.0.iter().find(|flag| flag.long == name);
-        exact.or_else(|| self.0.iter().find(is_abbreviated))
-    }
-
     /// Reads switches, of which the last may instead be a flag with its value, as in `-gr4.3`.
-    fn first_short_flag(&self, letters: &str) -> Option<&KnownFlag> {
-        let short = |letter: char| self.0.iter().find(|flag| flag.short == Some(letter));
+    fn first_short_flag(self, letters: &str) -> Option<Flag> {
         // In a path, `-temp` is a word, and not `-t emp`.
         let is_plain_word = letters.bytes().all(|byte| byte.is_ascii_lowercase());
         for letter in letters.chars().take_while(|letter| *letter != '=') {
-            if short(letter)?.takes_value && !is_plain_word {
+            if self.0.short_flag(letter)?.takes_value() && !is_plain_word {
                 break;
             }
         }
-        short(letters.chars().next()?)
+        self.0.short_flag(letters.chars().next()?)
     }
 
     /// Finds a flag that follows white space in `text`. The password of a complete credential may
     /// be any passphrase.
-    fn swallowed_by(&self, text: &str) -> Option<&KnownFlag> {
+    fn swallowed_by(self, text: &str) -> Option<Flag> {
         let text = after_credential(text).unwrap_or(text);
         let mut words = text.split(char::is_whitespace).skip(1);
         words.find_map(|word| self.named_by(word))
     }
 
-    /// Checks the value of the flag with this long name.
-    pub fn check_value(&self, flag: &str, value: &str) -> Option<Swallowed> {
-        let text = joined_message(&format!("the value of {flag}"), self.swallowed_by(value)?);
-        // Kafka reads a password up to the last bracket.
-        let is_password = flag == "--add-scram" && value.trim_end().ends_with(']');
-        Some(if is_password || FREE_TEXT_FLAGS.contains(&flag) {
+    /// Checks the value of a flag. A swallowed flag is a warning in a value that may be any text, and
+    /// a usage error in any other.
+    pub fn check_value(self, flag: Flag, value: &str) -> Option<Swallowed> {
+        let subject = format!("the value of {}", flag.long());
+        let text = joined_message(&subject, self.swallowed_by(value)?);
+        let may_be_meant = match flag.content()? {
+            Content::Text | Content::Acl | Content::Setting => true,
+            // Kafka reads a password up to the last bracket.
+            Content::Credential => value.trim_end().ends_with(']'),
+            Content::Plain | Content::Level => false,
+        };
+        Some(if may_be_meant {
             Swallowed::Warning(joined_argument(&format!("{text}.")))
         } else {
             Swallowed::Error(text)
@@ -115,27 +76,27 @@ impl KnownFlags {
     }
 
     /// Describes an argument that has swallowed a flag.
-    pub fn describe_joined(&self, argument: &str) -> Option<String> {
+    pub fn describe_joined(self, argument: &str) -> Option<String> {
         let swallowed = self.swallowed_by(argument)?;
         let first = self.named_by(argument.split(char::is_whitespace).next()?);
         let subject = first.map_or("a value".into(), |flag| {
-            format!("the argument {}", flag.long)
+            format!("the argument {}", flag.long())
         });
         Some(joined_message(&subject, swallowed))
     }
 
     /// Describes the slip in an argument, for a command line that is refused.
-    pub fn describe_slip(&self, argument: &str) -> Option<String> {
+    pub fn describe_slip(self, argument: &str) -> Option<String> {
         self.describe_joined(argument)
             .or_else(|| self.describe_unsplit_value(argument))
             .or_else(|| self.describe_dashes(argument))
     }
 
     /// Describes `--flag value` in one argument. No shell splits the `args` of a manifest.
-    fn describe_unsplit_value(&self, argument: &str) -> Option<String> {
+    fn describe_unsplit_value(self, argument: &str) -> Option<String> {
         let (first, _) = argument.trim_end().split_once(char::is_whitespace)?;
-        let flag = self.0.iter().find(|flag| flag.long == first)?;
-        let advice = if flag.takes_value {
+        let flag = self.0.flags().find(|flag| flag.long() == first)?;
+        let advice = if flag.takes_value() {
             format!("Write {first}=VALUE, or separate arguments")
         } else {
             format!("{first} takes no value")
@@ -146,13 +107,13 @@ impl KnownFlags {
     }
 
     /// Describes a long flag that begins with one hyphen, or with a typographic dash.
-    pub fn describe_dashes(&self, argument: &str) -> Option<String> {
+    pub fn describe_dashes(self, argument: &str) -> Option<String> {
         let is_dash = |character: char| character == '-' || is_typographic_dash(character);
         let typed = argument.split('=').next()?;
         let name = typed.trim_start_matches(is_dash);
         // `-st` is two short flags, although it begins like `--standalone`.
-        let flag = self.long_flag(&format!("--{name}"));
-        let flag = &flag.filter(|_| name.len() > 2)?.long;
+        let flag = self.0.long_flag(&format!("--{name}"));
+        let flag = flag.filter(|_| name.len() > 2)?.long();
         match typed
             .chars()
             .find(|character| is_typographic_dash(*character))
@@ -192,11 +153,11 @@ fn after_credential(text: &str) -> Option<&str> {
     }
 }
 
-fn joined_message(subject: &str, swallowed: &KnownFlag) -> String {
+fn joined_message(subject: &str, swallowed: Flag) -> String {
     format!(
         "{subject} includes {}, so that flag has no effect. Pass it as a separate argument: in a \
          YAML list, each item needs its dash",
-        swallowed.long
+        swallowed.long()
     )
 }
 
@@ -212,7 +173,7 @@ mod tests {
     use super::*;
 
     fn flags() -> KnownFlags {
-        KnownFlags::of(&crate::format::command())
+        KnownFlags::FORMAT
     }
 
     #[test]
@@ -225,9 +186,9 @@ mod tests {
             "d -tId7",
             "d -gt=x",
         ] {
-            let checked = flags().check_value("--log-dir", value);
+            let checked = flags().check_value(Flag::LogDir, value);
             assert!(matches!(checked, Some(Swallowed::Warning(_))), "{value}");
-            let checked = flags().check_value("--release-version", value);
+            let checked = flags().check_value(Flag::Release, value);
             assert!(matches!(checked, Some(Swallowed::Error(_))), "{value}");
         }
     }
@@ -243,7 +204,10 @@ mod tests {
             "--dry-run",
             "a--strict",
         ] {
-            assert!(flags().check_value("--log-dir", value).is_none(), "{value}");
+            assert!(
+                flags().check_value(Flag::LogDir, value).is_none(),
+                "{value}"
+            );
         }
         for password in [
             "be --strict or -g",
@@ -252,7 +216,7 @@ mod tests {
             r#" "a\"] -g b""#,
         ] {
             let credential = format!("SCRAM-SHA-256=[name=a,password={password}]");
-            assert!(flags().check_value("--add-scram", &credential).is_none());
+            assert!(flags().check_value(Flag::AddScram, &credential).is_none());
             assert_eq!(flags().describe_joined(&credential), None);
         }
     }
@@ -261,9 +225,9 @@ mod tests {
     fn a_flag_after_a_credential_is_swallowed() {
         for password in ["x", "a b", "a]b", r#"a"b"#, r#""a] b=""#] {
             let joined = format!("SCRAM-SHA-256=[name=a,password={password}] --log-dir=/d");
-            let checked = flags().check_value("--add-scram", &joined);
+            let checked = flags().check_value(Flag::AddScram, &joined);
             assert!(matches!(checked, Some(Swallowed::Error(_))), "{password}");
-            let checked = flags().check_value("--add-scram", &format!("{joined}[1]"));
+            let checked = flags().check_value(Flag::AddScram, &format!("{joined}[1]"));
             assert!(matches!(checked, Some(Swallowed::Warning(_))), "{password}");
         }
     }

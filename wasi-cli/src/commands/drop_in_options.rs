@@ -6,9 +6,10 @@ use krabka_format_command::usage::Usage;
 use krabka_format_config::properties::{FormatFlags, QuorumFlag, Refusal};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::RunOptions;
+use krabka_format_formatter::internal::flags::Flag;
 use krabka_format_formatter::internal::format::{NeededFor, RawSettings, note_on_product};
 
-use crate::kafka_arguments::{Arguments, Flag};
+use crate::kafka_arguments::Arguments;
 
 /// Returns the flags that Kafka's own tool has.
 pub(crate) fn flags<'a>(arguments: &'a Arguments, cluster_id: Option<&'a str>) -> FormatFlags<'a> {

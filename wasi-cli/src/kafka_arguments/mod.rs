@@ -6,9 +6,10 @@ use std::cmp::Reverse;
 
 use krabka_format_command::names;
 use krabka_format_command::secret_arguments::{HiddenArgument, is_secret_setting};
-use krabka_format_command::slips::{KnownFlag, KnownFlags, Swallowed};
+use krabka_format_command::slips::{KnownFlags, Swallowed};
 use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::Code;
+use krabka_format_formatter::internal::flags::{self, Flag};
 use krabka_format_formatter::internal::shown::{Shown, looks_like_a_credential};
 use zeroize::Zeroizing;
 
@@ -22,83 +23,6 @@ pub(crate) enum Command {
     Doctor,
     Check,
     Properties,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Flag {
-    Help,
-    Config,
-    ClusterId,
-    AddScram,
-    IgnoreFormatted,
-    Release,
-    Feature,
-    Standalone,
-    NoInitialControllers,
-    InitialControllers,
-    // Kafka lacks the flags from here on.
-    AddScramFile,
-    AddAcl,
-    FoundUntil,
-    ReplacedNodes,
-    FromEnvironment,
-    Image,
-    Override,
-    Output,
-    DryRun,
-    Json,
-    Deep,
-    Ignore,
-    Exclude,
-    Tracked,
-    ComposeFile,
-    Each,
-    OutsideName,
-    Strict,
-    GitHub,
-    Verbose,
-    KafkaVersion,
-    Codes,
-    Version,
-}
-
-/// The flags that `format` does not require.
-const OPTIONAL_FORMAT_FLAGS: &[Flag] = &[
-    Flag::Help,
-    Flag::AddScram,
-    Flag::IgnoreFormatted,
-    Flag::Release,
-    Flag::Feature,
-    Flag::Standalone,
-    Flag::NoInitialControllers,
-    Flag::InitialControllers,
-    Flag::FromEnvironment,
-    Flag::Image,
-    Flag::Override,
-    Flag::AddScramFile,
-    Flag::AddAcl,
-    Flag::FoundUntil,
-    Flag::ReplacedNodes,
-    Flag::Strict,
-    Flag::Ignore,
-    Flag::DryRun,
-    Flag::Json,
-    Flag::KafkaVersion,
-];
-
-/// The flags that a command accepts.
-pub(crate) struct CommandFlags {
-    pub(crate) required: &'static [Flag],
-    pub(crate) optional: &'static [Flag],
-}
-
-/// The spellings of a flag.
-pub(crate) struct FlagNames {
-    pub(crate) long: &'static str,
-    /// Empty if the flag has no short form.
-    pub(crate) short: &'static str,
-    /// The placeholder for the value in the help. Empty if the flag takes no value.
-    pub(crate) value: &'static str,
 }
 
 impl Command {
@@ -130,149 +54,43 @@ impl Command {
         !matches!(self, Self::Doctor | Self::Check | Self::Properties)
     }
 
-    /// Lists the command's flags for the checks of slips.
-    pub(crate) fn known_flags(self) -> KnownFlags {
-        let CommandFlags { required, optional } = Self::flags(Some(self));
-        let flags = required.iter().chain(optional).chain(&[Flag::Codes]);
-        let known = flags.map(|flag| {
-            let FlagNames { long, short, value } = flag.names();
-            KnownFlag {
-                long: long.into(),
-                short: short.chars().nth(1),
-                takes_value: !value.is_empty(),
-                may_be_abbreviated: flag.may_be_abbreviated(),
-            }
-        });
-        KnownFlags(known.collect())
-    }
-
-    /// Returns the flags of a command, or those of the program itself for `None`.
-    pub(crate) const fn flags(command: Option<Self>) -> CommandFlags {
-        use Flag::{
-            Config, Feature, FromEnvironment, Help, Image, Json, KafkaVersion, Override, Release,
-        };
-        let (required, optional): (&[Flag], &[Flag]) = match command {
-            None => (&[], &[Help, Flag::Version, KafkaVersion]),
-            Some(Self::Info) => (
-                &[Config],
-                &[Help, FromEnvironment, Image, Override, Json, KafkaVersion],
-            ),
-            Some(Self::Format) => (&[Config, Flag::ClusterId], OPTIONAL_FORMAT_FLAGS),
-            Some(Self::VersionMapping) => (&[], &[Help, Release, Json, KafkaVersion]),
-            Some(Self::FeatureDependencies) => (&[Feature], &[Help, Json, KafkaVersion]),
-            Some(Self::RandomUuid) => (&[], &[Help, Json, KafkaVersion]),
-            Some(Self::Doctor) => (
-                &[Config],
-                &[
-                    Help,
-                    Flag::ClusterId,
-                    FromEnvironment,
-                    Image,
-                    Override,
-                    Flag::Deep,
-                    Flag::Ignore,
-                    Json,
-                    KafkaVersion,
-                ],
-            ),
-            Some(Self::Properties) => (
-                &[Config],
-                &[
-                    Help,
-                    FromEnvironment,
-                    Image,
-                    Override,
-                    Flag::Output,
-                    KafkaVersion,
-                ],
-            ),
-            Some(Self::Check) => (
-                &[],
-                &[
-                    Help,
-                    Flag::Each,
-                    Flag::Strict,
-                    Flag::Ignore,
-                    Flag::OutsideName,
-                    Flag::Exclude,
-                    Flag::Tracked,
-                    Flag::ComposeFile,
-                    Flag::GitHub,
-                    Flag::Verbose,
-                    Json,
-                    KafkaVersion,
-                ],
-            ),
-        };
-        CommandFlags { required, optional }
-    }
-}
-
-impl Flag {
-    /// Only flags with a short form can be abbreviated. That includes all of Kafka's flags, so the
-    /// added ones do not make its abbreviations ambiguous.
-    fn may_be_abbreviated(self) -> bool {
-        !self.names().short.is_empty()
-    }
-
-    pub(crate) const fn names(self) -> FlagNames {
-        let (long, short, value) = match self {
-            Self::Help => ("--help", "-h", ""),
-            Self::Config => ("--config", "-c", "CONFIG"),
-            Self::ClusterId => ("--cluster-id", "-t", "CLUSTER_ID"),
-            Self::AddScram => ("--add-scram", "-S", "ADD_SCRAM"),
-            Self::IgnoreFormatted => ("--ignore-formatted", "-g", ""),
-            Self::Release => ("--release-version", "-r", "RELEASE_VERSION"),
-            Self::Feature => ("--feature", "-f", "FEATURE"),
-            Self::Standalone => ("--standalone", "-s", ""),
-            Self::NoInitialControllers => ("--no-initial-controllers", "-N", ""),
-            Self::InitialControllers => ("--initial-controllers", "-I", "INITIAL_CONTROLLERS"),
-            Self::AddScramFile => ("--add-scram-file", "", "FILE"),
-            Self::AddAcl => ("--add-acl", "", "ACL"),
-            Self::FoundUntil => ("--found-until", "", "TIME"),
-            Self::ReplacedNodes => ("--replaced-nodes", "", "IDS"),
-            Self::FromEnvironment => ("--from-environment", "", ""),
-            Self::Image => ("--image", "", "NAME"),
-            Self::Override => ("--override", "", "KEY=VALUE"),
-            Self::Output => ("--output", "", "FILE"),
-            Self::DryRun => ("--dry-run", "", ""),
-            Self::Json => ("--json", "", ""),
-            Self::Deep => ("--deep", "", ""),
-            Self::OutsideName => ("--outside-name", "", "HOST"),
-            Self::Exclude => ("--exclude", "", "PATTERN"),
-            Self::ComposeFile => ("--file", "-f", "FILE"),
-            Self::Tracked => ("--tracked", "", ""),
-            Self::Each => ("--each", "", ""),
-            Self::Strict => ("--strict", "", ""),
-            Self::Verbose => ("--verbose", "", ""),
-            Self::GitHub => ("--github", "", ""),
-            Self::Ignore => ("--ignore", "", "CODE"),
-            Self::KafkaVersion => ("--kafka-version", "", "VERSION"),
-            Self::Codes => ("--codes", "", ""),
-            Self::Version => ("--version", "", ""),
-        };
-        FlagNames { long, short, value }
-    }
-
-    pub(crate) fn error_label(self) -> String {
-        let FlagNames { long, short, .. } = self.names();
-        if short.is_empty() {
-            format!("argument {long}")
-        } else {
-            format!("argument {long}/{short}")
+    /// Returns what the table of flags calls a command, or the program itself for `None`.
+    pub(crate) const fn in_table(command: Option<Self>) -> flags::Command {
+        match command {
+            None => flags::Command::DropIn,
+            Some(Self::Info) => flags::Command::Info,
+            Some(Self::Format) => flags::Command::DropInFormat,
+            Some(Self::VersionMapping) => flags::Command::VersionMapping,
+            Some(Self::FeatureDependencies) => flags::Command::FeatureDependencies,
+            Some(Self::RandomUuid) => flags::Command::RandomUuid,
+            Some(Self::Doctor) => flags::Command::Doctor,
+            Some(Self::Check) => flags::Command::Check,
+            Some(Self::Properties) => flags::Command::Properties,
         }
     }
 
-    pub(crate) fn required_message(self) -> String {
-        format!("{} is required", self.error_label())
+    pub(crate) const fn known_flags(self) -> KnownFlags {
+        KnownFlags(Self::in_table(Some(self)))
     }
 
-    pub(crate) const fn is_quorum_mode(self) -> bool {
-        matches!(
-            self,
-            Self::Standalone | Self::NoInitialControllers | Self::InitialControllers
-        )
+    pub(crate) const fn required_flags(self) -> &'static [Flag] {
+        match self {
+            Self::Info | Self::Doctor | Self::Properties => &[Flag::Config],
+            Self::Format => &[Flag::Config, Flag::ClusterId],
+            Self::FeatureDependencies => &[Flag::Feature],
+            Self::VersionMapping | Self::RandomUuid | Self::Check => &[],
+        }
     }
+}
+
+/// Names a flag as Kafka's usage errors do.
+fn error_label(flag: Flag) -> String {
+    let short = flag.short().map_or_default(|short| format!("/-{short}"));
+    format!("argument {}{short}", flag.long())
+}
+
+pub(crate) fn required_message(flag: Flag) -> String {
+    format!("{} is required", error_label(flag))
 }
 
 /// A flag of the command line, and its value.
@@ -325,8 +143,7 @@ impl Arguments {
     pub(crate) fn slips(&self) -> Vec<Swallowed> {
         let flags = self.command.known_flags();
         let given = self.given.iter();
-        let swallowed =
-            given.filter_map(|given| flags.check_value(given.flag.names().long, &given.value));
+        let swallowed = given.filter_map(|given| flags.check_value(given.flag, &given.value));
         let mut slips: Vec<Swallowed> = swallowed.collect();
         // `-strict` is `-s -t rict`. Kafka's tool reads `-standalone` so too, which does no harm if
         // the real cluster id follows.

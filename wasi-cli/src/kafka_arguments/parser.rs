@@ -9,12 +9,13 @@ use krabka_format_command::names;
 use krabka_format_command::secret_arguments::{
     HiddenArgument, check_no_credential, check_split_credential, first_secret, may_contain_secret,
 };
+use krabka_format_formatter::internal::flags::Flag;
 use krabka_format_formatter::internal::pasted::{Artifact, stray_character};
 use krabka_format_formatter::internal::shown::{Shown, needs_terminal_escape};
+use krabka_format_os::InputFiles;
 use zeroize::Zeroizing;
 
-use super::{Arguments, Command, CommandFlags, Flag, GivenFlag};
-use krabka_format_os::InputFiles;
+use super::{Arguments, Command, GivenFlag, error_label, required_message};
 
 /// The maximum number of `@FILE` arguments. A file may name itself.
 const MAX_ARGUMENT_FILES: usize = 16;
@@ -156,8 +157,8 @@ impl Parser<'_> {
     /// Checks that the required flags are present. `--from-environment` replaces them.
     fn check_required(&self) -> Result<(), String> {
         let has = |flag: Flag| self.given.iter().any(|given| given.flag == flag);
-        let environment = Flag::FromEnvironment.error_label();
-        let required = Command::flags(self.command).required;
+        let environment = error_label(Flag::FromEnvironment);
+        let required = self.command.map_or_default(Command::required_flags);
         // Whether the node needs a cluster id is decided once its configuration is read.
         let is_needed = |flag: Flag| flag != Flag::ClusterId || !has(Flag::KafkaVersion);
         match required
@@ -166,18 +167,17 @@ impl Parser<'_> {
         {
             _ if has(Flag::FromEnvironment) && has(Flag::Config) => Err(format!(
                 "{environment}: not allowed with {}",
-                Flag::Config.error_label()
+                error_label(Flag::Config)
             )),
             _ if has(Flag::FromEnvironment) => Ok(()),
-            _ if has(Flag::Image) => Err(format!(
-                "{}: needs {environment}",
-                Flag::Image.error_label()
-            )),
+            _ if has(Flag::Image) => {
+                Err(format!("{}: needs {environment}", error_label(Flag::Image)))
+            }
             // The other commands keep the wording of Kafka's tool.
             Some(flag) if self.command == Some(Command::Properties) => {
-                Err(format!("{environment} or {}", flag.required_message()))
+                Err(format!("{environment} or {}", required_message(*flag)))
             }
-            Some(flag) => Err(flag.required_message()),
+            Some(flag) => Err(required_message(*flag)),
             None => Ok(()),
         }
     }
@@ -248,21 +248,15 @@ impl Parser<'_> {
     }
 
     fn parse_flag(&mut self, word: &str) -> Result<(), String> {
-        let CommandFlags { required, optional } = Command::flags(self.command);
-        let flags = || {
-            required
-                .iter()
-                .chain(optional)
-                .copied()
-                .chain([Flag::Codes])
-        };
+        let command = Command::in_table(self.command);
         let (name, value) = word
             .split_once('=')
             .map_or((word, None), |(a, b)| (a, Some(b)));
-        let find = |name: &str| {
-            flags().find(|flag| [flag.names().long, flag.names().short].contains(&name))
+        let is_named = |flag: &Flag| {
+            let letters = name.trim_prefix('-').chars();
+            flag.long() == name || flag.short().is_some_and(|short| letters.eq([short]))
         };
-        if let Some(flag) = find(name) {
+        if let Some(flag) = command.flags().find(is_named) {
             // In Kafka's tool, `--ignore` without a value abbreviates `--ignore-formatted`.
             let may_abbreviate = flag == Flag::Ignore && self.command == Some(Command::Format);
             if may_abbreviate && value.is_none() && !self.value_follows()? {
@@ -271,15 +265,12 @@ impl Parser<'_> {
             return self.add_flag(flag, value);
         }
         if word.starts_with("--") {
-            let is_match =
-                |flag: &Flag| flag.names().long.starts_with(name) && flag.may_be_abbreviated();
-            let candidates: Vec<Flag> = flags().filter(is_match).collect();
+            let candidates: Vec<Flag> = command.completions(name).collect();
             return match candidates[..] {
                 [] => Err(self.unrecognized(word)),
                 [flag] => self.add_flag(flag, value),
                 _ => {
-                    let mut names: Vec<&str> =
-                        candidates.iter().map(|flag| flag.names().long).collect();
+                    let mut names: Vec<&str> = candidates.iter().map(|flag| flag.long()).collect();
                     names.sort_unstable();
                     Err(format!(
                         "ambiguous option: {} could match {}",
@@ -293,8 +284,10 @@ impl Parser<'_> {
         let mut letters = word.chars();
         letters.next();
         while let Some(letter) = letters.next() {
-            let flag = find(&format!("-{letter}")).ok_or_else(|| self.unrecognized(word))?;
-            if !flag.names().value.is_empty() {
+            let flag = command
+                .short_flag(letter)
+                .ok_or_else(|| self.unrecognized(word))?;
+            if flag.takes_value() {
                 return self.add_flag(flag, Some(letters.as_str()).filter(|rest| !rest.is_empty()));
             }
             self.add_flag(flag, None)?;
@@ -313,24 +306,24 @@ impl Parser<'_> {
         {
             return Err(format!(
                 "{}: not allowed with {}",
-                flag.error_label(),
-                other.error_label()
+                error_label(flag),
+                error_label(other)
             ));
         }
-        let value = match (flag.names().value, attached) {
-            ("", None) => Zeroizing::default(),
-            ("", Some(value)) => {
+        let value = match (flag.takes_value(), attached) {
+            (false, None) => Zeroizing::default(),
+            (false, Some(value)) => {
                 return Err(format!(
                     "{}: ignore implicit argument '{}'{}",
-                    flag.error_label(),
+                    error_label(flag),
                     self.shown(value),
                     self.notes(value)
                 ));
             }
-            (_, Some(value)) => Zeroizing::new(value.into()),
-            (_, None) => {
+            (true, Some(value)) => Zeroizing::new(value.into()),
+            (true, None) => {
                 let value = self.next()?.filter(|word| !self.is_flag(word));
-                value.ok_or_else(|| format!("{}: expected one argument", flag.error_label()))?
+                value.ok_or_else(|| format!("{}: expected one argument", error_label(flag)))?
             }
         };
         let position = self.position;

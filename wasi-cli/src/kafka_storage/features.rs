@@ -3,10 +3,11 @@
 
 use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::internal::flags::Flag;
 
 use crate::commands::configuration::{CommandContext, kafka_version};
 use crate::commands::features::{print_dependencies, print_levels};
-use crate::kafka_arguments::{Arguments, Flag};
+use crate::kafka_arguments::Arguments;
 
 pub(super) fn version_mapping(
     arguments: &Arguments,

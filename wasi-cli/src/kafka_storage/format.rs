@@ -16,6 +16,7 @@ use krabka_format_config::properties::{
 use krabka_format_disks::doctor::PlannedFormat;
 use krabka_format_formatter::filesystem::Fault;
 use krabka_format_formatter::format::{Event, Report};
+use krabka_format_formatter::internal::flags::Flag;
 use krabka_format_formatter::internal::format::{
     FormatError, GuestAccess, Plan, Run, check_on_host, check_outside, note_on_product,
     note_on_refusal,
@@ -30,7 +31,7 @@ use crate::commands::configuration::question;
 use crate::commands::configuration::{CommandContext, environment, kafka_version, load, variable};
 use crate::commands::doctor;
 use crate::commands::drop_in_options::{self, flags};
-use crate::kafka_arguments::{Arguments, Command, Flag};
+use crate::kafka_arguments::{Arguments, Command, required_message};
 use crate::render::{self, Line};
 
 /// A run whose settings have passed all checks.
@@ -204,7 +205,7 @@ fn refuse_without_cluster_id(
         return Err(environment::cluster_id_not_set(context));
     }
     missing_flags::print(missing, context);
-    let text = Flag::ClusterId.required_message();
+    let text = required_message(Flag::ClusterId);
     Ok(help::print_usage_error(
         Some(Command::Format),
         &text,

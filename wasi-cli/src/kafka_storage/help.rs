@@ -3,10 +3,11 @@
 use std::fmt::Write as _;
 
 use krabka_format_command::names;
+use krabka_format_formatter::internal::flags::{Flag, Value};
 use krabka_format_formatter::{Code, ExitCode};
 
 use crate::commands::configuration::{CommandContext, Syntax};
-use crate::kafka_arguments::{Command, CommandFlags, Flag, FlagNames};
+use crate::kafka_arguments::Command;
 use crate::render;
 
 pub(super) const VERSION: &str = concat!(
@@ -53,79 +54,11 @@ const fn command_help(command: Command) -> &'static str {
     }
 }
 
-const fn flag_help(command: Option<Command>, flag: Flag) -> &'static str {
-    let is_format = matches!(command, Some(Command::Format));
-    match flag {
-        Flag::Strict if is_format => "Refuse every warning, not only the unsafe ones",
-        Flag::Ignore if is_format => {
-            "Format despite this warning; repeatable. Adds to KRABKA_FORMAT_IGNORE"
-        }
-        Flag::ClusterId if is_format => {
-            "The cluster id, used exactly as typed. With --kafka-version, a sole voter needs none"
-        }
-        Flag::Help => "Print this help",
-        Flag::Config => "The node's server.properties",
-        Flag::ClusterId => "The cluster id, used exactly as typed",
-        Flag::AddScram => "Create a SCRAM user: 'SCRAM-SHA-256=[name=NAME,password=SECRET]'",
-        Flag::IgnoreFormatted => "Skip directories that are already formatted",
-        Flag::Release => "The metadata.version; by default that of the Kafka version",
-        Flag::Feature => "A feature level, as NAME=LEVEL; repeatable",
-        Flag::Standalone => "This controller is the only voter of a dynamic quorum",
-        Flag::NoInitialControllers => "This broker or controller joins a dynamic quorum later",
-        Flag::InitialControllers => "The initial controllers: ID@HOST:PORT:DIRECTORY_ID,…",
-        Flag::AddScramFile => "A file of credentials, one per line; - for standard input",
-        Flag::AddAcl => {
-            "Create an ACL, with the keys principal, host, operation, permission and resource: \
-             'principal=User:NAME,host=*,…,resource=Topic:NAME'; repeatable"
-        }
-        Flag::FoundUntil => {
-            "Deadline for bootstrapping the cluster. After it, a node with an \
-                             empty disk joins the existing quorum"
-        }
-        Flag::ReplacedNodes => {
-            "The nodes that may replace a lost disk, or be new after --found-until. ID@TIME expires"
-        }
-        Flag::FromEnvironment => {
-            "Read the configuration and the cluster id from environment variables"
-        }
-        Flag::Image => {
-            "The container image that defines the variables: apache (the default), cp-kafka, \
-             cp-server, confluent-local or bitnami"
-        }
-        Flag::Override => "Override a configuration key; repeatable",
-        Flag::Output => {
-            "Replace this file, with mode 0600. Only - prints secrets; by default standard output"
-        }
-        Flag::DryRun => "Print what would be written, and change nothing",
-        Flag::Json => "Print one JSON object",
-        Flag::Deep => "Read every batch and index",
-        Flag::Ignore => {
-            "Accept the findings with this code; repeatable. For doctor, a node that fails still counts"
-        }
-        Flag::Exclude => "Skip paths that match this .gitignore pattern; repeatable",
-        Flag::ComposeFile => "Merge these compose files as docker compose -f does; repeatable",
-        Flag::Tracked => "Read only the files that Git would commit",
-        Flag::Each => "Check each server.properties separately, not as part of one cluster",
-        Flag::Strict => {
-            "Also exit with 4 if a node was checked only in part, or a note says that something may not work"
-        }
-        Flag::OutsideName => {
-            "Assume that this host, or *.DOMAIN, resolves to a node, although no file defines \
-             it; repeatable"
-        }
-        Flag::Verbose => "Print each note and each cluster, instead of grouping them",
-        Flag::GitHub => "Also print the findings as GitHub Actions annotations",
-        Flag::KafkaVersion => {
-            "The Kafka version; by default that of the installed jars, or KAFKA_VERSION"
-        }
-        Flag::Codes => "End each note and error with its code in brackets",
-        Flag::Version => "Print the version",
-    }
-}
-
 fn flag_syntax(flag: Flag) -> String {
-    let FlagNames { long, value, .. } = flag.names();
-    format!("{long} {value}").trim_end().into()
+    match flag.value() {
+        Value::Switch => flag.long().into(),
+        Value::Single(name, _) | Value::Repeated(name, _) => format!("{} {name}", flag.long()),
+    }
 }
 
 /// Prints the usage and what is wrong, and returns the exit code of the process.
@@ -153,7 +86,7 @@ fn usage(command: Option<Command>) -> String {
         "usage: kafka-storage {}",
         command.map_or("COMMAND", Command::name)
     );
-    for flag in Command::flags(command).required {
+    for flag in command.map_or_default(Command::required_flags) {
         let syntax = flag_syntax(*flag);
         if command == Some(Command::Properties) {
             let environment = flag_syntax(Flag::FromEnvironment);
@@ -188,16 +121,11 @@ pub(super) fn help(command: Option<Command>) -> String {
         .ok();
     }
     text.push_str("\noptions:");
-    let CommandFlags { required, optional } = Command::flags(command);
-    for flag in required.iter().chain(optional).chain(&[Flag::Codes]) {
-        let names = [flag.names().short, &flag_syntax(*flag)].join(", ");
-        write!(
-            text,
-            "\n  {}\n      {}",
-            names.trim_start_matches(", "),
-            flag_help(command, *flag)
-        )
-        .ok();
+    let in_table = Command::in_table(command);
+    for flag in in_table.flags() {
+        let short = flag.short().map_or_default(|short| format!("-{short}, "));
+        let help = flag.drop_in_help(in_table);
+        write!(text, "\n  {short}{}\n      {help}", flag_syntax(flag)).ok();
     }
     if let Some(example) = command.and_then(example) {
         text.extend(["\n\n", example]);

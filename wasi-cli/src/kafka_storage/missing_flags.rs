@@ -2,9 +2,10 @@
 //! attempt.
 
 use krabka_format_config::properties::{FormatCommand, NodeConfig};
+use krabka_format_formatter::internal::flags::Flag;
 
 use crate::commands::configuration::CommandContext;
-use crate::kafka_arguments::{Arguments, Flag};
+use crate::kafka_arguments::Arguments;
 use crate::render;
 
 const CONFIG: &str = "--config FILE, with the node's server.properties";

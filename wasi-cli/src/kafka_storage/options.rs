@@ -4,12 +4,13 @@ use krabka_format_check::cluster::OutsideName;
 use krabka_format_check::discovery::{Program, Request};
 use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::Code;
+use krabka_format_formatter::internal::flags::Flag;
 use krabka_format_formatter::internal::shown::Shown;
 use zeroize::Zeroizing;
 
 use crate::commands::check::parse_selector;
 use crate::commands::configuration::NodeOptions;
-use crate::kafka_arguments::{Arguments, Flag};
+use crate::kafka_arguments::Arguments;
 
 /// Returns the node's options, except for `--ignore`, whose parsing can fail.
 pub(super) fn node(arguments: &Arguments) -> NodeOptions {

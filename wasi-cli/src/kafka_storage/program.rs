@@ -8,6 +8,7 @@ use krabka_format_command::form::{Form, Inputs};
 use krabka_format_command::names;
 use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::internal::flags::Flag;
 
 use super::{features, format, help, info, options, properties};
 use crate::commands::configuration::{CommandContext, NodeOptions, Syntax, Variables, variable};
@@ -15,7 +16,7 @@ use crate::commands::configured::{self, Task};
 use crate::commands::repair::{self, RepairArguments, RepairInvocation};
 use crate::commands::{check, doctor, random_uuid};
 use crate::kafka_arguments::parser::{self, Parsed};
-use crate::kafka_arguments::{Arguments, Command, Flag};
+use crate::kafka_arguments::{Arguments, Command};
 use crate::render;
 
 /// Prints the help or the version, and returns the exit code.

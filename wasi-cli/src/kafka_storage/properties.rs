@@ -6,11 +6,12 @@ use krabka_format_config::mask;
 use krabka_format_config::mask::known::is_harmless;
 use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::filesystem::{Directory, EntryKind, Fault, Owner, Readers};
+use krabka_format_formatter::internal::flags::Flag;
 use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode, Note};
 
 use crate::commands::configuration::{CommandContext, kafka_version, load};
-use crate::kafka_arguments::{Arguments, Flag};
+use crate::kafka_arguments::Arguments;
 use crate::render;
 
 const MAY_HOLD_SECRET: &str = "The configuration has a secret, or a key that may hold one. Pass \

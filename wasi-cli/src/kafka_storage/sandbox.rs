@@ -15,6 +15,7 @@ use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::{Fault, Filesystem, ReadFile};
 use krabka_format_formatter::format::Platform;
 use krabka_format_formatter::ids::{Entropy, EntropyError};
+use krabka_format_formatter::internal::flags::Flag;
 use krabka_format_os::{HOST_EXPOSED_FILE, InputFiles};
 use zeroize::Zeroizing;
 
@@ -22,7 +23,7 @@ use super::program::parse_and_run;
 use super::{format, repair};
 use crate::commands::configuration::{CommandContext, NodeOptions, Syntax, variable};
 use crate::commands::sandbox_inputs::SandboxInputs;
-use crate::kafka_arguments::{Arguments, Command, Flag};
+use crate::kafka_arguments::{Arguments, Command};
 
 /// What the host does with a command of `kafka-storage`.
 #[derive(Debug)]

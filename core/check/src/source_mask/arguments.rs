@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 
 use krabka_format_config::mask::known::{ValueSyntax, is_setting_name_char};
 use krabka_format_config::mask::value;
+use krabka_format_formatter::internal::flags::{self, Command, Content};
 use krabka_format_formatter::internal::mask::HIDDEN;
 
 /// The words that may come before the flags.
@@ -28,32 +29,8 @@ const COMMANDS: [&str; 15] = [
     "version-mapping",
 ];
 
-/// The format flags whose value is not a secret.
-const HARMLESS_FLAGS: [&str; 20] = [
-    "--add-acl",
-    "--add-scram-file",
-    "--cluster-id",
-    "--controller-listener",
-    "--controller-listener-name",
-    "--directory-id",
-    "--feature",
-    "--found-until",
-    "--ignore",
-    "--initial-controllers",
-    "--kafka-version",
-    "--krabka-version",
-    "--log-dir",
-    "--metadata-log-dir",
-    "--node-id",
-    "--release-version",
-    "--replaced-nodes",
-    "-I",
-    "-r",
-    "-t",
-];
-
-/// The short flags without a value. They can be bundled with another flag, as in `-gt`.
-const SWITCHES: [char; 6] = ['s', 'N', 'g', 'q', 'h', 'V'];
+/// The commands whose flags are known.
+const FORMATS: [Command; 2] = [Command::Format, Command::DropInFormat];
 
 /// The kind of value that a flag takes.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -75,11 +52,16 @@ struct Flag<'a> {
 
 impl ValueKind {
     fn for_flag(flag: &str) -> Self {
-        match flag {
-            "--add-acl" | "--feature" | "-f" => Self::Assignment,
-            "--add-scram" | "-S" => Self::Credential,
-            _ if HARMLESS_FLAGS.contains(&flag) => Self::Harmless,
-            _ => Self::Unknown,
+        let is_named = |known: &flags::Flag| {
+            let letters = flag.trim_prefix('-').chars();
+            known.long() == flag || known.short().is_some_and(|short| letters.eq([short]))
+        };
+        let known = FORMATS.into_iter().flat_map(Command::flags).find(is_named);
+        match known.and_then(flags::Flag::content) {
+            Some(Content::Plain | Content::Text) => Self::Harmless,
+            Some(Content::Level | Content::Acl) => Self::Assignment,
+            Some(Content::Credential) => Self::Credential,
+            Some(Content::Setting) | None => Self::Unknown,
         }
     }
 }
@@ -100,7 +82,13 @@ impl<'a> Flag<'a> {
             let letters = word
                 .strip_prefix('-')
                 .filter(|rest| rest.starts_with(is_letter))?;
-            match letters.trim_start_matches(SWITCHES).split_at_checked(1) {
+            // Switches can be bundled with another flag, as in `-gt`.
+            let is_switch = |letter| {
+                Command::Format
+                    .short_flag(letter)
+                    .is_some_and(|flag| !flag.takes_value())
+            };
+            match letters.trim_start_matches(is_switch).split_at_checked(1) {
                 Some((letter, rest)) => (
                     ValueKind::for_flag(&["-", letter].concat()),
                     Some(rest).filter(|rest| !rest.is_empty()),

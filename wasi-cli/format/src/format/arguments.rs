@@ -1,12 +1,12 @@
 //! Matches a command line against the flags of `format`, and those of the other commands.
 
 use clap::{Arg, ArgMatches, Command};
+use krabka_format_formatter::internal::flags::Flag;
 
 use super::values::{Values, describe_slip};
 use super::{flags, help};
 use crate::form::Inputs;
 use crate::names;
-use crate::slips::KnownFlags;
 use crate::usage::Usage;
 use crate::usage::tips::{self, Program};
 
@@ -26,8 +26,8 @@ impl GlobalFlags {
     /// Reads the flags, whether they stand before or after a subcommand.
     pub fn from_matches(matches: &ArgMatches) -> Self {
         Self {
-            sandbox: matches.get_flag("sandbox"),
-            codes: matches.get_flag("codes"),
+            sandbox: matches.get_flag(Flag::Sandbox.id()),
+            codes: matches.get_flag(Flag::Codes.id()),
         }
     }
 }
@@ -94,7 +94,7 @@ pub fn matches(
         {
             return usage;
         }
-        let slip = || describe_slip(&KnownFlags::of(&command), inputs);
+        let slip = || describe_slip(inputs);
         let slip = (!may_name_another_command(inputs)).then(slip).flatten();
         match slip {
             Some(text) if error.use_stderr() => Usage::new(text),

@@ -5,10 +5,11 @@
 
 use std::ffi::OsStr;
 
-use clap::{ArgMatches, Command};
+use clap::ArgMatches;
 use krabka_format_formatter::format::{QuorumSettings, RunOptions};
 use krabka_format_formatter::ids::{NegativeNodeId, NodeId};
 use krabka_format_formatter::internal::features::KafkaRelease;
+use krabka_format_formatter::internal::flags::Flag;
 use krabka_format_formatter::internal::format::{
     NeededFor, RawSettings, note_on_product, parse_ignore_variable,
 };
@@ -126,25 +127,29 @@ impl ParsedFormat {
     /// The first invalid value that is not deferred.
     pub fn new(matches: &ArgMatches, inputs: &Inputs) -> Result<Self, Usage> {
         check_split_credential(&inputs.typed_words()).map_err(Usage::new)?;
-        let values = &mut Values::new(matches, inputs, matches.get_flag("ignore-formatted"));
+        let values = &mut Values::new(
+            matches,
+            inputs,
+            matches.get_flag(Flag::IgnoreFormatted.id()),
+        );
         let mut typed = values.typed()?;
         let (deadline, replaced_nodes) = (typed.deadline_ms, typed.replaced_nodes.take());
         let mut parsed = Self::from_settings(settings(typed, values, matches, inputs)?, inputs)?;
         let invalid = values.invalid.iter().map(|(_, invalid)| invalid.clone());
         parsed.invalid_arguments = invalid.chain(parsed.invalid_arguments).collect();
-        parsed.json = values.is_set("json");
-        parsed.quiet = values.is_set("quiet");
+        parsed.json = values.is_set(Flag::Json);
+        parsed.quiet = values.is_set(Flag::Quiet);
         parsed.global = GlobalFlags::from_matches(matches);
         parsed.set_credentials(
-            values.texts("add-scram").into_iter(),
-            values.text("add-scram-file"),
+            values.texts(Flag::AddScram).into_iter(),
+            values.text(Flag::AddScramFile),
         );
-        parsed.acls = values.strings("add-acl");
+        parsed.acls = values.strings(Flag::AddAcl);
         if inputs.typed_words().iter().any(|word| may_have_slip(word)) {
-            parsed.check_slips(&super::command(), values, inputs)?;
+            parsed.check_slips(values, inputs)?;
         }
         let version = values
-            .text("kafka-version")
+            .text(Flag::KafkaVersion)
             .filter(|_| parsed.settings.kafka_version.is_some());
         parsed
             .options
@@ -159,21 +164,14 @@ impl ParsedFormat {
         Ok(parsed)
     }
 
-    fn check_slips(
-        &mut self,
-        command: &Command,
-        values: &Values<'_>,
-        inputs: &Inputs,
-    ) -> Result<(), Usage> {
-        let flags = KnownFlags::of(command);
-        for flag in command.get_arguments() {
-            let id = flag.get_id().as_str();
-            if values.invalid.iter().any(|(invalid, _)| *invalid == id) {
+    fn check_slips(&mut self, values: &Values<'_>, inputs: &Inputs) -> Result<(), Usage> {
+        let flags = KnownFlags::FORMAT;
+        for flag in flags.0.flags().filter(|flag| flag.takes_value()) {
+            if values.invalid.iter().any(|(invalid, _)| *invalid == flag) {
                 continue;
             }
-            let name = format!("--{id}");
-            for value in values.texts(id) {
-                self.add_swallowed(flags.check_value(&name, value), Usage::new)?;
+            for value in values.texts(flag) {
+                self.add_swallowed(flags.check_value(flag, value), Usage::new)?;
             }
         }
         // clap reads `-strict` as `-s -t rict`.
@@ -215,9 +213,9 @@ impl ParsedFormat {
     }
 
     fn set_options(&mut self, values: &Values<'_>) -> Result<(), Usage> {
-        self.options.dry_run = values.is_set("dry-run");
-        self.options.strict = values.is_set("strict");
-        for name in values.texts("ignore") {
+        self.options.dry_run = values.is_set(Flag::DryRun);
+        self.options.strict = values.is_set(Flag::Strict);
+        for name in values.texts(Flag::Ignore) {
             let refused = |why| Usage::invalid_value(name, "--ignore <CODE>", why);
             let code = self.defer(
                 parse_warning(name).map_err(refused),
@@ -248,25 +246,25 @@ fn settings(
         listener_name,
         ..
     } = typed;
-    let names_kafka = values.text("kafka-version").is_some();
-    if !names_kafka && values.text("krabka-version").is_none() {
+    let names_kafka = values.text(Flag::KafkaVersion).is_some();
+    if !names_kafka && values.text(Flag::KrabkaVersion).is_none() {
         krabka_version = inputs.default_krabka_version();
     }
     let node_id = node_id(matches)?;
-    let mut settings = RawSettings::new(log_directories(&values.strings("log-dir"))?, node_id);
+    let mut settings = RawSettings::new(log_directories(&values.strings(Flag::LogDir))?, node_id);
     settings.quorum = quorum(values, listener.as_ref());
-    settings.unrecorded_controller_listener = listener.filter(|_| !values.is_set("standalone"));
+    settings.unrecorded_controller_listener = listener.filter(|_| !values.is_set(Flag::Standalone));
     settings.metadata_log_directory =
-        metadata_log_directory(values.strings("metadata-log-dir").pop())?;
+        metadata_log_directory(values.strings(Flag::MetadataLogDir).pop())?;
     settings.cluster_id = cluster_id;
-    settings.directory_id = matches.get_one("directory-id").copied();
-    settings.features.release = values.strings("release-version").pop();
+    settings.directory_id = matches.get_one(Flag::DirectoryId.id()).copied();
+    settings.features.release = values.strings(Flag::Release).pop();
     settings.features.features = features;
-    settings.features.unstable = values.is_set("unstable-feature-versions-enable");
+    settings.features.unstable = values.is_set(Flag::UnstableFeatures);
     settings.features.krabka = krabka_version;
     settings.kafka_version = kafka_version;
     settings.controller_listener_name = listener_name;
-    settings.ignore_formatted = values.is_set("ignore-formatted");
+    settings.ignore_formatted = values.is_set(Flag::IgnoreFormatted);
     if names_kafka && kafka_version.is_none() {
         // The version was refused. A rerun still has to read the directories as Kafka does.
         settings.layout = Layout::Kafka;
@@ -276,7 +274,7 @@ fn settings(
 }
 
 fn node_id(matches: &ArgMatches) -> Result<NodeId, Usage> {
-    match matches.get_one::<Result<NodeId, NegativeNumber>>("node-id") {
+    match matches.get_one::<Result<NodeId, NegativeNumber>>(Flag::NodeId.id()) {
         Some(Ok(id)) => Ok(*id),
         Some(Err(NegativeNumber(number))) => Err(Usage::invalid_value(
             &number.to_string(),
@@ -288,12 +286,12 @@ fn node_id(matches: &ArgMatches) -> Result<NodeId, Usage> {
 }
 
 fn quorum(values: &Values<'_>, listener: Option<&ControllerListener>) -> QuorumSettings {
-    let is_standalone = values.is_set("standalone");
-    match (&*values.texts("initial-controllers"), listener) {
+    let is_standalone = values.is_set(Flag::Standalone);
+    match (&*values.texts(Flag::InitialControllers), listener) {
         (voters @ [_, ..], _) => QuorumSettings::InitialControllers(voters.join(",")),
         (_, Some(listener)) if is_standalone => QuorumSettings::Standalone(listener.clone()),
         // Only a rerun gets here with `--standalone`, if its listener was refused.
-        _ if is_standalone || values.is_set("no-initial-controllers") => {
+        _ if is_standalone || values.is_set(Flag::NoInitialControllers) => {
             QuorumSettings::NoInitialControllers
         }
         _ => QuorumSettings::Static,

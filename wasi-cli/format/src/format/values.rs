@@ -14,6 +14,7 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::features::{KrabkaRelease, TargetKafka};
 use krabka_format_formatter::ids::GivenClusterId;
 use krabka_format_formatter::internal::features::{InvalidKafkaVersion, parse_feature_argument};
+use krabka_format_formatter::internal::flags::Flag;
 use krabka_format_formatter::internal::format::{FormatError, NeededFor};
 use krabka_format_formatter::voters::{ControllerListener, ListenerName};
 
@@ -58,8 +59,8 @@ pub(super) struct Values<'a> {
     matches: &'a ArgMatches,
     inputs: &'a Inputs,
     is_rerun: bool,
-    /// The deferred errors, and the names of their flags.
-    pub(super) invalid: Vec<(&'static str, InvalidArgument)>,
+    /// The deferred errors, and their flags.
+    pub(super) invalid: Vec<(Flag, InvalidArgument)>,
 }
 
 impl<'a> Values<'a> {
@@ -72,13 +73,13 @@ impl<'a> Values<'a> {
         }
     }
 
-    pub(super) fn is_set(&self, switch: &str) -> bool {
-        self.matches.get_flag(switch)
+    pub(super) fn is_set(&self, switch: Flag) -> bool {
+        self.matches.get_flag(switch.id())
     }
 
     /// Returns the values of a flag as they were typed.
-    pub(super) fn texts(&self, flag: &str) -> Vec<&'a str> {
-        let values = self.matches.try_get_raw(flag).ok().flatten();
+    pub(super) fn texts(&self, flag: Flag) -> Vec<&'a str> {
+        let values = self.matches.try_get_raw(flag.id()).ok().flatten();
         values
             .into_iter()
             .flatten()
@@ -86,41 +87,41 @@ impl<'a> Values<'a> {
             .collect()
     }
 
-    pub(super) fn text(&self, flag: &str) -> Option<&'a str> {
+    pub(super) fn text(&self, flag: Flag) -> Option<&'a str> {
         self.texts(flag).pop()
     }
 
-    pub(super) fn strings(&self, flag: &str) -> Vec<String> {
+    pub(super) fn strings(&self, flag: Flag) -> Vec<String> {
         self.texts(flag).into_iter().map(String::from).collect()
     }
 
     /// Parses the values that clap takes as text.
     pub(super) fn typed(&mut self) -> Result<TypedValues, Usage> {
         let mut features = Vec::new();
-        for text in self.texts("feature") {
-            features.extend(self.parse_text("feature", text, parse_feature_argument)?);
+        for text in self.texts(Flag::Feature) {
+            features.extend(self.parse_text(Flag::Feature, text, parse_feature_argument)?);
         }
         // Kafka takes any text as a cluster id.
-        let parse_cluster_id: fn(&str) -> _ = match self.text("kafka-version") {
+        let parse_cluster_id: fn(&str) -> _ = match self.text(Flag::KafkaVersion) {
             Some(_) => GivenClusterId::parse_for_kafka,
             None => GivenClusterId::parse,
         };
         Ok(TypedValues {
-            kafka_version: self.parse("kafka-version", parse_kafka_version)?,
-            krabka_version: self.parse("krabka-version", str::parse)?,
-            cluster_id: self.parse("cluster-id", parse_cluster_id)?,
+            kafka_version: self.parse(Flag::KafkaVersion, parse_kafka_version)?,
+            krabka_version: self.parse(Flag::KrabkaVersion, str::parse)?,
+            cluster_id: self.parse(Flag::ClusterId, parse_cluster_id)?,
             features,
-            deadline_ms: self.parse("found-until", found_until::parse)?,
-            replaced_nodes: self.parse("replaced-nodes", found_until::parse_replaced)?,
-            listener: self.parse("controller-listener", ControllerListener::parse)?,
-            listener_name: self.parse("controller-listener-name", ListenerName::parse)?,
+            deadline_ms: self.parse(Flag::FoundUntil, found_until::parse)?,
+            replaced_nodes: self.parse(Flag::ReplacedNodes, found_until::parse_replaced)?,
+            listener: self.parse(Flag::ControllerListener, ControllerListener::parse)?,
+            listener_name: self.parse(Flag::ControllerListenerName, ListenerName::parse)?,
         })
     }
 
     /// Parses the value of a flag. Returns `None` if the flag is absent, or its error is deferred.
     fn parse<T, E: Into<Cause>>(
         &mut self,
-        flag: &'static str,
+        flag: Flag,
         parse: fn(&str) -> Result<T, E>,
     ) -> Result<Option<T>, Usage> {
         self.text(flag)
@@ -130,7 +131,7 @@ impl<'a> Values<'a> {
     /// Like [`Self::parse`], for one value of a repeated flag.
     fn parse_text<T, E: Into<Cause>>(
         &mut self,
-        flag: &'static str,
+        flag: Flag,
         text: &str,
         parse: fn(&str) -> Result<T, E>,
     ) -> Result<Option<T>, Usage> {
@@ -140,19 +141,20 @@ impl<'a> Values<'a> {
         }
     }
 
-    fn refuse(&mut self, flag: &'static str, text: &str, cause: Cause) -> Result<(), Usage> {
+    fn refuse(&mut self, flag: Flag, text: &str, cause: Cause) -> Result<(), Usage> {
         if self.count_errors(flag) >= MAX_ERRORS_OF_FLAG && !may_have_slip(text) {
             return Ok(());
         }
         let mut command = flags::command();
         command.build();
-        let known = KnownFlags::of(&command);
-        let arg = command.get_arguments().find(|arg| arg.get_id() == flag);
+        let arg = command
+            .get_arguments()
+            .find(|arg| arg.get_id() == flag.id());
         let usage = || Usage::from_clap(clap_error(&command, arg, text, cause), self.inputs);
         let Some(needed_for) = self.needed_for(flag).filter(|_| self.is_rerun) else {
-            return Err(describe_slip(&known, self.inputs).map_or_else(usage, Usage::new));
+            return Err(describe_slip(self.inputs).map_or_else(usage, Usage::new));
         };
-        let invalid = match known.check_value(&format!("--{flag}"), text) {
+        let invalid = match KnownFlags::FORMAT.check_value(flag, text) {
             // The swallowed flag may be `--dry-run`, so no directory may be formatted without it.
             Some(swallowed) => InvalidArgument {
                 needed_for: NeededFor::AnyDirectory,
@@ -169,19 +171,19 @@ impl<'a> Values<'a> {
     }
 
     /// Counts the deferred errors of a flag, up to the limit.
-    fn count_errors(&self, flag: &str) -> usize {
+    fn count_errors(&self, flag: Flag) -> usize {
         let of_flag = self.invalid.iter().filter(|(name, _)| *name == flag);
         of_flag.take(MAX_ERRORS_OF_FLAG).count()
     }
 
     /// Returns the kind of run that needs the flag's value, or `None` if every run needs it.
-    fn needed_for(&self, flag: &str) -> Option<NeededFor> {
+    fn needed_for(&self, flag: Flag) -> Option<NeededFor> {
         match flag {
-            "found-until" | "replaced-nodes" => Some(NeededFor::AnyDirectory),
-            "kafka-version" | "krabka-version" => Some(NeededFor::Bootstrap),
+            Flag::FoundUntil | Flag::ReplacedNodes => Some(NeededFor::AnyDirectory),
+            Flag::KafkaVersion | Flag::KrabkaVersion => Some(NeededFor::Bootstrap),
             // krabka's specification refuses these values on every run.
-            "feature" | "controller-listener" | "controller-listener-name" => {
-                self.text("kafka-version").map(|_| NeededFor::Bootstrap)
+            Flag::Feature | Flag::ControllerListener | Flag::ControllerListenerName => {
+                self.text(Flag::KafkaVersion).map(|_| NeededFor::Bootstrap)
             }
             _ => None,
         }
@@ -211,8 +213,10 @@ pub(super) fn parse_warning(name: &str) -> Result<Code, &'static str> {
 }
 
 /// Describes the first slip among the arguments that are certainly no piece of a split credential.
-pub(super) fn describe_slip(flags: &KnownFlags, inputs: &Inputs) -> Option<String> {
+pub(super) fn describe_slip(inputs: &Inputs) -> Option<String> {
     let words = inputs.typed_words();
     check_split_credential(&words).ok()?;
-    words.iter().find_map(|word| flags.describe_slip(word))
+    words
+        .iter()
+        .find_map(|word| KnownFlags::FORMAT.describe_slip(word))
 }

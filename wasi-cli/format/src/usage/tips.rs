@@ -3,6 +3,7 @@
 use std::ffi::OsString;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
+use krabka_format_formatter::internal::flags::Command;
 use krabka_format_formatter::internal::shown::Shown;
 
 use crate::form::Inputs;
@@ -67,12 +68,6 @@ const TOPICS: &str = "krabka-format dump --topics DIR lists the topics of a stop
 const RESTORE: &str = "krabka-format restore recovers a stopped cluster";
 
 const CHECK: &str = "krabka-format check FILE... checks configurations";
-
-/// The flags of `kafka-storage format` that a suggested command may repeat.
-const KAFKA_STORAGE_FLAGS: &str = "-c --config -t --cluster-id -g --ignore-formatted -r \
-    --release-version -s --standalone -N --no-initial-controllers -I --initial-controllers \
-    --add-scram-file --found-until --replaced-nodes --strict --ignore --dry-run --json --codes \
-    --kafka-version";
 
 /// A variable, because Kafka would accept a pasted placeholder as the cluster's id.
 const CLUSTER_ID_FLAG: &str = "-t \"$CLUSTER_ID\"";
@@ -164,7 +159,10 @@ fn kafka_storage_command(inputs: &Inputs) -> String {
     // Any `KEY=VALUE` may be a secret, even after an unknown flag.
     let sets_a_key = (flags.clone()).any(|word| word.as_encoded_bytes().contains(&b'='));
     let is_rejected = |word: &OsString| {
-        starts_with(word, "-") && !KAFKA_STORAGE_FLAGS.split(' ').any(|flag| word == flag)
+        let flag = word
+            .to_str()
+            .and_then(|word| Command::DropInFormat.last_flag_in(word));
+        starts_with(word, "-") && !matches!(flag, Some((_, None)))
     };
     let typed = if inputs.may_contain_secret() || sets_a_key || flags.clone().any(is_rejected) {
         format!("-c FILE {CLUSTER_ID_FLAG}")

@@ -14,6 +14,7 @@ use krabka_format_config::properties::{
 };
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault};
+use krabka_format_formatter::internal::flags::Flag;
 use krabka_format_formatter::internal::format::FormatError;
 use krabka_format_formatter::internal::pasted::invisible_character;
 use krabka_format_formatter::internal::shown::Refused;
@@ -23,7 +24,7 @@ use crate::commands::configuration::kafka_version;
 use crate::commands::drop_in_options;
 use crate::commands::format::check_first_format;
 use crate::kafka_arguments::parser::{self, Parsed};
-use crate::kafka_arguments::{Arguments, Command, Flag};
+use crate::kafka_arguments::{Arguments, Command, required_message};
 
 pub(super) type ReadConfig<'a> = &'a dyn Fn(&str) -> Result<Vec<u8>, Fault>;
 
@@ -132,10 +133,7 @@ fn checked_node(
         &EmptyDisks,
     );
     if cluster_id.is_none() && !command.is_sole_voter(&config) {
-        return Err(Refusal::new(
-            Code::Usage,
-            Flag::ClusterId.required_message(),
-        ));
+        return Err(Refusal::new(Code::Usage, required_message(Flag::ClusterId)));
     }
     let chosen = command
         .choose(&config)

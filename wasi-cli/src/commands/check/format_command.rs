@@ -30,15 +30,10 @@ pub(super) fn check(words: &[String], line: usize) -> CheckResult {
     })
 }
 
-/// Lists the flags of a format.
-pub(super) fn known_flags() -> KnownFlags {
-    KnownFlags::of(&format::command())
-}
-
 /// Reports a slip that masking would hide, such as two arguments in one.
 fn slip_message(words: &[String]) -> Option<String> {
     check_split_credential(words).ok()?;
-    let flags = known_flags();
+    let flags = KnownFlags::FORMAT;
     let text = words.iter().find_map(|word| flags.describe_slip(word))?;
     Some(format!("{text}."))
 }

@@ -160,7 +160,7 @@ impl FormatParser for CheckInputs<'_, '_> {
         let flags = if is_drop_in {
             Command::Format.known_flags()
         } else {
-            format_command::known_flags()
+            krabka_format_command::slips::KnownFlags::FORMAT
         };
         Some(format!("{}.", flags.describe_joined(argument)?))
     }
