@@ -70,9 +70,10 @@ pub mod format {
     pub use crate::format::plan::{IdSource, Plan, PlannedFile, plan, voter_record};
     pub use crate::format::report::{QuorumMode, RefusedRun, SCHEMA, Seeded, SeededCredential};
     pub use crate::format::request::{
-        CheckedRequest, ConfiguredRole, KafkaSupport, Quorum, RawSettings, ScramUse,
+        CheckedRequest, ConfiguredRole, KafkaSupport, Quorum, ScramUse,
     };
     pub use crate::format::run::{Run, run_checked};
+    pub use crate::format::settings::RawSettings;
 }
 
 pub mod ids {

@@ -61,18 +61,41 @@ fn imports(module: &[String], source: &str) -> (Imports, Imports) {
             .next()
             .unwrap();
         for (name, path) in flatten(tree) {
-            let mut whole = module.to_vec();
-            for part in path {
-                match &*part {
-                    "crate" => whole.clear(),
-                    "super" => drop(whole.pop()),
-                    _ => whole.push(part),
-                }
-            }
-            into.insert(name, whole);
+            into.insert(name, absolute(module, path));
         }
     }
+    for path in inline_paths(product) {
+        let parts = path.split("::").map(String::from).collect();
+        taken.insert(path.into(), absolute(module, parts));
+    }
     (taken, exported)
+}
+
+fn absolute(module: &[String], path: ModulePath) -> ModulePath {
+    let mut whole = module.to_vec();
+    for part in path {
+        match &*part {
+            "crate" => whole.clear(),
+            "super" => drop(whole.pop()),
+            _ => whole.push(part),
+        }
+    }
+    whole
+}
+
+/// Returns the paths from `crate` or `super` that stand in code, and not in a `use` or a comment.
+fn inline_paths(source: &str) -> impl Iterator<Item = &str> {
+    let is_code = |line: &&str| {
+        let line = line.trim_start();
+        let is_import =
+            line.starts_with("use ") || line.starts_with("pub") && line.contains(" use ");
+        !line.starts_with("//") && !is_import
+    };
+    let words = source
+        .lines()
+        .filter(is_code)
+        .flat_map(|line| line.split(|next: char| !next.is_alphanumeric() && !"_:".contains(next)));
+    words.filter(|word| word.starts_with("crate::") || word.starts_with("super::"))
 }
 
 /// Returns the file that defines what a path names.
@@ -134,10 +157,11 @@ fn cyclic_imports(graph: &Graph) -> Vec<String> {
 }
 
 pub(crate) fn the_core_and_the_cli_have_no_import_cycle() {
+    let mut cyclic = Vec::new();
     // A graph with few imports would mean that they were not recognised.
     for (source_folder, min_imports) in [
         ("core/format/src/", 300),
-        ("core/config/src/", 10),
+        ("core/config/src/", 300),
         ("core/disks/src/", 300),
         ("core/check/src/", 300),
         ("wasi-cli/format/src/", 60),
@@ -146,10 +170,10 @@ pub(crate) fn the_core_and_the_cli_have_no_import_cycle() {
         let files = file_graph(source_folder);
         let count: usize = files.values().map(BTreeSet::len).sum();
         assert!(count > min_imports, "{source_folder}: only {count} imports");
-        let mut cyclic = cyclic_imports(&files);
+        cyclic.extend(cyclic_imports(&files));
         cyclic.extend(cyclic_imports(&folder_graph(&files)));
-        assert!(cyclic.is_empty(), "{source_folder}: {cyclic:#?}");
     }
+    assert!(cyclic.is_empty(), "{cyclic:#?}");
 }
 
 /// Returns whether a chain of imports leads from one file to another.

@@ -2,7 +2,7 @@
 //! so without them a caller needs a statement for each field.
 
 use super::options::RunOptions;
-use super::request::Seed;
+use super::seed::Seed;
 use crate::Code;
 use crate::ids::NodeId;
 use crate::records::MetadataRecord;

@@ -122,7 +122,8 @@ mod tests {
 
     use crate::Code;
     use crate::exit_code::ExitCode;
-    use crate::format::request::{RawSettings, Seed};
+    use crate::format::seed::Seed;
+    use crate::format::settings::RawSettings;
     use crate::ids::NodeId;
     use crate::records::kafka::{Snapshot, Timestamps, zero_checkpoint};
     use crate::records::krabka::{read_records_file, records_file};

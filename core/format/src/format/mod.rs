@@ -3,7 +3,9 @@
 // | module | owns |
 // |---|---|
 // | `library`, `builders` | the types and methods of the public interface |
-// | `request` | the settings, checked against each other |
+// | `settings` | the settings, and how they are checked against each other |
+// | `request` | the checked settings |
+// | `seed` | the bootstrap records other than feature levels |
 // | `deferred` | the invalid values that a rerun does not need |
 // | `bootstrap_deadline` | `--found-until` and `--replaced-nodes` |
 // | `disk_proof` | the proof that none of a node's disks is missing |
@@ -37,6 +39,8 @@ mod platform;
 pub(crate) mod report;
 pub(crate) mod request;
 pub(crate) mod run;
+mod seed;
+pub(crate) mod settings;
 
 pub use crate::log_directories::DirectoryState;
 pub(crate) use error::FormatError;
@@ -44,4 +48,5 @@ pub use library::{Request, Settings, run};
 pub use options::RunOptions;
 pub use platform::{Event, Platform};
 pub use report::{DirectoryReport, FailedRun, Failure, Report, RunResult};
-pub use request::{QuorumSettings, Seed};
+pub use seed::Seed;
+pub use settings::QuorumSettings;

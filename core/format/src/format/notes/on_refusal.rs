@@ -9,7 +9,7 @@ use super::declare::declare_notes;
 use crate::features::{self, Feature, FeatureError, KafkaRelease, KrabkaRelease, MetadataVersion};
 use crate::filesystem::ErrorKind;
 use crate::format::error::FormatError;
-use crate::format::request::{QuorumSettings, RawSettings};
+use crate::format::settings::{QuorumSettings, RawSettings};
 use crate::layout::Layout;
 use crate::pasted::{self, NamedCharacter};
 use crate::seed::{AclError, ScramError, ScramFileError, ScramFileFault};

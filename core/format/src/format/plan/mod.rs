@@ -25,7 +25,8 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::error::FormatError;
-use super::request::{CheckedRequest, Seed};
+use super::request::CheckedRequest;
+use super::seed::Seed;
 use crate::diagnostics;
 use crate::ids::{ClusterId, Entropy, EntropyError, Uuid};
 use crate::layout::Layout;

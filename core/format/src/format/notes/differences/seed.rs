@@ -9,7 +9,7 @@ use super::{no_access_control_entries, no_credentials, no_records, other_credent
 use crate::Note;
 use crate::btree;
 use crate::format::caller_records;
-use crate::format::request::Seed;
+use crate::format::seed::Seed;
 use crate::ids::Uuid;
 use crate::records::{MetadataRecord, ScramCredential, krabka};
 
