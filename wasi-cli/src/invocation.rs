@@ -24,8 +24,8 @@ use crate::commands::random_uuid::RandomUuidArguments;
 use crate::commands::repair::{RepairArguments, RepairInvocation};
 use crate::commands::restore::{RestoreArguments, RestoreInvocation};
 use crate::kafka_storage::Delegated;
-use crate::render::with_tiers;
-use crate::terminal::is_known_terminal;
+use crate::render::{fit_examples, with_tiers};
+use crate::terminal::{detect_screen, is_known_terminal};
 
 // The commands other than `format`, in the order of the flag reference. clap would print a doc
 // comment.
@@ -190,7 +190,20 @@ fn matches(inputs: &Inputs) -> Result<ArgMatches, Usage> {
     {
         return Ok(matches);
     }
-    parse_with(with_tiers(command()))
+    let command = with_tiers(command());
+    parse_with(match detect_screen(&std::io::stdout()) {
+        Some(screen) => with_fitted_examples(command, screen.width),
+        None => command,
+    })
+}
+
+fn with_fitted_examples(command: Command, width: usize) -> Command {
+    let help = command.get_after_long_help();
+    let command = match help.map(|help| fit_examples(&help.to_string(), width)) {
+        Some(fitted) => command.after_long_help(fitted),
+        None => command,
+    };
+    command.mut_subcommands(|subcommand| with_fitted_examples(subcommand, width))
 }
 
 fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage> {

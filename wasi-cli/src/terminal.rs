@@ -101,7 +101,7 @@ impl Console for ProcessStreams {
 }
 
 /// Returns `None` if the stream is not a terminal.
-fn detect_screen(stream: &impl IsTerminal) -> Option<Screen> {
+pub(crate) fn detect_screen(stream: &impl IsTerminal) -> Option<Screen> {
     if !is_known_terminal(stream) {
         return None;
     }

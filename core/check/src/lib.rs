@@ -47,14 +47,18 @@ extern crate alloc;
 extern crate std;
 
 pub mod cluster;
-pub mod command;
+mod command;
 pub mod compose;
 mod container;
 pub mod deployment;
 pub mod discovery;
+pub mod format_command;
 mod harmless_fields;
 mod kubernetes;
 pub mod registry;
 pub mod report;
+mod run;
 mod shell;
 pub mod source_mask;
+
+pub use run::{Answer, run};

@@ -7,7 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::definitions::typos::is_within_edit_distance;
-use krabka_format_config::finding::{Refuses, Rule, Severity};
+use krabka_format_config::finding::{InFormat, Rule, Severity};
 use krabka_format_config::registry;
 use krabka_format_config::rule::{RuleTexts, register, with_readable_placeholders};
 use krabka_format_formatter::Code;
@@ -54,10 +54,12 @@ register! {
     crate::deployment::credentials,
     crate::deployment::chart_config,
     crate::deployment::fields,
+    crate::deployment::first_format,
     crate::deployment::format,
     crate::deployment::container_spec,
     crate::deployment::cross_node,
     crate::deployment::krabka,
+    crate::deployment::krabka::settings,
     crate::deployment::shared_namespace,
     crate::deployment::storage_commands,
     crate::deployment::probes,
@@ -76,6 +78,7 @@ register! {
     crate::deployment::volumes,
     crate::discovery::unsupported,
     crate::discovery::walk,
+    crate::format_command::judge,
     crate::kubernetes::chart,
     crate::kubernetes::container,
     crate::kubernetes::fields,
@@ -133,7 +136,8 @@ impl Finding {
     pub fn is_defect(&self) -> bool {
         // A finding that was read from JSON has only the name of its rule.
         let rule = self.rule.as_deref().and_then(find_rule);
-        !self.ignored && rule.is_some_and(|rule| rule.severity.is_strict_note())
+        let is_strict_note = rule.is_some_and(|rule| rule.severity.is_strict_note());
+        !self.ignored && (is_strict_note || self.is_format_warning)
     }
 }
 
@@ -186,7 +190,7 @@ pub fn rule_list() -> String {
         Severity::Defect | Severity::DeploymentDefect => " (error)",
         Severity::NeedsVersion => " (needs a version)",
         Severity::Warning | Severity::StrictNote => " (strict)",
-        Severity::FormatWarning | Severity::Note if rule.refuses == Refuses::NewPath => {
+        Severity::FormatWarning | Severity::Note if rule.in_format == InFormat::RefusesNewPath => {
             " (error in a path)"
         }
         Severity::Error
@@ -260,13 +264,13 @@ pub fn warning_list() -> String {
             rule.severity,
             Severity::Defect | Severity::Warning | Severity::FormatWarning
         );
-        is_warning || rule.refuses != Refuses::NoFormat
+        is_warning || !matches!(rule.in_format, InFormat::BySeverity | InFormat::Printed)
     };
-    let mark = |rule: &Rule| match rule.refuses {
-        Refuses::NoFormat => "",
-        Refuses::AnyFormat => " (unsafe)",
-        Refuses::NewPath => " (unsafe in a path)",
-        Refuses::NewNode => " (unsafe in a first format)",
+    let mark = |rule: &Rule| match rule.in_format {
+        InFormat::BySeverity | InFormat::Printed => "",
+        InFormat::RefusesAnyFormat => " (unsafe)",
+        InFormat::RefusesNewPath => " (unsafe in a path)",
+        InFormat::RefusesNewNode => " (unsafe in a first format)",
     };
     page.push_str(&rows_by_code(all_rules().filter(is_listed), mark));
     page

@@ -39,7 +39,6 @@ register! {
     crate::properties::providers,
     crate::properties::quorum,
     crate::properties::release,
-    crate::properties::review,
     crate::properties::security::allow_lists,
     crate::properties::security::authorizer,
     crate::properties::security::classes,

@@ -21,7 +21,7 @@ use crate::mask::{Masked, Quoted};
 /// | `name` | what users write after `--ignore` |
 /// | `code` | the [`Code`](krabka_format_formatter::Code) of the rule's group |
 /// | `severity` | a [`Severity`](crate::finding::Severity) |
-/// | `refuses` | optional: the [formats](crate::finding::Refuses) that it refuses without `--strict` |
+/// | `in_format` | optional: its [effect](crate::finding::InFormat) on `kafka-storage format` |
 /// | `message` | what is wrong. If Kafka refuses the same input, begin with Kafka's message |
 /// | `help` | optional: what to do. It is printed after the message and a space |
 /// | `meaning` | optional: replaces a `message` that is unclear without values in `explain` |
@@ -37,7 +37,7 @@ macro_rules! declare_rules {
             name: $name:literal,
             code: $code:ident,
             severity: $severity:ident,
-            $(refuses: $refuses:ident,)?
+            $(in_format: $in_format:ident,)?
             message: $message:literal,
             $(help: $help:literal,)?
             $(meaning: $meaning:literal,)?
@@ -48,7 +48,7 @@ macro_rules! declare_rules {
             $(#[$attribute])*
             $visibility fn $function($($parameter: $kind),*) -> $crate::finding::ConfigProblem {
                 const RULE: $crate::finding::Rule =
-                    $crate::rule::declare_rules!(@rule $name, $code, $severity $(, $refuses)?);
+                    $crate::rule::declare_rules!(@rule $name, $code, $severity $(, $in_format)?);
                 $crate::finding::ConfigProblem::from_rule(&RULE, format_args!(
                     concat!($message $(, " ", $help)?),
                     $($parameter = $crate::rule::MessageArgument::render($parameter),)*
@@ -57,10 +57,10 @@ macro_rules! declare_rules {
         )+
 
         pub(crate) const DECLARED_RULES: &[$crate::finding::Rule] =
-            &[$($crate::rule::declare_rules!(@rule $name, $code, $severity $(, $refuses)?)),+];
+            &[$($crate::rule::declare_rules!(@rule $name, $code, $severity $(, $in_format)?)),+];
 
         pub(crate) const DECLARED_TEXTS: &[$crate::rule::RuleTexts] = &[$($crate::rule::RuleTexts {
-            rule: $crate::rule::declare_rules!(@rule $name, $code, $severity $(, $refuses)?),
+            rule: $crate::rule::declare_rules!(@rule $name, $code, $severity $(, $in_format)?),
             help: concat!($($help)?),
             meaning: $crate::rule::declare_rules!(@first $($meaning)? $message),
             advice: $crate::rule::declare_rules!(@first $($advice)? $($help)?),
@@ -69,14 +69,14 @@ macro_rules! declare_rules {
     (@first $first:literal $($fallback:literal)?) => { $first };
     (@first) => { compile_error!("a rule needs `help` or `advice`") };
     (@rule $name:literal, $code:ident, $severity:ident) => {
-        $crate::rule::declare_rules!(@rule $name, $code, $severity, NoFormat)
+        $crate::rule::declare_rules!(@rule $name, $code, $severity, BySeverity)
     };
-    (@rule $name:literal, $code:ident, $severity:ident, $refuses:ident) => {
+    (@rule $name:literal, $code:ident, $severity:ident, $in_format:ident) => {
         $crate::finding::Rule::new(
             $name,
             krabka_format_formatter::Code::$code,
             $crate::finding::Severity::$severity,
-            $crate::finding::Refuses::$refuses,
+            $crate::finding::InFormat::$in_format,
         )
     };
 }

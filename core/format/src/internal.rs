@@ -64,15 +64,15 @@ pub mod format {
     pub use crate::format::host_check::{GuestAccess, check_on_host, check_outside};
     pub use crate::format::notes::{
         Declaration, declared_warnings, foreign_link, joined_argument, note_on_later_krabka,
-        note_on_product, note_on_refusal, note_on_refused_text, note_on_sample_id, note_on_syntax,
-        notes_on_first_format, notes_on_request, scram_file_exposed,
+        note_on_product, note_on_refusal, note_on_refused_text, note_on_syntax, notes_on_request,
+        scram_file_exposed,
     };
     pub use crate::format::plan::{IdSource, Plan, PlannedFile, plan, voter_record};
     pub use crate::format::report::{QuorumMode, RefusedRun, SCHEMA, Seeded, SeededCredential};
     pub use crate::format::request::{
         CheckedRequest, ConfiguredRole, KafkaSupport, Quorum, ScramUse,
     };
-    pub use crate::format::run::{Run, run_checked};
+    pub use crate::format::run::{Run, plan_and_review, run_checked};
     pub use crate::format::settings::RawSettings;
 }
 

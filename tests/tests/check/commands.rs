@@ -77,8 +77,7 @@ fn a_format_that_may_not_match_the_node_is_not_checked() {
             format.replace("node.prop", "other.prop"),
             "a different subcommand or file",
         ),
-        (format!("{format} --standalone"), "a quorum flag"),
-        (format!("{format} --release-version 9.9"), "an extra flag"),
+        (format!("{format} --release-version $R"), "which needs R"),
         (
             format!("[ -f /data/meta.properties ] || {FORMAT}"),
             "outside the log directories",
@@ -99,6 +98,27 @@ fn a_format_that_may_not_match_the_node_is_not_checked() {
 }
 
 #[test]
+fn a_format_is_judged_by_the_tool_of_its_image() {
+    for (flags, exit_code, text) in [
+        (
+            "--standalone",
+            2,
+            "You cannot specify controller.quorum.voters",
+        ),
+        ("--release-version 9.9", 5, "9.9"),
+        (
+            "--strict",
+            2,
+            "Kafka's own kafka-storage, which has no flag --strict",
+        ),
+        ("--release 4.0 --feature=group.version=1", 0, "no errors"),
+    ] {
+        let script = format!("{FORMAT} --ignore {flags} && {START_SERVER}");
+        check(&project(), &script).assert_output(exit_code, text);
+    }
+}
+
+#[test]
 fn analyses_a_mounted_script() {
     let home = project();
     let script = format!("#!/bin/sh\n{FORMAT} -g\n{START_SERVER}\n").replace("$ID", ID);
@@ -107,7 +127,7 @@ fn analyses_a_mounted_script() {
     home.write("c/start.sh", script.replace("exec", "exit 0\nexec"));
     check(&home, "sh /c/start.sh").assert_output(2, "c/start.sh:3: node: the command exits here");
     home.write("c/start.sh", script.replace('\n', "\r\n"));
-    check(&home, "/c/start.sh").assert_output(4, "which check cannot analyse");
+    check(&home, "/c/start.sh").assert_output(2, "unrecognized arguments: '-g\\r'");
 }
 
 #[test]

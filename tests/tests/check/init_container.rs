@@ -110,7 +110,7 @@ fn checks_each_flag_of_krabka() {
             (&add_flag("--metrics-listen-addr=none"), Pass),
             (
                 &add_flag("--config-file=/a.toml"),
-                NotChecked("--config-file"),
+                Error("--listen-addr together with --config-file"),
             ),
             ("/- --listen-addr/d", NotChecked("loopback")),
             (

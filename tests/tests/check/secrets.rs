@@ -464,7 +464,7 @@ fn names_a_variable_in_a_password_only_if_it_has_braces() {
         ("${FROM_VAULT}", "need FROM_VAULT"),
     ] {
         home.write("k.env", format!("KAFKA_A_PASSWORD={password}"));
-        let output = home.bash("kafka-storage check compose.yaml");
+        let output = home.bash("kafka-storage check --verbose compose.yaml");
         assert!(!output.assert_output(0, expected).stdout.contains("S3CRET"));
     }
 }

@@ -41,7 +41,7 @@ fn assert_recorded_results(stride: usize) {
 
 /// Compares the exit codes with what the nodes did.
 fn contradiction(directory: &CaseDirectory<'_>, name: &str, outcome: Outcome) -> Option<String> {
-    let check = directory.home.bash("kafka-storage check n?");
+    let check = directory.home.bash("kafka-storage check --verbose n?");
     let doctor = directory.doctor();
     let has_error = check.exit != 0 || doctor.exit != 0;
     let printed = format!("{check:?}");
@@ -95,7 +95,7 @@ fn each_refused_sample_is_an_error_or_listed_as_not_checked() {
         let home = KafkaHome::with_version(&version);
         let text = fs::read(samples.path().join(format!("{name}.properties"))).unwrap();
         home.write("server.properties", text);
-        let check = home.bash("kafka-storage check server.properties");
+        let check = home.bash("kafka-storage check --verbose server.properties");
         home.bash(FORMAT);
         let doctor = home.bash("kafka-storage doctor -c server.properties");
         let unchecked = NOT_CHECKED.iter().find(|(sample, _)| *sample == name);
@@ -212,7 +212,7 @@ fn check_reads_no_file_that_has_a_secret() {
         "sasl.enabled.mechanisms=PLAIN\nlistener.name.c.plain.sasl.jaas.config=${f:absent:line}\n",
         "ssl.keystore.location=absent.jks\nssl.keystore.password=${f:absent:password}\n",
     ]);
-    home.bash("kafka-storage check server.properties")
+    home.bash("kafka-storage check --verbose server.properties")
         .assert_output(0, "the value of listener.name.c.plain.sasl.jaas.config");
 }
 
@@ -260,7 +260,7 @@ fn the_voters_on_the_disk_decide_about_scram() {
         let user = "--add-scram 'SCRAM-SHA-512=[name=a,password=b]'";
         home.bash(&format!("{FORMAT} {voters} {user}"))
             .assert_output(0, "");
-        home.bash("kafka-storage check server.properties")
+        home.bash("kafka-storage check --verbose server.properties")
             .assert_output(check_exit, "");
         home.bash("kafka-storage doctor --json -c server.properties")
             .assert_output(doctor_exit, "elect no leader");

@@ -108,9 +108,17 @@ fn summary_names_the_kafka_version(context: &Context) {
     let service = "{image: 'apache/kafka:4.1.1', environment: {KAFKA_NODE_ID: x}}";
     context.write("compose", format!("services:\n  k: {service}\n"));
     for (line, exit, release) in [
-        ("check a --kafka-version 3.9.1", 0, "Apache Kafka 3.9.1"),
-        ("check a", 0, "Apache Kafka of any version"),
-        ("check flags", 0, "krabka with metadata.version 4.1-IV1"),
+        (
+            "check a --kafka-version 3.9.1 --verbose",
+            0,
+            "Apache Kafka 3.9.1",
+        ),
+        ("check a --verbose", 0, "Apache Kafka of any version"),
+        (
+            "check flags --verbose",
+            0,
+            "krabka with metadata.version 4.1-IV1",
+        ),
         ("check compose", 2, "Apache Kafka 4.1.1"),
         ("doctor -c a --kafka-version 4.3.1", 1, "Apache Kafka 4.3.1"),
     ] {

@@ -155,7 +155,7 @@ fn checks_the_nodes_of_the_compose_example() {
     let check = |text: &str| {
         let home = KafkaHome::without_jars();
         home.write("compose.yaml", text);
-        home.bash("CLUSTER_ID=c FOUND_UNTIL=t kafka-storage check compose.yaml")
+        home.bash("CLUSTER_ID=q7RbTzKxQ1e8mWc2VdYh5A FOUND_UNTIL=2099-01-01T00:00:00Z kafka-storage check compose.yaml")
     };
     assert_eq!(
         check(example).assert_output(0, "3 nodes checked").stderr,
@@ -164,5 +164,8 @@ fn checks_the_nodes_of_the_compose_example() {
     let repeated = example.replace("KAFKA_NODE_ID: \"3\"", "KAFKA_NODE_ID: \"2\"");
     assert_eq!(check(&repeated).exit, 3);
     let overridden = repeated.replace("--output", "--override node.id=9 --output");
-    check(&overridden).assert_output(4, "this kafka-storage command, which has an extra flag");
+    check(&overridden).assert_output(
+        4,
+        "this kafka-storage command, which has a different subcommand",
+    );
 }

@@ -13,10 +13,11 @@ use super::tree::{documents, files, text};
 /// The hosts that the web addresses in the repository may name. The servers
 /// that packages are fetched from depend on the machine, so no file may name
 /// them. `0.0.0.0` is not a host: it stands for every interface of a listener.
-const ALLOWED_HOSTS: [&str; 5] = [
+const ALLOWED_HOSTS: [&str; 6] = [
     "0.0.0.0",
     "github.com",
     "json-schema.org",
+    "kafka-0.kafka-peers",
     "kafka-0.nodes",
     "semver.org",
 ];

@@ -3,7 +3,9 @@
 use krabka_format_command::form::Inputs;
 use krabka_format_command::format::{ParsedFormat, found_until};
 use krabka_format_command::usage::Usage;
-use krabka_format_config::properties::{FormatFlags, QuorumFlag, Refusal};
+use krabka_format_config::properties::{
+    FormatCommand, FormatFlags, NodeConfig, QuorumFlag, Refusal,
+};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::RunOptions;
 use krabka_format_formatter::internal::flags::Flag;
@@ -27,6 +29,16 @@ pub(crate) fn flags<'a>(arguments: &'a Arguments, cluster_id: Option<&'a str>) -
             None => QuorumFlag::Absent,
         },
     }
+}
+
+/// Returns whether a format needs no cluster id, because no other node has to agree on it. An invalid
+/// configuration has its own error.
+pub(crate) fn may_omit_cluster_id(
+    arguments: &Arguments,
+    command: &FormatCommand<'_>,
+    config: Option<&NodeConfig>,
+) -> bool {
+    arguments.has(Flag::KafkaVersion) && config.is_none_or(|config| command.is_sole_voter(config))
 }
 
 /// Returns the invocation with these settings, and with the credentials, ACLs and options of the

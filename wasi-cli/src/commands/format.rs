@@ -1,6 +1,5 @@
-//! What `check` and the sandbox need of the format command.
+//! What the sandbox needs of the format command.
 
-use krabka_format_check::cluster::CheckedNode;
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::Ended;
 use krabka_format_command::form::Form;
@@ -8,18 +7,7 @@ use krabka_format_command::format::{
     self, ParsedFormat, Prepared, fail, print_event, report_invalid_arguments,
 };
 use krabka_format_formatter::format::Event;
-use krabka_format_formatter::internal::format::{FormatError, GuestAccess, check_outside};
-
-/// Checks a format for `check`, and returns its node. `line` is the line of the command.
-pub(crate) fn check_first_format(
-    parsed: ParsedFormat,
-    line: usize,
-) -> Result<CheckedNode, FormatError> {
-    let mut node = CheckedNode::new(line, format::check_first_format(&parsed)?);
-    node.has_scram_file = parsed.scram_file.is_some();
-    node.options = Some(parsed.options);
-    Ok(node)
-}
+use krabka_format_formatter::internal::format::{GuestAccess, check_outside};
 
 /// Prepares a sandboxed format, and makes the checks that the guest cannot make through its
 /// handles.

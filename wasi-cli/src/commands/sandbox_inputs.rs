@@ -2,7 +2,6 @@
 //! commands that read configurations.
 
 use std::collections::BTreeMap;
-use std::path::Path;
 
 use krabka_format_check::compose::implied_files;
 use krabka_format_check::discovery::{MAX_FILE_BYTES, list_tracked_files};
@@ -13,7 +12,6 @@ use krabka_format_config::properties::{
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use zeroize::Zeroizing;
 
-use super::check::flag_file::config_paths;
 use super::configuration::{HOST_KAFKA_VERSION, NodeOptions, kafka_version, variable};
 
 /// The variable that lists the names of the host's variables whose values the guest does not get.
@@ -71,9 +69,6 @@ impl SandboxInputs {
                     shared.directories.push(path.clone());
                 }
                 read => {
-                    if let Ok(bytes) = &read {
-                        shared.add_configurations(path, bytes, form)?;
-                    }
                     shared.add_file(path, read)?;
                     shared.implied_compose_files.extend(implied_files(path));
                 }
@@ -137,25 +132,6 @@ impl SandboxInputs {
         shared
     }
 
-    /// Adds the configurations that the `kafka-storage format` lines of a flag file name. Only
-    /// `.properties` files are added, so that a repository cannot expose other files to the guest.
-    fn add_configurations(
-        &mut self,
-        path: &str,
-        bytes: &[u8],
-        form: &dyn Form,
-    ) -> Result<(), Fault> {
-        if !has_extension(path, "nodes") {
-            return Ok(());
-        }
-        for config in config_paths(path, bytes, form) {
-            if has_extension(&config, "properties") && form.open_input_file(&config).is_ok() {
-                self.add_file(&config, form.read_input_file(&config, MAX_INPUT_BYTES))?;
-            }
-        }
-        Ok(())
-    }
-
     fn add_file(&mut self, path: &str, read: Result<Vec<u8>, Fault>) -> Result<(), Fault> {
         match read {
             Err(fault) if path == "-" => return Err(fault),
@@ -195,12 +171,6 @@ impl SandboxInputs {
         let directories = ParsedConfig::of(&file).into_directories();
         directories.map_or_else(|_| Vec::new(), |found| found.storage.paths())
     }
-}
-
-fn has_extension(path: &str, extension: &str) -> bool {
-    Path::new(path)
-        .extension()
-        .is_some_and(|found| found == extension)
 }
 
 /// Limits config providers to the guest's inputs, so that host and guest resolve the same paths.

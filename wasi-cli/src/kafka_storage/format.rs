@@ -1,35 +1,26 @@
 //! `kafka-storage format`: a format whose settings come from the node's configuration.
-//!
-//! With the configuration available, it has one more step than a format with flags: `doctor`
-//! examines the planned result, and each failure that it predicts becomes a warning (INV-14).
 
 use std::ffi::OsString;
 use std::ops::ControlFlow;
 
 use krabka_format_command::form::{Form, MAX_INPUT_BYTES};
-use krabka_format_command::format::{Prepared, finish_success, has_meta_properties, hint, prepare};
-use krabka_format_config::finding::ConfigFinding;
+use krabka_format_command::format::{Prepared, finish_success, prepare};
 use krabka_format_config::properties::{
-    Dialect, FormatCommand, Kafka, NodeConfig, ParsedConfig, Refusal, Review, Sources, Storage,
-    Surroundings,
+    Dialect, FormatCommand, Kafka, NodeConfig, ParsedConfig, Refusal, Sources, Surroundings,
 };
-use krabka_format_disks::doctor::PlannedFormat;
 use krabka_format_formatter::filesystem::Fault;
 use krabka_format_formatter::format::{Event, Report};
 use krabka_format_formatter::internal::flags::Flag;
 use krabka_format_formatter::internal::format::{
     FormatError, GuestAccess, Plan, Run, check_on_host, check_outside, note_on_product,
-    note_on_refusal,
 };
 use krabka_format_formatter::internal::json::with_exit_code;
-use krabka_format_formatter::internal::pasted::is_garbled;
 use krabka_format_formatter::{Code, ExitCode, Note};
 
 use super::format_output::{error_message, lines};
 use super::{help, missing_flags};
-use crate::commands::configuration::question;
 use crate::commands::configuration::{CommandContext, environment, kafka_version, load, variable};
-use crate::commands::doctor;
+use crate::commands::drop_in_format::{self, Configuration, DropInFormat};
 use crate::commands::drop_in_options::{self, flags};
 use crate::kafka_arguments::{Arguments, Command, required_message};
 use crate::render::{self, Line};
@@ -71,7 +62,19 @@ pub(super) fn run(
     let prepared = &validated.prepared;
     let emit = &mut |_: Event<'_>| ();
     let mut run = Run::start(&prepared.request, &prepared.options, context.form, emit);
-    let result = format(&mut run, context, &kafka, configuration, prepared);
+    // A restart has no review, and does not look for the jars again.
+    let installation = configuration
+        .review
+        .as_ref()
+        .map(|_| Installation::find(context));
+    let planned = DropInFormat {
+        prepared,
+        configuration,
+        kafka: &kafka,
+        installation_note: &|config, plan| installation.as_ref()?.note(config, plan, prepared),
+    };
+    let result = planned.plan(&mut run, context.form, context.console);
+    let result = result.and_then(|(survey, plan)| run.apply(&plan, &survey, context.form));
     let (report, error) = match run.finish(result) {
         Ok(report) => (report, None),
         Err(failed) => (failed.report, Some(failed.error)),
@@ -159,16 +162,20 @@ fn read_and_validate(
     let kafka = detected
         .clone()
         .unwrap_or_else(|refusal| Kafka::new(Err(refusal)));
-    let configuration = Configuration::read(context, kafka.dialect);
+    let configuration = load::properties(context, kafka.dialect).map(|loaded| {
+        Configuration::new(
+            loaded.file,
+            loaded.notes,
+            &format_surroundings(context),
+            context.form,
+        )
+    });
     let configuration =
         configuration.map_err(|refusal| detected.clone().err().unwrap_or(refusal))?;
     let cluster_id = environment::cluster_id(context, kafka.dialect)?.map(|id| id.text);
     let command = FormatCommand::new(flags(arguments, cluster_id.as_deref()), &kafka, context);
-    // An invalid configuration has its own error, and a rerun keeps the stored id.
     let config = configuration.parsed.config.as_ref().ok();
-    let may_omit_id = arguments.has(Flag::KafkaVersion)
-        && config.is_none_or(|config| command.is_sole_voter(config));
-    if cluster_id.is_none() && !may_omit_id {
+    if cluster_id.is_none() && !drop_in_options::may_omit_cluster_id(arguments, &command, config) {
         let missing = missing_flags::list(arguments, &command, config);
         return refuse_without_cluster_id(&missing, context).map(ControlFlow::Break);
     }
@@ -179,11 +186,7 @@ fn read_and_validate(
         detected.err(),
         &configuration.parsed,
     );
-    let config_notes: Vec<_> = configuration
-        .findings
-        .iter()
-        .map(|finding| finding.format_note(configuration.has_new_paths))
-        .collect();
+    let config_notes = configuration.notes();
     let mut validated = validated.map_err(|error| {
         let notes = config_notes.iter().map(render::note);
         context.console.print_all(&notes.collect::<Vec<_>>());
@@ -219,41 +222,6 @@ fn with_hint(mut refusal: Refusal) -> Refusal {
         refusal.text = format!("{}\nNote: {hint}", refusal.text);
     }
     refusal
-}
-
-/// The node's configuration. It is read once, since it may come from a pipe.
-struct Configuration {
-    parsed: ParsedConfig,
-    /// The result of all rules, if Kafka's tool accepts the file.
-    review: Option<Review>,
-    /// The notes and warnings that every run prints.
-    findings: Vec<ConfigFinding>,
-    /// True if the node is new, or gets a directory whose path includes a comment or is garbled.
-    has_new_paths: bool,
-}
-
-impl Configuration {
-    fn read(context: &CommandContext<'_>, dialect: Dialect) -> Result<Self, Refusal> {
-        let loaded = load::properties(context, dialect)?;
-        let parsed = ParsedConfig::of(&loaded.file);
-        let mut findings = loaded.findings();
-        findings.extend_from_slice(&parsed.value_notes);
-        let paths = parsed.storage.iter().flat_map(Storage::directories);
-        let (formatted, new): (Vec<_>, Vec<_>) =
-            paths.partition(|path| has_meta_properties(path, context.form));
-        let is_mistaken = |path: &&str| path.contains('#') || is_garbled(path);
-        let has_new_paths = formatted.is_empty() || new.iter().any(is_mistaken);
-        // The review opens key stores and JAAS files, which a restart must not depend on.
-        let may_write = !new.is_empty();
-        let review = (may_write && parsed.config.is_ok())
-            .then(|| Review::of(loaded.file, &format_surroundings(context)));
-        Ok(Self {
-            parsed,
-            review,
-            findings,
-            has_new_paths,
-        })
-    }
 }
 
 /// Describes the node's environment. A provisioning script does not have the Java options of the
@@ -335,96 +303,45 @@ fn validate_all_values(
 ) -> Result<ValidatedFormat, Refusal> {
     let chosen = command.choose(config)?;
     let invocation = drop_in_options::invocation(chosen.settings, arguments, context.inputs)?;
-    let prepared = prepare(&invocation, context.form).map_err(|error| {
-        let mut refusal = command.refusal(&error);
-        let hints = [
-            note_on_refusal(&invocation.settings, &error),
-            hint(&invocation, &error),
-        ];
-        for hint in hints.into_iter().flatten() {
-            refusal.text = format!("{}\n{}", refusal.text, render::note(&hint).text());
-        }
-        refusal
-    })?;
-    command.check_levels(config, prepared.request.features())?;
     Ok(ValidatedFormat {
-        prepared,
+        prepared: drop_in_format::validate(&invocation, command, config, context.form)?,
         has_levels: chosen.has_levels,
         waived: Vec::new(),
     })
 }
 
-/// Inspects the directories, plans the format, adds the warnings of `doctor`, and applies the plan.
-fn format(
-    run: &mut Run<'_>,
-    context: &mut CommandContext<'_>,
-    kafka: &Kafka,
-    configuration: Configuration,
-    prepared: &Prepared,
-) -> Result<(), FormatError> {
-    let mut survey = run.survey(context.form)?;
-    let config = configuration.parsed.config.ok();
-    let review = config.zip(configuration.review).map(|(config, review)| {
-        let denied_inputs = review.notes_on_denied_inputs();
-        let question = question::for_node(&config, review, kafka);
-        (config, question, denied_inputs)
-    });
-    if let Some((_, question, _)) = &review
-        && survey.used_directory().is_some()
-    {
-        let evidence = doctor::compare_disks(question, &survey, context.form, context.console);
-        run.add_evidence(&mut survey, evidence);
-    }
-    let plan = run.plan(&survey, context.form)?;
-    let mut notes = run.notes_on_plan(&plan, &survey, context.form);
-    if !plan.directories.is_empty()
-        && let Some((config, question, denied_inputs)) = review
-    {
-        let planned = PlannedFormat {
-            plan: &plan,
-            input_notes: &prepared.options.notes,
-            config_findings: &configuration.findings,
-            has_new_paths: configuration.has_new_paths,
-        };
-        notes.extend(denied_inputs);
-        notes.extend(check_installed_jars(&config, &plan, prepared, context));
-        let form = &*context.form;
-        notes = doctor::review_format(&question, planned, notes, form, context.console);
-        if plan.formats_metadata() {
-            let others = config.notes_on_first_format(&prepared.request, &plan);
-            notes.extend(others);
+/// The Kafka that is installed beside the command.
+enum Installation {
+    /// `--kafka-version` overrides these jars for the format, but the node starts with the jars.
+    Overridden {
+        named: String,
+        jars: Option<Dialect>,
+    },
+    /// The version of the jars, or else `KAFKA_VERSION`.
+    Detected(Option<String>),
+}
+
+impl Installation {
+    fn find(context: &CommandContext<'_>) -> Self {
+        if let Some(named) = context.node.kafka_version.clone() {
+            let jars = kafka_version::from_jars(context);
+            return Self::Overridden { named, jars };
         }
-        notes.extend(note_on_installed_product(context));
+        let installed =
+            kafka_version::installed_version(context.inputs, context.variables, context.form);
+        Self::Detected(installed.or_else(|| (context.variables)("KAFKA_VERSION")))
     }
-    run.review(&plan, &survey, notes, context.form)?;
-    run.apply(&plan, &survey, context.form)
-}
 
-/// Returns the note on Confluent Server, unless `--kafka-version` has named the product.
-fn note_on_installed_product(context: &CommandContext<'_>) -> Option<Note> {
-    if context.node.kafka_version.is_some() {
-        return None;
+    /// Warns of jars that do not support the planned feature levels, and of Confluent Server.
+    fn note(&self, config: &NodeConfig, plan: &Plan, prepared: &Prepared) -> Option<Note> {
+        match self {
+            Self::Overridden { named, jars } => {
+                let jars = jars.filter(|_| plan.formats_metadata())?;
+                config.unsupported_by_installed(prepared.request.features(), named, jars)
+            }
+            Self::Detected(version) => note_on_product(version.as_ref()?),
+        }
     }
-    let installed =
-        kafka_version::installed_version(context.inputs, context.variables, context.form);
-    note_on_product(&installed.or_else(|| (context.variables)("KAFKA_VERSION"))?)
-}
-
-/// Warns if the installed jars do not support the planned feature levels. `--kafka-version`
-/// overrides the jars for the format, but the node starts with the jars.
-fn check_installed_jars(
-    config: &NodeConfig,
-    plan: &Plan,
-    prepared: &Prepared,
-    context: &CommandContext<'_>,
-) -> Option<Note> {
-    let named = context
-        .node
-        .kafka_version
-        .as_ref()
-        .filter(|_| plan.formats_metadata())?;
-    let installed = kafka_version::from_jars(context)?;
-    config.unsupported_by_installed(prepared.request.features(), named, installed)
 }
 
 fn print_result(

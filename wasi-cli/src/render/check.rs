@@ -40,7 +40,7 @@ pub(crate) fn check_result(checked: &Checked, layout: CheckLayout) -> Vec<Line> 
     );
     lines.extend(verbose_hint(checked, &groups));
     lines.extend(clusters(checked, layout));
-    lines.push(Line::stdout(totals(checked)));
+    lines.push(Line::stdout(totals(checked, layout)));
     lines.into_iter().map(without_workflow_command).collect()
 }
 
@@ -173,10 +173,15 @@ pub(crate) fn check_result_on_screen(
     lines.extend(clusters(checked, layout));
     let releases: Vec<&str> = checked.releases.iter().map(String::as_str).collect();
     let rules = match &*releases.join(" and ") {
-        "" => String::new(),
-        releases => format!(" Checked for {releases}."),
+        releases
+            if !releases.is_empty()
+                && (layout.is_verbose || checked.exit_code != ExitCode::Success) =>
+        {
+            format!(" Checked for {releases}.")
+        }
+        _ => String::new(),
     };
-    let mut summary = wrap_escaped(&(totals(checked) + &rules), screen.width);
+    let mut summary = wrap_escaped(&(totals(checked, layout) + &rules), screen.width);
     if errors(checked).next().is_some() {
         summary = Severity::Error.paint(&summary, screen);
     }
@@ -215,7 +220,7 @@ fn diagnostic<'a>(finding: &'a Finding, files: &'a SourceFiles) -> Diagnostic<'a
 }
 
 /// Returns the last line of a run.
-fn totals(checked: &Checked) -> String {
+fn totals(checked: &Checked, layout: CheckLayout) -> String {
     let nodes = checked_nodes(checked.nodes, checked.nodes_in_part);
     let error_count = errors(checked).count();
     let note_count = notes(checked).count();
@@ -275,10 +280,12 @@ fn totals(checked: &Checked) -> String {
         if note_count > 0 {
             sentences.push(format!("{note_total}."));
         }
-        if checked.unread_files > 0 {
+        if layout.is_verbose && checked.unread_files > 0 {
             sentences.push("Credential files were not read.".into());
         }
-        if !is_complete {
+        if !layout.is_verbose && (!is_complete || checked.unread_files > 0) {
+            sentences.push("--verbose says what was left out.".into());
+        } else if !is_complete {
             let left_out = checked.not_checked.join("; ");
             sentences.push(format!("Not checked: {}.", Shown(&left_out)));
         }
@@ -319,9 +326,7 @@ fn obstacle(checked: &Checked) -> Option<String> {
 /// Lists the rules of the notes that fail `--strict`.
 fn strict_failures(checked: &Checked) -> String {
     let strict_failures = checked.findings.iter().filter(|found| found.is_defect());
-    let rules: BTreeSet<&str> = strict_failures
-        .filter_map(|found| found.rule.as_deref())
-        .collect();
+    let rules: BTreeSet<&str> = strict_failures.map(Finding::selector).collect();
     Vec::from_iter(rules).join(", ")
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use krabka_format_check::registry::RuleExplanation;
 use krabka_format_check::report::Finding;
 use krabka_format_command::render::Screen;
-use krabka_format_config::finding::{Refuses, Severity};
+use krabka_format_config::finding::{InFormat, Severity};
 use krabka_format_disks::explain::Explanation;
 use krabka_format_formatter::Code;
 
@@ -44,7 +44,7 @@ pub(crate) fn rule_explanation(explanation: &RuleExplanation, screen: Option<Scr
         Severity::NeedsVersion => "a note that fails the check until the Kafka version is given",
         Severity::Warning => "a note that fails --strict, and a warning of a format",
         Severity::FormatWarning | Severity::Note
-            if explanation.rule.refuses == Refuses::NewPath =>
+            if explanation.rule.in_format == InFormat::RefusesNewPath =>
         {
             "an error if it changes the path of a log directory, and otherwise a note"
         }

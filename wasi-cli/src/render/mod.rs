@@ -7,6 +7,7 @@ mod annotations;
 mod check;
 mod diagnostic;
 mod doctor;
+mod examples;
 mod explain;
 mod features;
 mod info;
@@ -28,6 +29,7 @@ pub(crate) use annotations::annotations;
 pub(crate) use check::{CheckLayout, check_result, check_result_on_screen, finding_at};
 pub(crate) use diagnostic::SourceFiles;
 pub(crate) use doctor::{examination, examination_on_screen};
+pub(crate) use examples::fit_examples;
 pub(crate) use explain::{code_explanation, rule_explanation};
 pub(crate) use features::dependency;
 pub(crate) use info::{info, meta_properties};
@@ -68,7 +70,7 @@ pub(crate) fn prose(text: impl Into<String>) -> Line {
 /// width of the other help texts.
 pub(crate) fn help_text(text: &str, screen: Option<Screen>) -> Line {
     match screen {
-        Some(_) => Line::stdout(text),
+        Some(screen) => Line::stdout(fit_examples(text, screen.width)),
         None => Line::stdout(wrap::wrap_long_lines(text, wrap::WRITTEN_WIDTH)),
     }
 }

@@ -4,59 +4,20 @@
 use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
-use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 
-use krabka_format_config::finding::ConfigFinding;
+use krabka_format_formatter::Code;
 use krabka_format_formatter::features::Feature;
-use krabka_format_formatter::format::RunOptions;
-use krabka_format_formatter::internal::format::{
-    CheckedRequest, KafkaSupport, Quorum, how_to_accept, note_on_sample_id, notes_on_first_format,
-    notes_on_request,
-};
+use krabka_format_formatter::internal::format::{CheckedRequest, KafkaSupport, Quorum};
 use krabka_format_formatter::internal::layout::Layout;
-use krabka_format_formatter::internal::log_directories::refuse_nested_paths;
 use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::internal::voters::VoterSet;
-use krabka_format_formatter::{Code, Note};
 
-use crate::report::finding::{Finding, Severity};
-use crate::report::result::Checked;
-
-/// One node's parsed format command, and its line in the input.
-#[derive(Debug)]
-pub struct CheckedNode {
-    /// The number of the line, from 1.
-    pub line: usize,
-    /// The parsed request. It does not include the credentials of `--add-scram-file`.
-    pub request: CheckedRequest,
-    /// True if the command has `--add-scram-file`. That file is not read.
-    pub has_scram_file: bool,
-    /// The run options, such as `--strict`.
-    pub options: Option<RunOptions>,
-    /// The findings about the `--config` file of a `kafka-storage format` command.
-    pub config_findings: Vec<ConfigFinding>,
-    /// True if that configuration makes the node a static voter, whatever its quorum flag is.
-    pub is_static_voter: bool,
-    /// The pod's name. If it is set, messages identify the node by it instead of by the line.
-    pub(crate) name: Option<Arc<str>>,
-}
+use crate::format_command::CheckedNode;
+use crate::report::finding::Finding;
 
 impl CheckedNode {
-    /// Creates a node whose command has no `--add-scram-file`.
-    pub const fn new(line: usize, request: CheckedRequest) -> Self {
-        Self {
-            line,
-            request,
-            has_scram_file: false,
-            options: None,
-            config_findings: Vec::new(),
-            is_static_voter: false,
-            name: None,
-        }
-    }
-
     fn name(&self) -> String {
         match &self.name {
             Some(name) => Shown(name).to_string(),
@@ -73,46 +34,7 @@ impl CheckedNode {
         Finding::new(self.line, code, message)
     }
 
-    /// Returns an error if a first format would be refused for this note.
-    fn refusal(&self, note: &Note) -> Option<Finding> {
-        let code = note.code;
-        let options = self.options.as_ref()?;
-        if !options.refuses(code, note.severity()) {
-            return None;
-        }
-        let (refusal, cause) = if options.strict {
-            (Code::StrictRefusal, "uses --strict, and fails on")
-        } else {
-            (Code::UnsafeFormat, "is refused, because of")
-        };
-        let consent = how_to_accept(&[code], self.request.node_id());
-        let message = format!("the format command {cause} the warning {code}: {note}{consent}");
-        Some(self.finding(refusal, message))
-    }
-
-    /// Moves a finding about the configuration to the line of the command.
-    fn config_finding(&self, found: &ConfigFinding) -> Finding {
-        let places = [Some(found.place()), found.other()];
-        let in_file = places
-            .into_iter()
-            .flatten()
-            .find(|place| place.in_file().is_some());
-        let message = match in_file {
-            Some(place) => format!("{place}: {}", found.text()),
-            None => found.text().into(),
-        };
-        let mut finding = self.finding(found.code(), message);
-        finding.rule = found.rule().map(|rule| rule.name.into());
-        // The line's own `--ignore` accepts the finding for its format.
-        let mut options = self.options.iter();
-        if found.is_check_error() && !options.any(|options| options.ignored.contains(&found.code()))
-        {
-            finding.severity = Severity::Error;
-        }
-        finding
-    }
-
-    fn release(&self) -> String {
+    pub(crate) fn release(&self) -> String {
         let version = self.request.features().metadata_version().name();
         format!(
             "{} with metadata.version {version}",
@@ -121,7 +43,7 @@ impl CheckedNode {
     }
 
     fn has_credentials(&self) -> bool {
-        self.has_scram_file || !self.request.seed().credentials.is_empty()
+        self.has_unknown_credentials || !self.request.seed().credentials.is_empty()
     }
 
     /// Returns whether the node joins a quorum that other nodes start.
@@ -131,85 +53,8 @@ impl CheckedNode {
     }
 }
 
-impl Checked {
-    /// Compares the nodes with each other. `refused` has the errors of the lines that are not valid
-    /// requests. If a format would refuse any line, the nodes are not compared.
-    pub fn of(nodes: &[CheckedNode], refused: Vec<Finding>) -> Self {
-        let mut findings = refused;
-        findings.extend(nodes.iter().filter_map(check_first_format_values));
-        findings.extend(nodes.iter().filter_map(check_nested_directories));
-        // Any of these errors prevents the comparison.
-        for finding in &mut findings {
-            finding.blocks_other_rules = !finding.code.is_note();
-        }
-        if findings.is_empty() {
-            findings = compare(nodes);
-        }
-        let note_to_finding = |line, note: Note| {
-            let code = match note.code {
-                // Other nodes can reach only one of these voters.
-                Code::VotersSameAddress => Code::VoterAddressRepeated,
-                code => code,
-            };
-            Finding::new(line, code, note.to_string())
-        };
-        let mut for_newer_kafka = nodes
-            .iter()
-            .filter(|node| node.request.kafka_support == KafkaSupport::Newer);
-        findings.extend(for_newer_kafka.next().map(|node| {
-            let text = "not checked: whether the Kafka of this format accepts it, since that version \
-                        is newer than the known ones.";
-            node.finding(Code::NotChecked, text)
-        }));
-        for node in nodes {
-            let config_findings = node.config_findings.iter();
-            findings.extend(config_findings.map(|found| node.config_finding(found)));
-            let options = node.options.iter();
-            let argument_notes = options.flat_map(|options| options.argument_notes.clone());
-            for note in argument_notes.chain(notes_on_request(&node.request)) {
-                // Voters with one address are an error of their own, also with `--ignore`.
-                let is_strict = node.options.as_ref().is_some_and(|options| options.strict);
-                let has_own_error = note.code == Code::VotersSameAddress && !is_strict;
-                let refusal = node.refusal(&note).filter(|_| !has_own_error);
-                findings.push(refusal.unwrap_or_else(|| note_to_finding(node.line, note)));
-            }
-            if let Some(options) = &node.options {
-                let warnings = notes_on_first_format(&node.request, options, node.has_scram_file);
-                findings.extend(warnings.iter().filter_map(|note| node.refusal(note)));
-            }
-        }
-        // One note is enough, since all nodes need the same cluster id.
-        let mut all = nodes.iter();
-        findings.extend(all.find_map(|node| {
-            Some(note_to_finding(
-                node.line,
-                note_on_sample_id(&node.request)?,
-            ))
-        }));
-        findings.sort_by_key(|finding| finding.line);
-        Self {
-            unread_files: nodes.iter().filter(|node| node.has_scram_file).count(),
-            releases: nodes.iter().map(CheckedNode::release).collect(),
-            ..Self::with(nodes.len(), findings)
-        }
-    }
-}
-
-/// Returns the error for a value that a first format refuses, although a rerun would not need it.
-fn check_first_format_values(node: &CheckedNode) -> Option<Finding> {
-    let invalid_value = node.request.deferred.first_error().cloned();
-    let error = invalid_value.or_else(|| node.request.check_newer_kafka().err())?;
-    Some(Finding::refused(node.line, &error))
-}
-
-/// Returns an error if one log directory is inside another.
-fn check_nested_directories(node: &CheckedNode) -> Option<Finding> {
-    let request = &node.request;
-    let error = refuse_nested_paths(request.log_directories(), request.nesting.outer).err()?;
-    Some(Finding::refused(node.line, &error.into()))
-}
-
-fn compare(nodes: &[CheckedNode]) -> Vec<Finding> {
+/// Compares the valid format commands of one cluster.
+pub(crate) fn compare_formats(nodes: &[CheckedNode]) -> Vec<Finding> {
     let Some((first, others)) = nodes.split_first() else {
         return Vec::new();
     };
@@ -228,6 +73,13 @@ fn compare(nodes: &[CheckedNode]) -> Vec<Finding> {
     findings.extend(check_quorum_modes(first, others));
     findings.extend(check_initial_controllers(nodes));
     findings.extend(check_bootstrap_records(nodes));
+    let is_newer = |node: &&CheckedNode| node.request.kafka_support == KafkaSupport::Newer;
+    findings.extend(nodes.iter().find(is_newer).map(|node| {
+        let text = "not checked: whether the Kafka of this format accepts it, since that version \
+                    is newer than the known ones.";
+        node.finding(Code::NotChecked, text)
+    }));
+    findings.sort_by_key(|finding| finding.line);
     findings
 }
 
@@ -426,11 +278,11 @@ fn check_initial_controllers(nodes: &[CheckedNode]) -> Vec<Finding> {
     findings
 }
 
-/// Returns whether `node` seeds every credential and ACL that `other` does. Credentials files are
-/// not read, so if either node has one, any credentials count as a match.
+/// Returns whether `node` seeds every credential and ACL that `other` does. If either node has
+/// unknown credentials, any credentials count as a match.
 fn seeds_all_of(node: &CheckedNode, other: &CheckedNode) -> bool {
     let [seed, other_seed] = [node, other].map(|node| node.request.seed());
-    let has_credentials = if node.has_scram_file || other.has_scram_file {
+    let has_credentials = if node.has_unknown_credentials || other.has_unknown_credentials {
         node.has_credentials() || !other.has_credentials()
     } else {
         let known = seed.counting_credentials();

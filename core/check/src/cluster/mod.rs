@@ -22,7 +22,6 @@ use krabka_format_config::finding::{ClusterFacts, ConfigFinding};
 
 use crate::cluster::outside::OutsideNames;
 use crate::report::result::Checked;
-pub use flags::CheckedNode;
 pub use initial_controllers::InitialControllers;
 pub(crate) use krabka_format_config::cluster::node::ClusterNode;
 use krabka_format_config::properties::review::Review;

@@ -10,12 +10,23 @@ use krabka_format_config::properties::keys::NODE_ID;
 use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::internal::diagnostics::Detail;
 use krabka_format_formatter::internal::features::KafkaRelease;
+use krabka_format_formatter::internal::filesystem::{clean, is_absolute};
 use krabka_format_formatter::internal::format::{CheckedRequest, FormatError, notes_on_request};
 use krabka_format_formatter::internal::log_directories::refuse_nested_paths;
+use krabka_format_formatter::internal::voters::reachability::is_own_machine;
 
 use super::{ClusterNode, addresses, logins};
 
 declare_rules! {
+    fn directory_shared(path: &str, other: Detail<'_>) {
+        name: "cluster/directory-shared",
+        code: DirectoryShared,
+        severity: Error,
+        message: "{path} is also a log directory in {other}. Both nodes find their controllers on \
+                  localhost, so they share a machine, and only one of them starts.",
+        help: "Give each node its own directory.",
+    }
+
     fn node_id_repeated(id: i32, other: Detail<'_>) {
         name: "cluster/node-id-repeated",
         code: NodeIdRepeated,
@@ -44,6 +55,7 @@ pub(crate) fn check_all(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<Co
     };
     let mut findings: Vec<ConfigFinding> = nodes.iter().flat_map(check_log_directories).collect();
     findings.extend(check_unique_node_ids(nodes));
+    findings.extend(check_local_directories(nodes));
     findings.extend(voters::compare(nodes, is_whole_cluster));
     findings.extend(at_first_start(voters::compare_ports(nodes)));
     findings.extend(listeners::compare(nodes));
@@ -78,6 +90,48 @@ fn check_log_directories(node: &ClusterNode) -> Vec<ConfigFinding> {
     let notes = notes.map(|note| ConfigProblem::from_error(note.code, &note));
     let to_finding = |problem| node.finding(node.config.storage.log_dirs_key, problem);
     nested.into_iter().chain(notes).map(to_finding).collect()
+}
+
+/// Returns whether a node outside a container has all its controllers on its own machine.
+fn is_local(node: &ClusterNode) -> bool {
+    let quorum = &node.config.quorum;
+    let mut controllers = quorum
+        .voters
+        .values()
+        .chain(&quorum.bootstrap_servers)
+        .peekable();
+    node.surroundings.container.is_none()
+        && controllers.peek().is_some()
+        && controllers.all(|controller| is_own_machine(&controller.host))
+}
+
+/// The second node in a directory fails on the other's id in `meta.properties`. A relative path depends
+/// on where each node is started.
+fn check_local_directories(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+    let mut first_by_path = BTreeMap::new();
+    let mut findings = Vec::new();
+    for node in nodes
+        .iter()
+        .filter(|node| is_local(node) && !node.config.storage.has_comment())
+    {
+        let mut paths = node
+            .config
+            .storage
+            .named_paths()
+            .filter(|it| is_absolute(it.path));
+        findings.extend(paths.find_map(|named| {
+            let (first, key) = *first_by_path
+                .entry(clean(named.path))
+                .or_insert((node, named.key));
+            // Another rule reports a repeated id.
+            (first.config.node_id != node.config.node_id).then(|| {
+                let other = first.place(key);
+                node.finding(named.key, directory_shared(named.path, &other))
+                    .contradicted_by(other)
+            })
+        }));
+    }
+    findings
 }
 
 /// Brokers and controllers share one space of ids. The controller refuses the second broker with an

@@ -5,11 +5,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::cluster::node::ClusterNode;
+use krabka_format_config::properties::NoSources;
 use krabka_format_config::properties::surroundings::Surroundings;
 use krabka_format_config::properties::{NodeConfig, ServerProperties, parse_version};
 
 use super::{Cluster, rules};
-use crate::deployment::container_spec::NoSources;
 use crate::report::Finding;
 
 const TWO_REPLICAS: [&str; 2] = [

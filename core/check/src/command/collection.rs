@@ -14,6 +14,7 @@ use krabka_format_formatter::internal::filesystem::clean;
 use krabka_format_formatter::internal::shown::Shown;
 use zeroize::Zeroizing;
 
+use super::flag_file;
 use super::manifests::ManifestFiles;
 use crate::container::files::split_path;
 use crate::discovery::NameIndex;
@@ -35,35 +36,37 @@ const EXTERNAL_REFERENCE_KEYWORDS: [&str; 5] =
     ["env_file", "extends", "include", "image: $", "image: \"$"];
 
 /// A `server.properties`. If it cannot be read, `input` is empty and `unreadable` has the error.
-pub(super) struct PropertiesFile {
-    pub(super) input: Input,
-    pub(super) unreadable: Option<ConfigFinding>,
+pub(crate) struct PropertiesFile {
+    pub(crate) input: Input,
+    pub(crate) unreadable: Option<ConfigFinding>,
 }
 
 /// The files of a check.
 #[derive(Default)]
-pub(super) struct Collection {
-    pub(super) properties: Vec<PropertiesFile>,
-    pub(super) compose: Vec<Input>,
-    pub(super) manifests: ManifestFiles,
+pub(crate) struct Collection {
+    pub(crate) properties: Vec<PropertiesFile>,
+    pub(crate) compose: Vec<Input>,
+    pub(crate) manifests: ManifestFiles,
+    /// The shell scripts that may run a format.
+    pub(crate) scripts: Vec<Input>,
     /// The finished results of the files that depend on no other file.
-    pub(super) results: Vec<InputResult>,
+    pub(crate) results: Vec<InputResult>,
     /// The comments of each file that has been read.
-    pub(super) comments: BTreeMap<String, IgnoreComments>,
+    pub(crate) comments: BTreeMap<String, IgnoreComments>,
     /// False if all inputs are files of command lines.
-    pub(super) has_configuration: bool,
+    pub(crate) has_configuration: bool,
     /// True if the user passed a file, and not only directories.
-    pub(super) has_named_file: bool,
+    pub(crate) has_named_file: bool,
     /// The number of paths that a `.gitignore` excluded.
-    pub(super) gitignored_paths: usize,
+    pub(crate) gitignored_paths: usize,
     /// The cleaned paths of the files in other languages that mention a node.
-    pub(super) in_other_languages: BTreeSet<String>,
+    pub(crate) in_other_languages: BTreeSet<String>,
 }
 
 impl Collection {
     /// Reads all inputs. An unreadable path is an error only if it is the single path of
     /// `krabka-format`. Otherwise it becomes a finding.
-    pub(super) fn read(
+    pub(crate) fn read(
         request: &Request,
         inputs: &dyn Inputs,
         trees: &WorkTrees<'_>,
@@ -178,6 +181,7 @@ impl Collector<'_> {
             files,
             other_compose_files,
             in_other_languages,
+            scripts,
             charts,
             unchecked,
             has_candidates,
@@ -214,6 +218,10 @@ impl Collector<'_> {
             {
                 self.add(kind, input);
             }
+        }
+        for path in &scripts {
+            let script = self.read_discovered(path);
+            self.collection.scripts.extend(script);
         }
         self.add_other_compose_files(&other_compose_files);
         Ok(())
@@ -306,7 +314,7 @@ impl Collector<'_> {
         self.collection.has_configuration |= kind != FileKind::Flags;
         match kind {
             FileKind::Flags => {
-                let mut checked = self.inputs.check_flags(&input.path, &input.bytes);
+                let mut checked = flag_file::check(&input.path, &input.bytes, self.inputs);
                 if !input.is_explicit || !self.request.has_one_path() {
                     checked.label_with_path(&input.path);
                 }
@@ -318,14 +326,16 @@ impl Collector<'_> {
             FileKind::Compose => self.collection.compose.push(input),
             FileKind::Manifest => self.collection.manifests.add(&input),
             FileKind::Unsupported(kind) => {
-                let text = TextFile::lossy(&input.bytes);
-                let note = kind.note_for_content(&input.path, &text);
+                let note = kind.note_for_content(&input.path, &TextFile::lossy(&input.bytes));
                 // A search passes on only the files that have a node.
                 self.add_unchecked(&if input.is_explicit {
                     note
                 } else {
                     note.omitting_node()
                 });
+                if kind == Unsupported::Script {
+                    self.collection.scripts.push(input);
+                }
             }
             FileKind::Properties if input.bytes.len() > MAX_CONFIG_BYTES => {
                 let limit = MAX_CONFIG_BYTES >> 20;

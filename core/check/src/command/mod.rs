@@ -6,13 +6,12 @@
 //!       --rules--> findings --selector, comments--> one verdict for each cluster
 //! ```
 
-mod collection;
+pub(crate) mod collection;
 pub(crate) mod compose;
 mod disjoint_sets;
+mod flag_file;
 pub(crate) mod manifests;
 mod membership;
-mod properties;
-mod run;
-mod versions;
-
-pub use run::{Answer, run};
+pub(crate) mod properties;
+pub(crate) mod scripts;
+pub(crate) mod versions;

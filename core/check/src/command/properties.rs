@@ -17,7 +17,7 @@ use super::membership::{ControllerRef, Membership};
 use super::versions::{FileCluster, separate_versions};
 use crate::discovery::input::{Input, common_depth};
 
-pub(super) fn group_into_clusters(files: &[&Input]) -> Vec<FileCluster> {
+pub(crate) fn group_into_clusters(files: &[&Input]) -> Vec<FileCluster> {
     let memberships: Vec<Membership<'_>> =
         files.iter().map(|file| Membership::parse(file)).collect();
     let mut groups = Groups::of_single_files(&memberships);

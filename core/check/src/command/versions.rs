@@ -12,11 +12,11 @@ use super::membership::Membership;
 use crate::discovery::input::common_depth;
 
 /// Files that are compared with each other.
-pub(super) struct FileCluster {
+pub(crate) struct FileCluster {
     /// The indexes of the files, in ascending order.
-    pub(super) files: Vec<usize>,
+    pub(crate) files: Vec<usize>,
     /// False if a node has a file only in another version.
-    pub(super) may_be_whole: bool,
+    pub(crate) may_be_whole: bool,
 }
 
 /// Splits a group of files by version. `is_complete` is true if it has a file for each controller.

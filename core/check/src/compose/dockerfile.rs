@@ -1,6 +1,7 @@
 //! Reads the Dockerfile of a service with `build`, if its last stage is based on a known Kafka
 //! image.
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -44,6 +45,41 @@ pub(super) struct BuiltImage {
     pub(super) not_checked_notes: Vec<ConfigFinding>,
     /// True if an unsupported instruction may change the start scripts or the configuration.
     pub(super) may_change_script: bool,
+}
+
+/// The services that build an image, by its name. Other services of the project may run that image.
+pub(super) struct Builders<'a>(BTreeMap<String, Option<&'a Service>>);
+
+impl<'a> Builders<'a> {
+    pub(super) fn new(services: &[&'a Service], files: &FileCache<'_>) -> Self {
+        let mut builders = BTreeMap::new();
+        for service in services {
+            let image = service.last("image").and_then(|image| image.known(files));
+            if let Some((image, build)) = image.zip(service.last("build")) {
+                // With several definitions of one image, any of them may win.
+                let is_other = |other: &mut &Service| {
+                    other
+                        .last("build")
+                        .is_none_or(|it| it.yaml.place != build.yaml.place)
+                };
+                let builder = builders.entry(image.trim_suffix(":latest").into());
+                builder.or_insert(Some(*service)).take_if(is_other);
+            }
+        }
+        Self(builders)
+    }
+
+    /// Returns the service whose `build` makes the image of `service`.
+    pub(super) fn of(
+        &self,
+        service: &'a Service,
+        image: Option<&PartialText>,
+    ) -> Option<&'a Service> {
+        if service.last("build").is_some() {
+            return Some(service);
+        }
+        *self.0.get(image?.text.trim_suffix(":latest"))?
+    }
 }
 
 /// Returns `None` if the Dockerfile cannot be read, or has no known base.

@@ -16,10 +16,11 @@ use crate::container::files::FileCache;
 use crate::container::mounts::Mounts;
 use crate::deployment::cross_node::{Deployment, display_name};
 use crate::deployment::format::{
-    self, ContainerProcess, FORMATTER_UID, FormatContainer, FormatParser, FormatterImage,
-    image_name, runtime_unknown, unrecognised_run,
+    self, ContainerProcess, FORMATTER_UID, FormatContainer, FormatterImage, image_name,
+    runtime_unknown,
 };
-use crate::deployment::krabka;
+use crate::deployment::{first_format, krabka};
+use crate::format_command::{Formatter, program_name};
 
 declare_rules! {
     fn not_awaited(name: &str) {
@@ -62,9 +63,29 @@ pub(super) struct FormatServices<'a> {
     awaited: BTreeSet<&'a str>,
 }
 
+fn service_image(service: &Service, files: &FileCache<'_>) -> Option<String> {
+    Some(String::clone(
+        &service.last("image")?.text(files).ok()?.text,
+    ))
+}
+
 fn service_image_name(service: &Service, files: &FileCache<'_>) -> Option<String> {
-    let image = service.last("image")?.text(files).ok()?;
-    Some(image_name(&image.text).into())
+    Some(image_name(&service_image(service, files)?).into())
+}
+
+/// Returns whether a service runs krabka's own formatter.
+fn runs_formatter_of_krabka(service: &Service, files: &FileCache<'_>) -> bool {
+    let program = || {
+        let command =
+            service_container::read_command(service, &BuiltImage::default(), files).ok()?;
+        command
+            .arguments
+            .into_iter()
+            .next()
+            .filter(|word| word.is_entrypoint)
+    };
+    service_image_name(service, files).is_some_and(|name| format::is_krabka(&name))
+        && program().is_some_and(|word| program_name(&word.value.text) == "krabka-format")
 }
 
 fn formatter_image(service: &Service, files: &FileCache<'_>) -> Option<FormatterImage> {
@@ -90,6 +111,7 @@ fn read_process(
         mounts,
         user: format::effective_uid(&security, image_uid),
         ignored: None,
+        image: service_image(service, files).unwrap_or_default(),
     })
 }
 
@@ -105,15 +127,15 @@ fn report(findings: Vec<ConfigFinding>, service: &Service, deployment: &mut Depl
 /// Parses and checks one format service. Returns `None` if it runs `doctor`.
 fn read_format(
     service: &Service,
-    formatter: Option<&dyn FormatParser>,
+    formatter: &dyn Formatter,
     files: &mut FileCache<'_>,
     findings: &mut Vec<ConfigFinding>,
 ) -> Result<Option<FormatContainer>, ConfigFinding> {
     let mut process = read_process(service, Some(FORMATTER_UID), files, findings)?;
-    process.ignored = format::ignored_codes(&Environment::readable_variables(service, files));
+    process.ignored = first_format::ignored_codes(&Environment::readable_variables(service, files));
     let at_service = |problem| ConfigFinding::new(&service.place, problem);
     let image = formatter_image(service, files);
-    if image != Some(FormatterImage::Native) {
+    if image.is_some_and(|image| image != FormatterImage::Native) {
         findings.push(at_service(runtime_unknown()));
     }
     if let Some(problem) = image.and_then(|image| image.check_entrypoint(&process)) {
@@ -125,22 +147,21 @@ fn read_format(
     if matches!(restart.as_deref(), Some("always" | "unless-stopped")) {
         findings.push(at_service(restarted()));
     }
-    let formatter = formatter.ok_or_else(|| at_service(unrecognised_run()))?;
-    let format = FormatContainer::parse(process, &display_name(&service.name), formatter)?;
-    findings.extend(format.iter().flat_map(FormatContainer::check));
-    Ok(format)
+    FormatContainer::read(process, &display_name(&service.name), formatter, findings)
 }
 
 impl<'a> FormatServices<'a> {
     pub(super) fn read(
         services: &[&'a Service],
-        formatter: Option<&dyn FormatParser>,
+        formatter: &dyn Formatter,
         files: &mut FileCache<'_>,
         deployment: &mut Deployment,
     ) -> Self {
         let mut formats = Self::default();
         for service in services {
-            if formatter_image(service, files).is_none() {
+            if formatter_image(service, files).is_none()
+                && !runs_formatter_of_krabka(service, files)
+            {
                 continue;
             }
             let mut findings = Vec::new();
@@ -186,7 +207,7 @@ impl<'a> FormatServices<'a> {
         deployment: &mut Deployment,
     ) -> bool {
         if self.by_service.is_empty()
-            || !service_image_name(service, files).is_some_and(|name| krabka::is_krabka(&name))
+            || !service_image_name(service, files).is_some_and(|name| format::is_krabka(&name))
         {
             return false;
         }
@@ -197,7 +218,12 @@ impl<'a> FormatServices<'a> {
         let broker = read_process(service, None, files, &mut findings);
         match broker.and_then(|broker| Ok((broker, Environment::read(service, files)?))) {
             Ok((broker, environment)) => {
-                findings.extend(krabka::check(format, &broker, &environment.variables));
+                let broker = krabka::Broker {
+                    process: &broker,
+                    variables: &environment.variables,
+                    own_name: Some(&service.name),
+                };
+                findings.extend(krabka::check(format, &broker, files));
                 findings.extend(environment.unread);
                 if format.initial_voters().voters.len() > 1 {
                     findings.extend(format.findings([krabka_names()]));

@@ -14,6 +14,7 @@ use krabka_format_config::properties::providers::Sources;
 use krabka_format_config::rule::declare_rules;
 
 use super::clients::Clients;
+use super::dockerfile::Builders;
 use super::format_services::FormatServices;
 use super::health::{self, HealthDependents};
 use super::networks::Networks;
@@ -29,10 +30,11 @@ use crate::container::file::File;
 use crate::container::files::{FileCache, split_path};
 use crate::container::limits::replicas_not_known;
 use crate::deployment::cross_node::{Deployment, NodeCandidate, display_name, into_result};
-use crate::deployment::format::{self, FormatContainer, FormatParser};
+use crate::deployment::format::{self, FormatContainer};
 use crate::deployment::member::Member;
 use crate::deployment::network::{HOST_MACHINE, Placement};
 use crate::deployment::probes;
+use crate::format_command::Formatter;
 use crate::report::result::Checked;
 
 declare_rules! {
@@ -59,8 +61,7 @@ pub(crate) struct ComposeOptions<'a> {
     /// The Kafka version to assume for an image without a version tag.
     pub(crate) dialect: Dialect,
     pub(crate) outside: &'a OutsideNames,
-    /// If `None`, a service that runs `krabka-format` is reported as not checked.
-    pub(crate) formatter: Option<&'a dyn FormatParser>,
+    pub(crate) formatter: &'a dyn Formatter,
     /// False if there is no other file to combine a project with.
     pub(crate) needs_outline: bool,
     /// True if a file in a parent directory defines the names that the project lacks.
@@ -174,7 +175,7 @@ fn no_node(file: &File) -> ConfigFinding {
 fn read_services<'a>(
     project: &'a Project,
     validation: &[ConfigFinding],
-    options: ComposeOptions<'_>,
+    options: ComposeOptions<'a>,
     files: &mut FileCache<'_>,
 ) -> Result<ServiceReader<'a>, ConfigFinding> {
     let mut services: Vec<&Service> = project.services.values().collect();
@@ -182,7 +183,9 @@ fn read_services<'a>(
     let volumes = project.section("volumes");
     let mut reader = ServiceReader {
         dialect: options.dialect,
+        formatter: options.formatter,
         fragments: fragments(project, files),
+        builders: Builders::new(&services, files),
         waiting: HealthDependents::collect(&services, files),
         unshared_volumes: mounts::unshared_volumes(&services, &volumes, files),
         volumes,
@@ -291,9 +294,11 @@ fn fragments(project: &Project, files: &FileCache<'_>) -> BTreeSet<Option<usize>
 struct ServiceReader<'a> {
     /// The Kafka version to assume for an image without a version tag.
     dialect: Dialect,
+    formatter: &'a dyn Formatter,
     /// The positions of the files that are valid only together with another.
     fragments: BTreeSet<Option<usize>>,
     waiting: HealthDependents<'a>,
+    builders: Builders<'a>,
     volumes: BTreeMap<&'a str, Vec<ScopedValue>>,
     unshared_volumes: BTreeSet<String>,
     services: Vec<&'a Service>,
@@ -337,6 +342,7 @@ impl ServiceReader<'_> {
                 is_fragment: self.fragments.contains(&files.position(&service.place)),
                 is_awaited: self.waiting.is_awaited(service),
                 volumes: &self.volumes,
+                builders: &self.builders,
                 unshared_volumes: &self.unshared_volumes,
             };
             let spec = service_container::read_container(service, &project, files);
@@ -349,7 +355,7 @@ impl ServiceReader<'_> {
                 .ok()
                 .and_then(|spec| format::node_uid(spec.as_ref()?));
             let reviewed = spec.and_then(|spec| match spec {
-                Some(spec) => spec.check(&machine, self.dialect, files),
+                Some(spec) => spec.check(&machine, self.dialect, self.formatter, files),
                 None => Ok(None),
             });
             let Some(mut reviewed) = reviewed.transpose() else {

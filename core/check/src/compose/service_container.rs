@@ -10,7 +10,7 @@ use krabka_format_config::images::bitnami::names::MOUNTED_CONFIG;
 use krabka_format_config::mask::is_name_of_secret;
 use krabka_format_config::rule::declare_rules;
 
-use super::dockerfile::{self, BuiltImage};
+use super::dockerfile::{self, Builders, BuiltImage};
 use super::service::{ScopedValue, Service};
 use super::variables::Environment;
 use super::{fields, mounts, runtime};
@@ -73,6 +73,7 @@ pub(super) struct ProjectContext<'a> {
     pub(super) volumes: &'a BTreeMap<&'a str, Vec<ScopedValue>>,
     /// The volumes that the project creates, and that only one service mounts.
     pub(super) unshared_volumes: &'a BTreeSet<String>,
+    pub(super) builders: &'a Builders<'a>,
 }
 
 /// Returns the container of a service, or `None` if it runs no node. Fails if the service may run a
@@ -84,11 +85,12 @@ pub(super) fn read_container(
 ) -> Result<Option<ContainerSpec>, ConfigFinding> {
     let image = service.last("image").map(|image| image.text(files));
     let image = image.transpose()?;
-    let has_build = service.last("build").is_some();
-    let built = dockerfile::read(service, files).unwrap_or_default();
+    let builder = project.builders.of(service, image.as_ref());
+    let built = builder.and_then(|it| dockerfile::read(it, files));
+    let built = built.unwrap_or_default();
     // With `build`, `image` only names the result.
     let reference = match &image {
-        Some(image) if !has_build => KafkaImage::parse(&image.text),
+        Some(image) if builder.is_none() => KafkaImage::parse(&image.text),
         _ => built.base,
     };
     let command = read_command(service, &built, files);

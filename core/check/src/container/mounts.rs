@@ -104,6 +104,15 @@ pub(crate) struct Mounts {
     pub(crate) may_be_incomplete: bool,
 }
 
+impl MountedPath<'_> {
+    /// Returns whether this is the root of a PVC's file system, where ext4 has `lost+found`.
+    pub(crate) fn is_root_of_pvc(&self) -> bool {
+        self.mount.kind == VolumeKind::Pvc
+            && !self.mount.is_sub_path
+            && self.relative_path.is_empty()
+    }
+}
+
 impl Mounts {
     /// Returns the text of a file that a `ConfigMap`, a Secret or a Compose config supplies.
     pub(crate) fn text_at(&self, path: &str) -> Option<&str> {

@@ -53,6 +53,17 @@ impl KafkaImage {
         ImageTraits::for_image(self.image, self.is_native)
     }
 
+    /// Returns the Kafka version that the tag shows.
+    pub(crate) const fn dialect(self) -> Dialect {
+        match self.release {
+            ImageVersion::Known(dialect) => dialect,
+            ImageVersion::Older
+            | ImageVersion::Newer
+            | ImageVersion::Latest
+            | ImageVersion::Unspecified => Dialect::NOT_KNOWN,
+        }
+    }
+
     /// Parses `[REGISTRY/]REPOSITORY[:TAG][@DIGEST]`. Any registry is assumed to be a mirror.
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let name = text.split_once('@').map_or(text, |(name, _)| name);

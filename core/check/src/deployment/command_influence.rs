@@ -14,7 +14,7 @@ use super::influence::Influence;
 use super::word_scan::is_client;
 use crate::container::programs::{BITNAMI_ENTRYPOINT, START_SCRIPTS, file_name};
 use crate::container::text::UNKNOWN;
-use crate::shell::split_commands;
+use crate::shell::SplitScript;
 
 /// The words after which a command follows.
 const PREFIXES: &str = "! { do elif else exec if nohup then timeout until while";
@@ -41,11 +41,12 @@ pub(super) struct Scripts<'a> {
 impl Scripts<'_> {
     /// Returns the influence of a script's text.
     pub(super) fn influence(&self, text: &str) -> Influence {
-        let Some(commands) = split_commands(text) else {
+        let script = SplitScript::new(text);
+        if !script.is_exact {
             return Influence::Anything;
-        };
-        let influences = commands.iter().map(|command| {
-            let words: Vec<&str> = command.iter().map(String::as_str).collect();
+        }
+        let influences = script.commands.iter().map(|command| {
+            let words: Vec<&str> = command.words.iter().map(String::as_str).collect();
             self.redirected_influence(&words)
         });
         influences.max().unwrap_or(Influence::Nothing)
@@ -88,8 +89,8 @@ impl Scripts<'_> {
                 return influences.max().unwrap_or(Influence::Nothing);
             }
             ("for", [name, ..]) => return assignment_influence(name),
-            // The start script exports its arguments. A number belongs to a redirection.
-            _ if is_known_script(path) => arguments.iter().copied().all(is_number),
+            // The start script exports its arguments.
+            _ if is_known_script(path) => arguments.is_empty(),
             // A separate format or step may cure what the whole start script fails on.
             ("kafka-storage" | "kafka-storage.sh", ["format" | "random-uuid", ..]) => {
                 return Influence::AddsKeys;

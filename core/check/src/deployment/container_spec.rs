@@ -13,6 +13,7 @@ use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::image_table::Image;
 use krabka_format_config::images::configure::is_format_failure;
 use krabka_format_config::images::{Container, Translation, Variable, run_script};
+use krabka_format_config::properties::NoSources;
 use krabka_format_config::properties::dialect::Dialect;
 use krabka_format_config::properties::dialect::spares_latest_kafka;
 use krabka_format_config::properties::edit_mistakes;
@@ -27,8 +28,8 @@ use krabka_format_config::properties::surroundings::{
 };
 use krabka_format_config::rule::{StaticText, declare_rules};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::format::Quorum;
 use zeroize::Zeroizing;
 
 use super::chart_config::ChartConfig;
@@ -36,11 +37,12 @@ use super::command::{
     self, Argument, Launch, Purpose, StartMethod, command_unsupported, guard_not_known,
 };
 use super::env_references::EnvReferences;
+use super::first_format::{MountedFiles, OtherFormats, ignored_codes};
 use super::influence::Influence;
 use super::member::InitialVoters;
 use super::rules;
 use super::rules::node_container::{ConfigSource, NodeContainer};
-use super::storage_commands::{StorageCommands, resolve_argument};
+use super::storage_commands::{self, FormattedNode, StorageCommands, resolve_argument};
 use crate::container::files::{FileCache, split_path};
 use crate::container::hosts::checkable_value;
 use crate::container::mounted;
@@ -49,6 +51,7 @@ use crate::container::programs::{is_below, is_bitnami};
 use crate::container::reference::{ImageVersion, KafkaImage};
 use crate::container::runtime::Runtime;
 use crate::container::text::{Assignment, PartialText, Variables, is_set};
+use crate::format_command::{FormatCall, Formatter};
 use crate::shell::{HostNames, ShellContext};
 
 declare_rules! {
@@ -182,22 +185,31 @@ impl CheckedContainer {
     /// Checks the `kafka-storage` calls in the command at `place`, and records their effects.
     fn check_storage_commands(
         &mut self,
-        launch: &Launch,
-        commands: &StorageCommands,
+        node: &FormattedNode<'_>,
+        commands: &StorageCommands<'_>,
         place: &Place,
+        formatter: &dyn Formatter,
     ) {
+        let launch = node.launch;
         let Some(config) = &self.review.config else {
             return;
         };
-        let findings = commands.check(launch, config, self.review.dialect, &self.mounts, place);
-        self.review.findings.extend(findings);
-        commands.check_bootstrap(&mut self.review, &self.mounts);
+        let place = commands
+            .format
+            .as_ref()
+            .map_or(place, |it| &it.call().place);
+        let problems = storage_commands::check_directories(launch, config).into_iter();
+        (self.review.findings).extend(problems.map(|it| ConfigFinding::new(place, it)));
         if let Some(format) = &commands.format {
-            self.generates_cluster_id |= format.generates_cluster_id;
-            self.initial_voters = commands.initial_voters();
-            self.review
-                .not_checked
-                .remove(UNCHECKED_INITIAL_CONTROLLERS);
+            self.generates_cluster_id |= format.generates_cluster_id();
+            if let Some(checked) = format.check(node, &mut self.review, formatter) {
+                let has_list = matches!(checked.request.quorum(), Quorum::InitialControllers(_));
+                self.initial_voters =
+                    has_list.then(|| InitialVoters::of_request(&checked.request, place));
+                self.review
+                    .not_checked
+                    .remove(UNCHECKED_INITIAL_CONTROLLERS);
+            }
         } else if commands.unknown_format.is_some() {
             // The format already has its own note.
         } else if launch.unformatted_note.is_some() {
@@ -256,12 +268,14 @@ impl ContainerSpec {
         mut self,
         machine: &str,
         dialect: Dialect,
+        formatter: &dyn Formatter,
         files: &mut FileCache<'_>,
     ) -> Result<Option<CheckedContainer>, ConfigFinding> {
         for (name, assignment) in self.service_variables.clone() {
             self.variables.entry(name).or_insert(assignment);
         }
         let launch = self.analyze_command(files)?;
+        self.check_format_flags(&launch, formatter, files)?;
         if !self.is_node(&launch.start) {
             return Ok(None);
         }
@@ -270,7 +284,7 @@ impl ContainerSpec {
             self.findings
                 .push(ConfigFinding::new(&self.place, image_withdrawn()));
         }
-        let commands = StorageCommands::parse(&launch, &self.variables)?;
+        let commands = StorageCommands::read(&launch, &self.variables)?;
         self.record_command(&launch, &commands);
         let has_all_variables = self.not_checked_notes.is_empty();
         let keys = self.derive_config(&launch, &commands, dialect, files)?;
@@ -286,9 +300,65 @@ impl ContainerSpec {
             has_all_keys: keys.is_complete,
             sources: files.sources,
         };
+        let is_mounted = commands
+            .format
+            .as_ref()
+            .is_some_and(|it| it.call().is_mounted);
+        let tool = self.other_formats().storage_tool(is_mounted);
+        let mut entries = commands
+            .format
+            .as_ref()
+            .map_or_default(|_| keys.entries.clone());
+        forget_provider_values(&mut entries);
+        let node_place = self.place.clone();
         let mut reviewed = self.check_config(keys, &start, machine, dialect)?;
-        reviewed.check_storage_commands(&launch, &commands, &place);
-        Ok(Some(reviewed))
+        let mounts = take(&mut reviewed.mounts);
+        let cluster_id = reviewed.cluster_id.clone();
+        let node = FormattedNode {
+            launch: &launch,
+            tool,
+            entries: &entries,
+            place: &node_place,
+            mounts: &mounts,
+            cluster_id: cluster_id.as_ref(),
+        };
+        reviewed.check_storage_commands(&node, &commands, &place, formatter);
+        Ok(Some(CheckedContainer { mounts, ..reviewed }))
+    }
+
+    fn other_formats(&self) -> OtherFormats<'_> {
+        OtherFormats {
+            command: &self.command,
+            place: &self.command_place,
+            mounts: &self.mounts,
+            variables: &self.variables,
+            image: self
+                .reference
+                .filter(|_| !self.shell_context().may_have_unknown_files),
+        }
+    }
+
+    /// Fails on a format whose flags no node accepts. No gap in the configuration can hide that.
+    fn check_format_flags(
+        &self,
+        launch: &Launch,
+        formatter: &dyn Formatter,
+        files: &mut FileCache<'_>,
+    ) -> Result<(), ConfigFinding> {
+        let formats = self.other_formats();
+        if launch.trace.storage_calls.is_empty() {
+            return formats.check(formatter, files);
+        }
+        let no_files = MountedFiles(&Mounts::default());
+        launch.trace.storage_calls.iter().try_for_each(|call| {
+            let ignored = ignored_codes(&call.variables);
+            let tool = formats.storage_tool(call.is_mounted);
+            let format = FormatCall {
+                ignored: ignored.as_ref(),
+                ..FormatCall::new(tool, &call.arguments, &no_files)
+            };
+            formats.check_call(format, &call.place, formatter)
+        })
     }
 
     fn is_node(&self, start: &StartMethod) -> bool {
@@ -306,7 +376,7 @@ impl ContainerSpec {
     }
 
     /// Records the effects of the command, and the notes on its unknown parts.
-    fn record_command(&mut self, launch: &Launch, commands: &StorageCommands) {
+    fn record_command(&mut self, launch: &Launch, commands: &StorageCommands<'_>) {
         self.influence = self.influence.max(launch.influence);
         self.runtime.removes_lost_and_found |= launch.trace.removes_lost_and_found;
         let notes = match launch.influence {
@@ -407,7 +477,7 @@ impl ContainerSpec {
         let surroundings = Surroundings {
             java_options: keys.java_options,
             is_complete: keys.is_complete,
-            ..self.surroundings(machine)
+            ..self.surroundings(machine, start.config_source)
         };
         let has_roles = file.has(ROLES);
         let mut review = Review::of(file, &surroundings);
@@ -575,17 +645,17 @@ impl ContainerSpec {
         words
     }
 
-    fn surroundings(&self, machine: &str) -> Surroundings {
+    fn surroundings(&self, machine: &str, source: ConfigSource) -> Surroundings {
         Surroundings {
             volumes: (!self.mounts.may_be_incomplete)
                 .then(|| self.mounts.targets_where(|it| it.is_persistent)),
             machine: Some(machine.into()),
-            container: Some(self.in_container()),
+            container: Some(self.in_container(source)),
             ..Surroundings::default()
         }
     }
 
-    fn in_container(&self) -> ContainerDetails {
+    fn in_container(&self, source: ConfigSource) -> ContainerDetails {
         let docker_volumes = self
             .mounts
             .targets_where(|mount| mount.kind == VolumeKind::DockerVolume);
@@ -593,6 +663,7 @@ impl ContainerSpec {
             image: self.reference.map(|reference| reference.image),
             traits: self.reference.map(KafkaImage::traits),
             runner: self.runtime.runner,
+            ignores_variables: source == ConfigSource::File,
             runs_as_root: self.runtime.security.may_be_root(),
             ephemeral: self.mounts.targets_where(|mount| !mount.is_persistent),
             docker_volumes,
@@ -603,7 +674,7 @@ impl ContainerSpec {
     fn derive_config(
         &mut self,
         launch: &Launch,
-        commands: &StorageCommands,
+        commands: &StorageCommands<'_>,
         dialect: Dialect,
         files: &mut FileCache<'_>,
     ) -> Result<Translation, ConfigFinding> {
@@ -652,7 +723,7 @@ impl ContainerSpec {
         }
         if let Some(format) = &commands.format {
             keys.generates_cluster_id = false;
-            keys.cluster_id = format.cluster_id.clone().or(keys.cluster_id);
+            keys.cluster_id = format.cluster_id().or(keys.cluster_id);
         }
         for (name, assignment) in &self.service_variables {
             let place = assignment.place.clone().with_key(name);
@@ -818,18 +889,5 @@ fn forget_provider_values(entries: &mut [Entry]) {
         for entry in entries {
             entry.value.take_if(|value| value.contains("${"));
         }
-    }
-}
-
-/// Sources without variables or files. Those of the checking machine do not apply in a container.
-pub(crate) struct NoSources;
-
-impl Sources for NoSources {
-    fn variable(&self, _: &str) -> Option<String> {
-        None
-    }
-
-    fn file(&self, _: &str) -> Result<Vec<u8>, Fault> {
-        Err(Fault::new(Operation::Open, ErrorKind::NotFound))
     }
 }

@@ -1,12 +1,9 @@
 //! Checks that the file passed to `--add-scram-file` is mounted in the container, and is valid.
 
-use alloc::vec::Vec;
-
 use krabka_format_config::finding::ConfigProblem;
 use krabka_format_config::rule::{StaticText, declare_rules};
 use krabka_format_formatter::internal::diagnostics::Detail;
 use krabka_format_formatter::internal::seed::parse_scram_file;
-use krabka_format_formatter::seed::ScramSpecification;
 
 use crate::container::mounts::{MountSource, Mounts, VolumeKind};
 use crate::container::text::PartialText;
@@ -84,12 +81,4 @@ pub(super) fn check(path: &PartialText, mounts: &Mounts) -> Option<ConfigProblem
         MountSource::Unknown => Some(credentials_not_known(NOT_GIVEN)),
         MountSource::Path(_) => Some(credentials_not_known(NOT_OPENED)),
     }
-}
-
-/// Parses the credentials file at `path`, if its content is embedded in the input files.
-pub(super) fn read(path: &PartialText, mounts: &Mounts) -> Option<Vec<ScramSpecification>> {
-    let text = mounts.text_at(path.known()?)?;
-    // A CI pipeline may still substitute placeholders.
-    let is_final = !text.contains("${");
-    parse_scram_file(text.as_bytes()).ok().filter(|_| is_final)
 }

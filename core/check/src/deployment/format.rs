@@ -3,49 +3,34 @@
 //! Its command line is checked on its own, against the node that starts after it, and against the
 //! other format containers of the cluster.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place, PlannedBootstrap};
+use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_config::images::Variable;
-use krabka_format_config::properties::address::Address;
-use krabka_format_config::properties::dialect::Dialect;
-use krabka_format_config::properties::node::NodeConfig;
 use krabka_format_config::properties::review::UNCHECKED_INITIAL_CONTROLLERS;
+use krabka_format_config::properties::{Dialect, NodeConfig};
 use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::ids::GivenClusterId;
 use krabka_format_formatter::internal::features::ZeroCheckpointRecords;
-use krabka_format_formatter::internal::format::{
-    CheckedRequest, IGNORE_VARIABLE, Quorum, parse_ignore_variable,
-};
+use krabka_format_formatter::internal::flags::Flag;
+use krabka_format_formatter::internal::format::{CheckedRequest, Quorum};
 use krabka_format_formatter::internal::layout::Layout;
-use krabka_format_formatter::internal::voters::Endpoint;
-use zeroize::Zeroizing;
 
 use super::container_spec::{CheckedContainer, ContainerSpec};
-use super::credentials;
+use super::first_format::{self, MountedFiles};
 use super::member::InitialVoters;
-use super::storage_commands::founding_unguarded;
-use crate::cluster::flags::CheckedNode;
+use crate::cluster::flags::compare_formats;
 use crate::container::mounts::Mounts;
 use crate::container::runtime::{Security, User};
-use crate::container::text::{PartialText, Variables};
+use crate::container::text::PartialText;
+use crate::format_command::{CheckedNode, FormatCall, Formatter, Tool, Words};
 use crate::report::finding::Finding;
-use crate::report::result::Checked;
 use crate::source_mask::HiddenWords;
 
 declare_rules! {
-    fn format_needs(variable: &str) {
-        name: "formatter/format-needs",
-        code: NotChecked,
-        severity: Note,
-        message: "not checked: the format command, which needs {variable}.",
-        advice: "Supply the named variable or object to the check.",
-    }
-
     pub(crate) fn unrecognised_run() {
         name: "formatter/other-command",
         code: NotChecked,
@@ -104,12 +89,13 @@ declare_rules! {
         help: "Use crun or wasmtime as the runtime, or use the krabka-format image.",
     }
 
-    fn writes_nothing() {
-        name: "formatter/writes-nothing",
-        code: FormatMismatch,
-        severity: Error,
-        message: "with --dry-run, the format command writes nothing, so the node does not start.",
-        help: "Remove the flag.",
+    fn lost_and_found(path: &str) {
+        name: "formatter/lost-and-found",
+        code: LostAndFound,
+        severity: Note,
+        message: "the log directory {path} is the root of a PVC. On ext4 it contains lost+found, \
+                  which makes the format fail.",
+        help: "For a new node, use a directory below it.",
     }
 
     fn second_run_refused() {
@@ -212,40 +198,6 @@ declare_rules! {
 /// The default user of the `krabka-format` images.
 pub(crate) const FORMATTER_UID: u32 = 65_532;
 
-const SCRAM_FILE: &str = "--add-scram-file";
-
-/// The flags whose values may be unknown, each with a placeholder argument to parse instead.
-const PLACEHOLDER_ARGUMENTS: [[&str; 2]; 4] = [
-    ["--found-until", "--found-until=2000-01-01T00:00:00Z"],
-    ["--replaced-nodes", "--replaced-nodes="],
-    ["--add-scram", "--add-scram-file=users"],
-    ["--add-scram-file", "--add-scram-file=users"],
-];
-
-fn placeholder_for(flag: &str) -> Option<&'static str> {
-    let mut all = PLACEHOLDER_ARGUMENTS.into_iter();
-    all.find_map(|[name, placeholder]| (name == flag).then_some(placeholder))
-}
-
-/// The command-line parser of `krabka-format`, which the CLI crate supplies.
-pub trait FormatParser {
-    /// Parses the arguments of a format, or returns `None` for another subcommand. The line number
-    /// in the result is ignored.
-    fn parse(&self, arguments: &[String]) -> Option<Result<CheckedNode, Finding>>;
-
-    /// Describes the flag that one argument has swallowed, whatever the rest of its text is.
-    fn joined_flag(&self, argument: &str, is_drop_in: bool) -> Option<String>;
-
-    /// Parses the arguments of `kafka-storage`. `config` reads the file passed to `--config`.
-    ///
-    /// Returns `None` for another subcommand, or if the result depends on the running container.
-    fn parse_drop_in(
-        &self,
-        arguments: &[String],
-        config: &dyn Fn(&str) -> Option<Vec<u8>>,
-    ) -> Option<Result<CheckedNode, Finding>>;
-}
-
 /// Returns the name of an image without its registry, owner and tag.
 pub(crate) fn image_name(image: &str) -> &str {
     let image = image.split('@').next().unwrap_or_default();
@@ -325,11 +277,8 @@ pub(crate) struct ContainerProcess {
     pub(crate) user: Option<u32>,
     /// The value of `KRABKA_FORMAT_IGNORE`.
     pub(crate) ignored: Option<PartialText>,
-}
-
-/// Returns the value of `KRABKA_FORMAT_IGNORE`, if it is set.
-pub(crate) fn ignored_codes(variables: &Variables) -> Option<PartialText> {
-    Some(variables.get(IGNORE_VARIABLE)?.value.clone())
+    /// The image, as it is written.
+    pub(crate) image: String,
 }
 
 /// Returns the user id that a container runs as, if it is known.
@@ -347,87 +296,87 @@ pub(crate) fn node_uid(node: &ContainerSpec) -> Option<u32> {
     effective_uid(&node.runtime.security, image_uid)
 }
 
-/// A format container with its parsed command line.
+/// A format container with a valid command.
 pub(crate) struct FormatContainer {
     process: ContainerProcess,
-    /// The arguments that were parsed.
-    arguments: Zeroizing<Vec<String>>,
+    tool: Tool,
+    words: Words,
     node: CheckedNode,
-    /// True for `kafka-storage format`, which reads a configuration.
-    is_drop_in: bool,
+    /// The errors of the file of `--config`, which need not be the node's.
+    config_errors: Vec<ConfigFinding>,
+}
+
+/// Returns whether an image is krabka's, by its name without registry, owner and tag.
+pub(crate) fn is_krabka(image: &str) -> bool {
+    matches!(image, "krabka" | "krabka-broker")
+}
+
+impl ContainerProcess {
+    /// Returns the program that formats, and its arguments.
+    fn format_command(&self) -> Option<(Tool, &[PartialText])> {
+        let (tool, arguments) = match self.words.split_first() {
+            Some((program, arguments)) if self.overrides_entrypoint => {
+                if program.text.contains("kafka-storage") {
+                    return Some((Tool::DropIn, arguments));
+                }
+                let is_in_image = self.mounts.find(&program.text).is_none();
+                if is_in_image && is_krabka(image_name(&self.image)) {
+                    return Some((Tool::KrabkaOwn, arguments));
+                }
+                Tool::of_arguments(arguments)
+            }
+            Some(_) | None => Tool::of_arguments(&self.words),
+        };
+        // `doctor` can only keep a node from starting.
+        let mut words = arguments.iter().map(|word| word.text.as_str());
+        let first = words.find(|word| !matches!(*word, "--sandbox" | "--codes"));
+        (first != Some("doctor")).then_some((tool, arguments))
+    }
 }
 
 impl FormatContainer {
-    /// Parses the container's command. Returns `None` for `doctor`, which can only keep a node from
-    /// starting.
-    pub(crate) fn parse(
+    /// Judges the container's command, and adds its findings. Returns `None` for `doctor`, and fails
+    /// if the command is invalid or has a gap.
+    pub(crate) fn read(
         mut process: ContainerProcess,
         name: &Arc<str>,
-        formatter: &dyn FormatParser,
+        formatter: &dyn Formatter,
+        findings: &mut Vec<ConfigFinding>,
     ) -> Result<Option<Self>, ConfigFinding> {
         process.place = process.place.in_service(Some(name));
-        let place = &process.place;
-        let mut arguments = Zeroizing::new(Vec::<String>::new());
-        let other_command = || ConfigFinding::new(place, unrecognised_run());
-        let mut words = process.words.iter().peekable();
-        let program = words.next_if(|_| process.overrides_entrypoint);
-        let is_drop_in = program.is_some_and(|program| program.text.contains("kafka-storage"))
-            || words
-                .next_if(|first| *first.text == "kafka-storage")
-                .is_some();
-        if words.peek().is_some_and(|first| *first.text == "doctor") {
+        let Some((tool, arguments)) = process.format_command() else {
             return Ok(None);
-        }
-        for word in words {
-            if let Some(known) = word.known() {
-                arguments.push(known.into());
-                continue;
-            }
-            // Any other word may be a whole script.
-            let is_flag_or_value = word.text.starts_with("--")
-                || arguments.last().is_some_and(|last| last.starts_with("--"));
-            if is_flag_or_value && let Some(text) = formatter.joined_flag(&word.text, is_drop_in) {
-                let problem = ConfigProblem::from_error(Code::Usage, &text);
-                return Err(ConfigFinding::new(place, problem));
-            }
-            let flag = word.text.split('=').next().unwrap_or_default();
-            let before = arguments.pop_if(|last| placeholder_for(last).is_some());
-            let Some(placeholder) = placeholder_for(before.as_deref().unwrap_or(flag)) else {
-                let needed = word.missing_variable(flag).unwrap_or_default();
-                return Err(ConfigFinding::new(place, format_needs(&needed)));
-            };
-            if !arguments.iter().any(|earlier| earlier == placeholder) {
-                arguments.push(placeholder.into());
-            }
-        }
-        let parsed = if is_drop_in {
-            let config = |path: &str| Some(process.mounts.text_at(path)?.as_bytes().to_vec());
-            formatter.parse_drop_in(&arguments, &config)
-        } else {
-            formatter.parse(&arguments)
         };
-        let parsed = parsed.ok_or_else(other_command)?;
-        let mut node = parsed.map_err(|error| as_finding(&error, place))?;
+        let at_command = |problem| ConfigFinding::new(&process.place, problem);
+        let files = MountedFiles(&process.mounts);
+        let call = FormatCall {
+            ignored: process.ignored.as_ref(),
+            krabka: process
+                .image
+                .rsplit(':')
+                .next()
+                .map(|tag| tag.trim_prefix('v')),
+            ..FormatCall::new(tool, arguments, &files)
+        };
+        let judged = call.judge(formatter).map_err(at_command)?;
+        let mut judged = judged.ok_or_else(|| at_command(unrecognised_run()))?;
+        let gap = judged.problems.pop_if(|_| judged.node.is_none());
+        findings.extend(judged.problems.into_iter().map(at_command));
+        let Some(mut node) = judged.node else {
+            return Err(at_command(gap.unwrap_or_else(unrecognised_run)));
+        };
         node.name = Some(Arc::clone(name));
-        if let (Some(list), Some(options)) = (&process.ignored, &mut node.options) {
-            let unknown =
-                || format_needs(&list.missing_variable(IGNORE_VARIABLE).unwrap_or_default());
-            let list = list
-                .known()
-                .ok_or_else(|| ConfigFinding::new(place, unknown()))?;
-            let codes = parse_ignore_variable(list).map_err(|error| {
-                ConfigFinding::new(place, ConfigProblem::from_error(Code::Usage, &error))
-            })?;
-            options.ignored.extend(codes);
-        }
-        // These rules run on the node's own configuration instead, where its container is known.
-        node.config_findings.clear();
-        Ok(Some(Self {
-            process,
-            arguments,
+        let mut config_errors = judged.config_findings;
+        config_errors.retain(ConfigFinding::is_check_error);
+        let format = Self {
+            tool,
+            words: Words::read(tool.syntax(), arguments),
             node,
-            is_drop_in,
-        }))
+            config_errors,
+            process,
+        };
+        findings.extend(format.check());
+        Ok(Some(format))
     }
 
     pub(crate) const fn request(&self) -> &CheckedRequest {
@@ -443,30 +392,15 @@ impl FormatContainer {
         problems.into_iter().map(finding).collect()
     }
 
-    /// Returns the value of a flag. For a flag that takes no value, only `is_some` is meaningful.
-    fn flag_value(&self, name: &str) -> Option<PartialText> {
-        let mut words = self.process.words.iter();
-        let word = words.find(|word| word.text.split('=').next() == Some(name))?;
-        let joined = word
-            .text
-            .split_once('=')
-            .map(|(_, value)| word.derive(value));
-        Some(joined.or_else(|| words.next().cloned()).unwrap_or_default())
-    }
-
     /// Checks the format command on its own.
-    pub(crate) fn check(&self) -> Vec<ConfigFinding> {
+    fn check(&self) -> Vec<ConfigFinding> {
         let request = self.request();
-        let mut problems = Vec::new();
-        if self.flag_value("--dry-run").is_some() {
-            problems.push(writes_nothing());
-        }
+        let is_ours = self.tool != Tool::KrabkaOwn;
+        let scram_file = self.words.get(Flag::AddScramFile);
+        let mut problems =
+            first_format::check(&self.node, is_ours, scram_file, &self.process.mounts);
         if !request.ignore_formatted {
             problems.push(second_run_refused());
-        }
-        let is_initial_voter = self.voters().contains_key(&request.node_id().get());
-        if is_initial_voter && self.flag_value("--found-until").is_none() {
-            problems.push(founding_unguarded());
         }
         let mut mounted = request
             .log_directories()
@@ -475,11 +409,20 @@ impl FormatContainer {
         if mounted.any(|mounted| mounted.mount.is_read_only) {
             problems.push(format_not_writing());
         }
-        problems.extend(
-            self.flag_value(SCRAM_FILE)
-                .and_then(|path| credentials::check(&path, &self.process.mounts)),
-        );
         self.findings(problems)
+    }
+
+    /// Notes a log directory at the root of a PVC. Both this program and krabka's formatter refuse a
+    /// directory with a foreign entry.
+    pub(super) fn check_lost_and_found(&self) -> Option<ConfigProblem> {
+        let mut paths = self.request().log_directories().iter();
+        let is_root = |path: &&String| {
+            self.process
+                .mounts
+                .find(path)
+                .is_some_and(|it| it.is_root_of_pvc())
+        };
+        paths.find(is_root).map(|path| lost_and_found(path))
     }
 
     /// Returns whether a user who may not be root formats a persistent volume.
@@ -509,27 +452,8 @@ impl FormatContainer {
         Some(files_of_other_user(format_uid.into(), node_uid.into()))
     }
 
-    /// Returns the initial voters by node id.
-    fn voters(&self) -> BTreeMap<i32, &Endpoint> {
-        match self.request().quorum() {
-            Quorum::Standalone(own) => [(self.request().node_id().get(), own)].into(),
-            Quorum::InitialControllers(voters) => {
-                (voters.iter().map(|it| (it.node_id, &it.endpoint))).collect()
-            }
-            Quorum::Static | Quorum::NoInitialControllers => BTreeMap::new(),
-        }
-    }
-
     pub(crate) fn initial_voters(&self) -> InitialVoters {
-        let address = |(id, Endpoint { host, port, .. }): (i32, &Endpoint)| {
-            let host = host.clone();
-            let port = *port;
-            (id, Address { host, port })
-        };
-        InitialVoters {
-            voters: self.voters().into_iter().map(address).collect(),
-            place: self.process.place.clone(),
-        }
+        InitialVoters::of_request(self.request(), &self.process.place)
     }
 
     /// Checks the format against an Apache Kafka node, and records its cluster id in `node`.
@@ -561,12 +485,17 @@ impl FormatContainer {
             let variable = Variable::at(self.process.place.clone(), String::new(), Some(id.into()));
             node.cluster_id = Some(variable);
         }
-        let joins = *request.quorum() == Quorum::NoInitialControllers;
-        let command = &self.process.place;
-        // Only the drop-in `kafka-storage format` reads the configuration.
-        let options = self.node.options.clone().filter(|_| self.is_drop_in);
-        node.review
-            .check_container_format(&self.bootstrap(), joins, options.as_ref(), command);
+        first_format::check_against_config(&self.node, &mut node.review, &self.process.place);
+        // The node reports an error of a configuration that both read.
+        let is_reported = |error: &ConfigFinding| {
+            let mut of_node = node.review.findings.iter();
+            of_node.any(|finding| finding.code() == error.code())
+        };
+        let errors = self
+            .config_errors
+            .iter()
+            .filter(|error| !is_reported(error));
+        problems.extend(errors.map(|error| error.original_problem().clone()));
         node.generates_cluster_id = false;
         node.review
             .not_checked
@@ -574,29 +503,12 @@ impl FormatContainer {
         self.findings(problems)
     }
 
-    fn bootstrap(&self) -> PlannedBootstrap {
-        let mut bootstrap = PlannedBootstrap::from_request(self.request());
-        if self.node.has_scram_file {
-            // An `--add-scram` with an unknown value was parsed as a placeholder
-            // `--add-scram-file`.
-            let is_in_file = self
-                .flag_value("--add-scram")
-                .is_none_or(|it| it.known().is_some());
-            let path = self.flag_value(SCRAM_FILE).filter(|_| is_in_file);
-            let from_file = path.and_then(|path| credentials::read(&path, &self.process.mounts));
-            let both = bootstrap.credentials.zip(from_file);
-            bootstrap.credentials =
-                both.map(|(from_flags, from_file)| [from_flags, from_file].concat());
-        }
-        bootstrap
-    }
-
     /// Returns whether the format writes `bootstrap.checkpoint`.
     fn writes_kafka_checkpoint(&self) -> bool {
         let request = self.request();
         request.layout() == Layout::Kafka
             || request.adds_kafka_checkpoint()
-            || request.names_no_broker() && self.node.has_scram_file
+            || request.names_no_broker() && self.node.has_unknown_credentials
     }
 
     /// Reports krabka's layout on a Kafka node. Kafka starts on it, but the requested bootstrap records
@@ -606,7 +518,7 @@ impl FormatContainer {
         if request.layout() == Layout::Kafka {
             return None;
         }
-        let has_zero_checkpoint = !self.voters().is_empty();
+        let has_zero_checkpoint = !self.initial_voters().voters.is_empty();
         let may_keep_records = match dialect.release.node().zero_checkpoint_records {
             ZeroCheckpointRecords::Logged if has_zero_checkpoint => true,
             ZeroCheckpointRecords::LoadedLocally if has_zero_checkpoint => false,
@@ -614,7 +526,7 @@ impl FormatContainer {
             | ZeroCheckpointRecords::LoadedLocally
             | ZeroCheckpointRecords::Ignored => self.writes_kafka_checkpoint(),
         };
-        let has_custom_records = self.node.has_scram_file || request.has_chosen_records();
+        let has_custom_records = self.node.has_unknown_credentials || request.has_chosen_records();
         if has_custom_records && !may_keep_records {
             return Some(seed_for_krabka());
         }
@@ -665,7 +577,11 @@ impl FormatContainer {
         if is_dynamic && *self.request().quorum() == Quorum::Static {
             return Some(no_first_voters());
         }
-        let own = *self.voters().get(&config.node_id.get())?;
+        let own = match self.request().quorum() {
+            Quorum::Standalone(own) if self.request().node_id() == config.node_id => own,
+            Quorum::InitialControllers(voters) => &voters.get(config.node_id.get())?.endpoint,
+            Quorum::Static | Quorum::Standalone(_) | Quorum::NoInitialControllers => return None,
+        };
         let name = config.listeners.quorum_listener_name()?;
         (own.listener != name).then(|| other_listener_name(&own.listener, &name))
     }
@@ -690,8 +606,8 @@ pub(crate) fn check_cluster(
     let mut findings = Vec::new();
     let mut hidden = HiddenWords::default();
     for (line, format) in formats.enumerate() {
-        if !format.is_drop_in {
-            hidden.add(&format.arguments);
+        if !format.tool.is_kafka_storage() {
+            hidden.add(&format.words.arguments);
         }
         places.push(format.process.place);
         nodes.push(CheckedNode {
@@ -699,7 +615,7 @@ pub(crate) fn check_cluster(
             ..format.node
         });
     }
-    for mut finding in Checked::of(&nodes, Vec::new()).findings {
+    for mut finding in compare_formats(&nodes) {
         finding.message = hidden.mask(&finding.message);
         // Missing nodes may be defined in other files. The cross-node rules report them.
         let is_certain = match finding.code {

@@ -52,6 +52,49 @@ enum Link<'a> {
 /// The workload of the member on each machine, or `None` if several share the machine.
 type WorkloadByMachine<'a> = BTreeMap<&'a str, Option<&'a str>>;
 
+/// What identifies a static voter, apart from its host.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct VoterKey<'a> {
+    dns_scope: &'a str,
+    cluster_id: &'a str,
+    id: i32,
+    port: u16,
+}
+
+impl<'a> VoterKey<'a> {
+    fn new(
+        member: &'a Member,
+        voter: ControllerAddress<'_>,
+        network: &'a dyn Network,
+    ) -> Option<Self> {
+        Some(Self {
+            dns_scope: network.dns_scope(&member.placement),
+            cluster_id: member.cluster_id()?,
+            id: voter.id?,
+            port: voter.address.port,
+        })
+    }
+}
+
+/// The workload of each voter that these files define, or `None` if several match.
+type WorkloadByVoter<'a> = BTreeMap<VoterKey<'a>, Option<&'a str>>;
+
+fn defined_voters<'a>(members: &'a [Member], network: &'a dyn Network) -> WorkloadByVoter<'a> {
+    let mut voters = WorkloadByVoter::new();
+    for member in members.iter().filter(|it| it.config().roles.is_controller) {
+        let id = Some(member.config().node_id.get());
+        let own = member.controllers().find(|voter| voter.id == id);
+        if let Some(key) = own.and_then(|own| VoterKey::new(member, own, network)) {
+            let workload = member.node.workload();
+            voters
+                .entry(key)
+                .or_insert(Some(workload))
+                .take_if(|other| *other != workload);
+        }
+    }
+    voters
+}
+
 pub(super) fn group_into_clusters(members: Vec<Member>, network: &dyn Network) -> Groups {
     let mut machines = WorkloadByMachine::new();
     for member in &members {
@@ -87,6 +130,7 @@ pub(super) fn group_into_clusters(members: Vec<Member>, network: &dyn Network) -
 fn links<'a>(
     member: &'a Member,
     machines: &WorkloadByMachine<'a>,
+    voters: &WorkloadByVoter<'a>,
     network: &'a dyn Network,
 ) -> Vec<Link<'a>> {
     let config = member.config();
@@ -94,7 +138,8 @@ fn links<'a>(
     let is_sole_controller =
         config.roles.is_controller && !config.quorum.lists_several_controllers();
     let mut links = Vec::from([Link::Workload(member.node.workload())]);
-    for ControllerAddress { address, .. } in member.controllers() {
+    for controller in member.controllers() {
+        let address = controller.address;
         let host = address.host.to_lowercase();
         let port = address.port;
         let target = member.resolve(address, network);
@@ -107,17 +152,27 @@ fn links<'a>(
         if is_sole_controller && (may_be_itself || target.machine() == Some(machine)) {
             continue;
         }
-        links.push(
-            match target.machine().and_then(|target| *machines.get(target)?) {
-                Some(workload) => Link::Workload(workload),
-                None => Link::Address {
-                    dns_scope: network.dns_scope(&member.placement),
-                    host,
-                    port,
-                    cluster_id: member.cluster_id(),
-                },
+        // A host that nothing defines is a mistyped name of the voter that matches otherwise.
+        let workload = match target.machine() {
+            Some(machine) => machines.get(machine),
+            None if matches!(
+                target,
+                HostTarget::Undefined | HostTarget::ProbablyUndefined
+            ) =>
+            {
+                VoterKey::new(member, controller, network).and_then(|key| voters.get(&key))
+            }
+            None => None,
+        };
+        links.push(match workload.copied().flatten() {
+            Some(workload) => Link::Workload(workload),
+            None => Link::Address {
+                dns_scope: network.dns_scope(&member.placement),
+                host,
+                port,
+                cluster_id: member.cluster_id(),
             },
-        );
+        });
     }
     links
 }
@@ -128,7 +183,8 @@ fn component_roots<'a>(
     machines: &WorkloadByMachine<'a>,
     network: &'a dyn Network,
 ) -> Vec<usize> {
-    let links_of = |member| links(member, machines, network);
+    let voters = defined_voters(members, network);
+    let links_of = |member| links(member, machines, &voters, network);
     let links: Vec<Vec<Link<'_>>> = members.iter().map(links_of).collect();
     let mut members_by_link = BTreeMap::<&Link<'_>, Vec<usize>>::new();
     for (index, own) in links.iter().enumerate() {

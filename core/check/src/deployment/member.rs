@@ -11,8 +11,9 @@ use krabka_format_config::properties::dialect::Dialect;
 use krabka_format_config::properties::keys::{BOOTSTRAP_SERVERS, VOTERS};
 use krabka_format_config::properties::listeners::Listener;
 use krabka_format_config::properties::node::NodeConfig;
+use krabka_format_formatter::internal::format::{CheckedRequest, Quorum};
 use krabka_format_formatter::internal::voters::reachability::is_own_machine;
-use krabka_format_formatter::internal::voters::{Voter, parse_initial_controllers};
+use krabka_format_formatter::internal::voters::{Endpoint, parse_initial_controllers};
 use krabka_format_formatter::voters::ListenerName;
 
 use super::network::{HostTarget, Network, Placement};
@@ -30,15 +31,36 @@ impl InitialVoters {
     pub(crate) fn parse(list: &str, place: &Place) -> Option<Self> {
         let listener = ListenerName::parse("CONTROLLER").ok()?;
         let voters = parse_initial_controllers(list, &listener).ok()?;
-        let address = |voter: &Voter| {
-            let host = voter.endpoint.host.clone();
-            let port = voter.endpoint.port;
-            (voter.node_id, Address { host, port })
+        let endpoints = voters.iter().map(|voter| (voter.node_id, &voter.endpoint));
+        Some(Self::new(endpoints, place))
+    }
+
+    /// Returns the voters that a format records.
+    pub(crate) fn of_request(request: &CheckedRequest, place: &Place) -> Self {
+        let endpoints = match request.quorum() {
+            Quorum::Standalone(own) => Vec::from([(request.node_id().get(), own)]),
+            Quorum::InitialControllers(voters) => {
+                voters.iter().map(|it| (it.node_id, &it.endpoint)).collect()
+            }
+            Quorum::Static | Quorum::NoInitialControllers => Vec::new(),
         };
-        Some(Self {
-            voters: voters.iter().map(address).collect(),
+        Self::new(endpoints, place)
+    }
+
+    fn new<'a>(endpoints: impl IntoIterator<Item = (i32, &'a Endpoint)>, place: &Place) -> Self {
+        let address = |(id, Endpoint { host, port, .. }): (i32, &Endpoint)| {
+            (
+                id,
+                Address {
+                    host: host.clone(),
+                    port: *port,
+                },
+            )
+        };
+        Self {
+            voters: endpoints.into_iter().map(address).collect(),
             place: place.clone(),
-        })
+        }
     }
 }
 

@@ -7,7 +7,9 @@ use alloc::string::String;
 use krabka_format_config::image_table::Image;
 use krabka_format_config::image_table::steps::Step;
 
+use crate::container::limits::MAX_DEPTH;
 use crate::container::programs::{START_SCRIPTS, file_name};
+use crate::shell::SplitScript;
 
 /// Substrings of the words that may start a node.
 const NODE_START_HINTS: [&str; 6] = [
@@ -71,25 +73,46 @@ pub(super) struct WordScan {
 
 impl WordScan {
     pub(super) fn add(&mut self, text: &str) {
+        self.add_paths(text, 0);
         let text = text.replace("\\\n", " ");
         let lines = text
             .lines()
             .filter(|line| !line.trim_start().starts_with('#'));
         for command in lines.flat_map(|line| line.split([';', '&', '|', '(', ')', '`'])) {
             let words = command.split(|next: char| next.is_whitespace() || "'\"=".contains(next));
-            let mut is_first = true;
-            for word in words.filter(|word| !word.is_empty()) {
-                let is_script = word.rsplit('.').next() == Some("sh") && word != "sh";
-                if is_script || (is_first && word.starts_with(['/', '.'])) {
-                    self.paths.insert(word.into());
-                }
-                is_first &= matches!(word, "exec" | "then" | "else" | "do");
-                self.words.insert(word.into());
-            }
+            self.words
+                .extend(words.filter(|word| !word.is_empty()).map(String::from));
             let command = command.replace("${", "$");
             let names =
                 command.split(|next: char| !next.is_ascii_alphanumeric() && !"_$".contains(next));
             self.assigned_names.extend(names.map(String::from));
+        }
+    }
+
+    /// Records the paths that a script may run. A quoted text is a script only where a shell gets it.
+    fn add_paths(&mut self, text: &str, depth: usize) {
+        for command in SplitScript::new(text).commands {
+            let is_prefix = |word: &&String| {
+                word.contains('=') || matches!(word.as_str(), "exec" | "then" | "else" | "do")
+            };
+            let mut words = command.words.iter().skip_while(is_prefix).peekable();
+            let program = words.peek().map_or("", |word| word.as_str());
+            if matches!(program, "echo" | "printf") {
+                continue;
+            }
+            self.paths
+                .extend(program.starts_with(['/', '.']).then(|| program.into()));
+            let mut takes_script = false;
+            for word in command.words.iter().map(String::as_str) {
+                let path = word.rsplit('=').next().unwrap_or(word);
+                if takes_script && depth < MAX_DEPTH {
+                    self.add_paths(word, depth.saturating_add(1));
+                } else if matches!(path.rsplit_once('.'), Some((_, "sh"))) && !path.contains(' ') {
+                    self.paths.insert(path.into());
+                }
+                takes_script =
+                    matches!(word, "eval" | "trap") || word.starts_with('-') && word.ends_with('c');
+            }
         }
     }
 

@@ -3,12 +3,14 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_config::mask::known::is_harmless;
 use krabka_format_config::text::TextFile;
 
 use super::evidence::{defines_node, describes_container, has_server_image, is_playbook};
 use super::keywords::{contains_text, has_node_keywords};
 use super::unsupported::Unsupported;
 use crate::container::limits::MAX_COMPOSE_BYTES;
+use crate::format_command::program_name;
 
 /// The beginning of a large file that is enough to detect its kind.
 const HEAD_BYTES: usize = 64 << 10;
@@ -200,7 +202,7 @@ impl FileKind {
         if !is_properties && let Some(kind) = Self::detect_yaml(path, &lines) {
             return Some(kind);
         }
-        if any_line(has_placeholder) {
+        if any_line(has_placeholder) || any_line(has_marked_name) {
             return Some(Self::Unsupported(Unsupported::Template));
         }
         any_line(|line| sets_a_key(line.trim_ascii())).then_some(Self::Properties)
@@ -301,6 +303,34 @@ fn has_placeholder(line: &[u8]) -> bool {
             .any(|delimiters| delimiters.into_iter().all(has_delimiter))
 }
 
+/// Returns whether a line has `@NAME@`, `%NAME%` or `__NAME__`, which `sed` or a build tool replaces.
+/// A secret may look like that by chance.
+fn has_marked_name(line: &[u8]) -> bool {
+    let Some((key, value)) = str::from_utf8(line)
+        .ok()
+        .and_then(|line| line.split_once('='))
+    else {
+        return false;
+    };
+    let is_name = |text: &str| {
+        let is_name_byte =
+            |byte: u8| byte.is_ascii_uppercase() || byte.is_ascii_digit() || byte == b'_';
+        text.len() > 1
+            && text.starts_with(|first: char| first.is_ascii_uppercase())
+            && text.bytes().all(is_name_byte)
+    };
+    // The parts of a percent-encoded text, as in `%C3%A4`, are no names.
+    let is_encoded = |mark, text: &str| {
+        mark == "%" && u8::from_str_radix(text.get(..2).unwrap_or(text), 16).is_ok()
+    };
+    let has_name = |mark| {
+        let mut between = value.split(mark).skip(1).peekable();
+        core::iter::from_fn(|| between.next().filter(|_| between.peek().is_some()))
+            .any(|text| is_name(text) && !is_encoded(mark, text))
+    };
+    is_harmless(key.trim()) && ["@", "%", "__"].into_iter().any(has_name)
+}
+
 fn has_flags(line: &[u8]) -> bool {
     let after_dashes = line.strip_prefix(b"--").or(line.strip_prefix(b"-"));
     let is_flag =
@@ -329,19 +359,6 @@ fn has_only_format_commands(lines: &[&[u8]]) -> bool {
                 .first()
                 .is_some_and(|line| has_flags(line.trim_ascii()))
         })
-}
-
-/// Returns the program that the first word of a command runs, without its folder and extension.
-pub fn program_name(word: &str) -> &str {
-    // An assignment, such as a key of a properties file, may end in the path of a program.
-    if word.contains('=') {
-        return word;
-    }
-    let name = word.rsplit(['/', '\\']).next().unwrap_or(word);
-    let mut extensions = [".sh", ".bat", ".exe"].into_iter();
-    extensions
-        .find_map(|extension| name.strip_suffix(extension))
-        .unwrap_or(name)
 }
 
 /// Returns whether a line looks like a Kafka property: almost all keys are dotted and lower case.

@@ -15,7 +15,7 @@ pub(crate) mod selector;
 pub(crate) mod unsupported;
 pub(crate) mod walk;
 
-pub use file_kind::{FileKind, program_name};
+pub use file_kind::FileKind;
 pub use git::list_tracked_files;
 pub(crate) use index::NameIndex;
 pub use request::{Inputs, MAX_FILE_BYTES, Program, Request};

@@ -7,6 +7,7 @@ use zeroize::Zeroizing;
 
 use super::file_kind::has_extension;
 use super::keywords::has_node_keywords;
+use crate::format_command::script::mentions_formatter;
 
 const EXTENSIONS: [&str; 23] = [
     "bicep",
@@ -47,7 +48,20 @@ fn has_script_name(name: &str) -> bool {
         || matches!(name, "Dockerfile" | "Containerfile" | "Makefile")
 }
 
-pub(super) fn mentions_node(directory: &dyn Directory, name: &str) -> bool {
-    let bytes = directory.read(name, MAX_BYTES).map(Zeroizing::new);
-    bytes.is_ok_and(|bytes| has_node_keywords(&TextFile::lossy(&bytes)))
+/// What a source file mentions.
+pub(super) struct Mentions {
+    pub(super) has_node: bool,
+    /// True for a shell script that may run a format.
+    pub(super) has_formatter: bool,
+}
+
+impl Mentions {
+    pub(super) fn read(directory: &dyn Directory, name: &str) -> Self {
+        let bytes = Zeroizing::new(directory.read(name, MAX_BYTES).unwrap_or_default());
+        let text = TextFile::lossy(&bytes);
+        Self {
+            has_node: has_node_keywords(&text),
+            has_formatter: has_extension(name, &["bash", "sh"]) && mentions_formatter(&text),
+        }
+    }
 }

@@ -8,8 +8,7 @@ use krabka_format_formatter::filesystem::{Fault, Filesystem};
 
 use super::selector::Selector;
 use crate::cluster::outside::OutsideNames;
-use crate::deployment::format::FormatParser;
-use crate::report::result::Checked;
+use crate::format_command::Formatter;
 
 /// The maximum size of a file, and of standard input.
 pub const MAX_FILE_BYTES: usize = 64 << 20;
@@ -61,9 +60,9 @@ impl Request {
     }
 }
 
-/// The I/O of a check, and the parser of this program's command line. [`Sources`] supplies the
+/// The I/O of a check, and this program's format commands. [`Sources`] supplies the
 /// files and variables that the inputs refer to.
-pub trait Inputs: Sources + FormatParser {
+pub trait Inputs: Sources + Formatter {
     /// Reads a file of [`Request::paths`], which may be a pipe.
     ///
     /// # Errors
@@ -87,7 +86,4 @@ pub trait Inputs: Sources + FormatParser {
 
     /// Returns whether the first bytes of a file are those of a server log.
     fn is_server_log(&self, head: &[u8]) -> bool;
-
-    /// Checks a file of command lines, one node per line.
-    fn check_flags(&self, path: &str, bytes: &[u8]) -> Checked;
 }

@@ -111,6 +111,8 @@ pub(crate) struct DiscoveredFiles {
     pub(crate) other_compose_files: Vec<String>,
     /// The files in other languages that mention a node.
     pub(crate) in_other_languages: Vec<String>,
+    /// The shell scripts that mention a formatter.
+    pub(crate) scripts: Vec<String>,
     pub(crate) charts: Vec<Chart>,
     /// The "not checked" notes for paths that could not be read or followed.
     pub(crate) unchecked: Vec<ConfigFinding>,
@@ -307,8 +309,15 @@ impl<'a> DirectoryWalk<'a> {
     }
 
     fn add_source_file(&mut self, directory: &dyn Directory, name: &str, path: String) {
-        if self.exclusion(&path, false).is_none() && other_languages::mentions_node(directory, name)
-        {
+        if self.exclusion(&path, false).is_some() {
+            return;
+        }
+        let mentions = other_languages::Mentions::read(directory, name);
+        // A chart's scripts are templates.
+        if mentions.has_formatter && !self.is_in_chart {
+            self.found.scripts.push(path.clone());
+        }
+        if mentions.has_node {
             self.found.in_other_languages.push(path);
         }
     }

@@ -8,6 +8,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_config::definitions::typos::is_within_edit_distance;
 use krabka_format_config::finding::ConfigProblem;
 use krabka_format_config::properties::address::is_unknown_host;
 use krabka_format_config::rule::declare_rules;
@@ -520,6 +521,8 @@ impl<'a> ClusterDns<'a> {
         };
         let subdomain = pod.workload.subdomain()?;
         self.headless_service(pod)?;
+        // `POD.SERVICE` has two labels. With more, a similar one may be part of a domain.
+        let is_domain = host.trim_end_matches('.').split('.').count() > 2;
         let is_wrong = labels.next().is_none_or(|second| {
             let service = self
                 .objects
@@ -527,6 +530,8 @@ impl<'a> ClusterDns<'a> {
             // Outside DNS may know any other domain.
             let is_inside = host.contains(".svc")
                 || second == referrer.name
+                || is_within_edit_distance(second.as_bytes(), subdomain.as_bytes(), 2)
+                    && !is_domain
                 || matches!(service, Lookup::Found(_));
             // The DNS of the cluster alone answers for these zones.
             let is_in_zone = host.trim_end_matches('.').ends_with(".cluster.local")

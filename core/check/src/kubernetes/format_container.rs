@@ -15,6 +15,7 @@ use super::security;
 use super::variables::PodContext;
 use super::workload::Pod;
 use crate::container::yaml::Yaml;
+use crate::deployment::first_format::ignored_codes;
 use crate::deployment::format::{
     self, ContainerProcess, FormatContainer, FormatterImage, runtime_unknown,
 };
@@ -90,7 +91,12 @@ pub(super) fn read_process(
         place: container.command_place.clone(),
         mounts: container.mounts.clone(),
         user: format::effective_uid(&security, image_uid),
-        ignored: format::ignored_codes(&container.environment.variables),
+        ignored: ignored_codes(&container.environment.variables),
+        image: container
+            .yaml
+            .text_at(&["image"])
+            .unwrap_or_default()
+            .into(),
     }
 }
 

@@ -10,6 +10,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_config::properties::NoSources;
 use krabka_format_config::properties::dialect::Dialect;
 use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::Code;
@@ -25,15 +26,17 @@ use super::{api_validation, controller_routes, fields, secrets};
 use crate::cluster::outside::OutsideNames;
 use crate::container::files::FileCache;
 use crate::container::limits::{MAX_REPLICAS, replicas_not_known};
+use crate::container::reference::KafkaImage;
 use crate::container::server_name::is_server_name;
 use crate::container::yaml::{self, RepeatedKeys, Yaml};
-use crate::deployment::container_spec::{NoSources, has_node_variables};
+use crate::deployment::container_spec::has_node_variables;
 use crate::deployment::cross_node::{Deployment, NodeCandidate, display_name};
-use crate::deployment::format::{
-    self, FORMATTER_UID, FormatContainer, FormatParser, unrecognised_run,
-};
+use crate::deployment::first_format::OtherFormats;
+use crate::deployment::format::{self, FORMATTER_UID, FormatContainer, unrecognised_run};
 use crate::deployment::network::Placement;
 use crate::deployment::{krabka, probes};
+use crate::format_command::Formatter;
+use crate::format_command::script::mentions_formatter;
 use crate::report::result::Checked;
 
 declare_rules! {
@@ -274,7 +277,7 @@ impl Manifests {
     pub(crate) fn check(
         self,
         dialect: Dialect,
-        formatter: &dyn FormatParser,
+        formatter: &dyn Formatter,
         outside: &OutsideNames,
     ) -> Checked {
         let with_decoys = self.with_decoys();
@@ -304,7 +307,7 @@ impl Manifests {
     fn check_objects(
         mut self,
         dialect: Dialect,
-        formatter: &dyn FormatParser,
+        formatter: &dyn Formatter,
         outside: &OutsideNames,
     ) -> Checked {
         self.kustomizations.apply_namespaces(&mut self.objects);
@@ -350,7 +353,7 @@ struct PodReader<'m, 'a> {
     manifests: &'m mut Manifests,
     objects: &'a Objects,
     dialect: Dialect,
-    formatter: &'a dyn FormatParser,
+    formatter: &'a dyn Formatter,
     formats: Vec<PodFormat<'a>>,
     node_workloads: Vec<&'a Workload<'a>>,
 }
@@ -443,7 +446,11 @@ impl<'a> PodReader<'_, 'a> {
     ) -> Result<Option<FormatContainer>, ConfigFinding> {
         let mut first = None;
         let containers = pod.workload.spec.items_at(&["initContainers"]).iter();
-        for yaml in containers.filter(|yaml| runs_krabka_format(yaml)) {
+        for yaml in containers {
+            if !runs_krabka_format(yaml) {
+                self.check_other_init_container(yaml, pod, name)?;
+                continue;
+            }
             let container = self.container(yaml, pod)?;
             // The default user is known only for the `krabka-format` images.
             let image_uid =
@@ -452,13 +459,12 @@ impl<'a> PodReader<'_, 'a> {
             let mut findings = format_container::check(yaml, &process, self.pod_context(pod));
             let has_error = findings.iter().any(|finding| !finding.severity().is_note());
             findings.extend(container.environment.findings);
-            match FormatContainer::parse(process, name, self.formatter) {
+            match FormatContainer::read(process, name, self.formatter, &mut findings) {
                 Ok(None) => {}
                 Ok(Some(second)) if first.is_some() => {
                     findings.extend(second.findings([unrecognised_run()]));
                 }
                 Ok(Some(format)) => {
-                    findings.extend(format.check());
                     findings.extend(format_container::check_fs_group(&format, pod));
                     first = Some(format);
                 }
@@ -468,6 +474,35 @@ impl<'a> PodReader<'_, 'a> {
             self.report(&findings, name);
         }
         Ok(first)
+    }
+
+    /// Reports an invalid format in an init container that does not run `krabka-format` directly.
+    fn check_other_init_container(
+        &mut self,
+        yaml: &'a Yaml,
+        pod: Pod<'a>,
+        name: &Arc<str>,
+    ) -> Result<(), ConfigFinding> {
+        let image = yaml.text_at(&["image"]).and_then(KafkaImage::parse);
+        let words = ["command", "args"]
+            .into_iter()
+            .flat_map(|key| yaml.items_at(&[key]));
+        let mut words = words.filter_map(Yaml::text);
+        if image.is_none() && !words.any(|word| mentions_formatter(word.as_bytes())) {
+            return Ok(());
+        }
+        let container = self.container(yaml, pod)?;
+        let formats = OtherFormats {
+            command: &container.arguments,
+            place: &container.command_place,
+            mounts: &container.mounts,
+            variables: &container.environment.variables,
+            image,
+        };
+        if let Err(error) = formats.check(self.formatter, &mut self.manifests.files) {
+            self.report(&[error], name);
+        }
+        Ok(())
     }
 
     /// Checks a pod. Returns whether it has a node or a format container.
@@ -482,7 +517,14 @@ impl<'a> PodReader<'_, 'a> {
             if let Some(format) = format.as_ref().filter(|_| is_krabka(yaml)) {
                 let broker = format_container::read_process(&container, pod, None);
                 let environment = container.environment;
-                let flag_findings = krabka::check(format, &broker, &environment.variables);
+                let own_name = (pod.workload.subdomain())
+                    .map(|service| format!("{}.{service}", pod.display_name()));
+                let broker = krabka::Broker {
+                    process: &broker,
+                    variables: &environment.variables,
+                    own_name: own_name.as_deref(),
+                };
+                let flag_findings = krabka::check(format, &broker, &mut self.manifests.files);
                 let workload_findings = fields::check_workload(pod.workload);
                 for findings in [
                     flag_findings,
@@ -542,7 +584,12 @@ impl<'a> PodReader<'_, 'a> {
         let instance = container.into_spec(self.pod_context(pod))?;
         let user = format::node_uid(&instance);
         let auxiliary_ports = probes::auxiliary_ports(&instance);
-        let reviewed = instance.check(&machine, self.dialect, &mut self.manifests.files);
+        let reviewed = instance.check(
+            &machine,
+            self.dialect,
+            self.formatter,
+            &mut self.manifests.files,
+        );
         self.manifests.files.budget.charge(0, place)?;
         let Some(mut reviewed) = reviewed.transpose() else {
             return Ok(false);
@@ -570,7 +617,7 @@ impl<'a> PodReader<'_, 'a> {
 }
 
 fn is_krabka(container: &Yaml) -> bool {
-    krabka::is_krabka(image_name(container))
+    format::is_krabka(image_name(container))
 }
 
 /// Returns whether a resource of Flux, Argo CD or K3s installs a Kafka server. If it names no

@@ -7,7 +7,6 @@ use alloc::string::{String, ToString as _};
 use krabka_format_config::finding::{ConfigFinding, Omission, Place, Severity as RuleSeverity};
 use krabka_format_config::mask::MarkedMessage;
 use krabka_format_config::rule::declare_rules;
-use krabka_format_formatter::internal::format::FormatError;
 use krabka_format_formatter::{Code, ExitCode};
 use serde::{Deserialize, Serialize};
 
@@ -49,6 +48,7 @@ pub enum Unjudged {
 /// An error or a note about one line, or about lines that contradict each other.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "each is a separate property")]
 pub struct Finding {
     /// The line number, from 1. If several lines contradict each other, this is one of them.
     pub line: usize,
@@ -90,6 +90,9 @@ pub struct Finding {
     /// True for an error that prevented the remaining rules from running on a node.
     #[serde(skip)]
     pub(crate) blocks_other_rules: bool,
+    /// True for a warning that would refuse `format --strict`.
+    #[serde(skip)]
+    pub(crate) is_format_warning: bool,
 }
 
 /// The second line of a [`Finding`] about two nodes.
@@ -125,6 +128,7 @@ impl Finding {
             quoting: None,
             prefix_length: 0,
             blocks_other_rules: false,
+            is_format_warning: false,
             rule: None,
         }
     }
@@ -133,6 +137,7 @@ impl Finding {
     /// the name of the place serves as the file name.
     pub(crate) fn from_config_finding(found: &ConfigFinding) -> Self {
         let mut plain = Self::new(1, found.code(), found.text());
+        plain.is_format_warning = found.rule().is_none() && found.severity().is_strict_note();
         if found.is_check_error() {
             plain.severity = Severity::Error;
         } else if found.severity() == RuleSeverity::NeedsVersion {
@@ -268,10 +273,5 @@ impl Finding {
     pub fn in_file(mut self, path: &str) -> Self {
         self.file = Some(path.into());
         self
-    }
-
-    /// Creates a finding about a line that a run of the formatter would refuse.
-    pub fn refused(line: usize, error: &FormatError) -> Self {
-        Self::new(line, error.code(), error.to_string())
     }
 }

@@ -23,7 +23,7 @@ use crate::container::text::PartialText;
 pub(crate) use outcome::{Invocation, Stop, Trace};
 pub(crate) use scope::{HostNames, ShellContext};
 use scope::{Interpreter, ProcessState};
-pub(crate) use split::split_commands;
+pub(crate) use split::{SplitCommand, SplitScript};
 
 /// The result of interpreting a command.
 pub(crate) struct Interpretation {

@@ -17,6 +17,8 @@ pub(crate) struct Invocation {
     pub(crate) place: Place,
     /// The working directory, if the command has chosen one.
     pub(crate) directory: Option<String>,
+    /// True if the program is on a mount, and not in the image.
+    pub(crate) is_mounted: bool,
 }
 
 impl Invocation {

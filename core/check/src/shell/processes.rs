@@ -95,7 +95,10 @@ impl Interpreter<'_, '_> {
             Program::StorageTool {
                 needs_empty_directories,
             } => self.run_child(|child| {
-                let call = child.invocation(rest)?;
+                let call = Invocation {
+                    is_mounted: child.context.mounts.covers(&path),
+                    ..child.invocation(rest)?
+                };
                 child.trace.storage_calls.push(call);
                 // Even `--ignore-formatted` refuses a directory with another cluster id.
                 let refuses_rerun =
@@ -171,6 +174,7 @@ impl Interpreter<'_, '_> {
             variables: self.scope.exported.clone(),
             place: self.place.clone(),
             directory: self.scope.directory.clone(),
+            is_mounted: false,
         })
     }
 

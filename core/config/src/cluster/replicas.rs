@@ -16,6 +16,7 @@ declare_rules! {
         name: "cluster/too-few-brokers",
         code: TooFewBrokers,
         severity: StrictNote,
+        in_format: Printed,
         message: "{key} is {replicas}{source}, so {users} do not work with the {brokers} seen \
             here.",
         help: "Lower the value, unless the cluster has more brokers.",

@@ -12,7 +12,7 @@ use krabka_format_formatter::{Code, Note};
 
 use super::place::Place;
 use super::problem::ConfigProblem;
-use super::rule::{Refuses, Rule, Severity};
+use super::rule::{InFormat, Rule, Severity};
 use crate::mask::MarkedMessage;
 
 /// An error or a note about a configuration. Its problem and its consequence cannot be changed.
@@ -163,12 +163,18 @@ impl ConfigFinding {
     pub fn format_severity(&self, has_new_paths: bool) -> NoteSeverity {
         let rule = self.original_problem().rule();
         let is_warning = self.is_format_warning();
-        match rule.map_or(Refuses::NoFormat, |rule| rule.refuses) {
+        match rule.map_or(InFormat::BySeverity, |rule| rule.in_format) {
             // A restatement as a note means that the finding depends on something unknown.
-            Refuses::AnyFormat if is_warning => NoteSeverity::Refusal,
-            Refuses::NewPath if self.0.changes_path && has_new_paths => NoteSeverity::Refusal,
-            Refuses::NewNode if has_new_paths => NoteSeverity::Refusal,
-            Refuses::NoFormat | Refuses::AnyFormat | Refuses::NewPath | Refuses::NewNode => {
+            InFormat::RefusesAnyFormat if is_warning => NoteSeverity::Refusal,
+            InFormat::RefusesNewPath if self.0.changes_path && has_new_paths => {
+                NoteSeverity::Refusal
+            }
+            InFormat::RefusesNewNode if has_new_paths => NoteSeverity::Refusal,
+            InFormat::BySeverity
+            | InFormat::Printed
+            | InFormat::RefusesAnyFormat
+            | InFormat::RefusesNewPath
+            | InFormat::RefusesNewNode => {
                 if is_warning {
                     NoteSeverity::Warning
                 } else {
@@ -176,6 +182,12 @@ impl ConfigFinding {
                 }
             }
         }
+    }
+
+    /// Returns whether a format prints the finding, even if it is no warning.
+    pub fn is_printed_by_format(&self) -> bool {
+        self.rule()
+            .is_some_and(|rule| rule.in_format == InFormat::Printed)
     }
 
     /// Returns the finding as a note or a warning of a command that formats nothing.

@@ -14,5 +14,5 @@ pub use config_finding::{ConfigFinding, Omission};
 pub use history::{ClusterFacts, LoggedUsers, MigrationState, PlannedBootstrap, ScramUsers};
 pub use place::{FileLine, Place};
 pub use problem::ConfigProblem;
-pub use rule::{Refuses, Rule, Severity};
+pub use rule::{InFormat, Rule, Severity};
 pub use suspicion::{EnabledMigration, ScramLogin, Suspicion};

@@ -4,9 +4,9 @@ use alloc::boxed::Box;
 use alloc::string::{String, ToString as _};
 use core::fmt::Arguments;
 
-use krabka_format_formatter::Code;
 use krabka_format_formatter::internal::diagnostics::Detail;
 use krabka_format_formatter::internal::shown::Shown;
+use krabka_format_formatter::{Code, Note};
 
 use super::rule::{Rule, Severity};
 use crate::mask::{MarkedMessage, Quoted};
@@ -21,6 +21,8 @@ pub struct ConfigProblem {
     quoting: Option<MarkedMessage>,
     /// Only the rules of `check` have a name and a severity.
     rule: Option<&'static Rule>,
+    /// True for a warning of a format, which has no rule.
+    is_warning: bool,
     /// The problem that this one restates with another severity.
     cause: Option<Box<Self>>,
 }
@@ -33,7 +35,22 @@ impl ConfigProblem {
             text: error.to_string(),
             quoting: None,
             rule: None,
+            is_warning: false,
             cause: None,
+        }
+    }
+
+    /// Creates a problem from a note of a format. A warning may have the code of an error, which a
+    /// note of `check` cannot have.
+    pub fn from_note(note: &Note, is_warning: bool) -> Self {
+        let code = if note.code.is_note() {
+            note.code
+        } else {
+            Code::FormatDiffers
+        };
+        Self {
+            is_warning,
+            ..Self::from_error(code, note)
         }
     }
 
@@ -45,6 +62,7 @@ impl ConfigProblem {
             text: quoting.text(),
             quoting: Some(quoting),
             rule: Some(rule),
+            is_warning: false,
             cause: None,
         }
     }
@@ -93,6 +111,7 @@ impl ConfigProblem {
     pub const fn severity(&self) -> Severity {
         match self.rule {
             Some(rule) => rule.severity,
+            None if self.is_warning => Severity::Warning,
             None if self.code.is_note() => Severity::Note,
             None => Severity::Error,
         }

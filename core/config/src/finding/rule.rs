@@ -42,17 +42,22 @@ impl Severity {
     }
 }
 
-/// The runs of `kafka-storage format` that a rule's finding refuses without `--strict` (INV-17).
+/// The effect of a rule's finding on `kafka-storage format`. A refusal needs no `--strict` (INV-17).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Refuses {
-    NoFormat,
-    /// Any run that writes.
-    AnyFormat,
-    /// A run that creates a log directory at a path which the finding has changed. A node that has
-    /// run must keep its paths.
-    NewPath,
-    /// The first format of a node. A later one may be typed in a shell that lacks the node's variables.
-    NewNode,
+pub enum InFormat {
+    /// It is a warning if its [`Severity`] says so, and is not printed otherwise.
+    BySeverity,
+    /// It is a note: only the node's environment or the other nodes, which the format cannot see,
+    /// decide whether this works.
+    Printed,
+    /// It refuses any run that writes.
+    RefusesAnyFormat,
+    /// It refuses a run that creates a log directory at a path which the finding has changed. A node
+    /// that has run must keep its paths.
+    RefusesNewPath,
+    /// It refuses the first format of a node. A later one may be typed in a shell that lacks the
+    /// node's variables.
+    RefusesNewNode,
 }
 
 /// A declared rule, without its texts.
@@ -62,7 +67,7 @@ pub struct Rule {
     pub name: &'static str,
     pub code: Code,
     pub severity: Severity,
-    pub refuses: Refuses,
+    pub in_format: InFormat,
 }
 
 impl Rule {
@@ -71,7 +76,12 @@ impl Rule {
     /// # Panics
     /// If the code and the severity disagree on whether this is a note. The exit code relies on
     /// the code. Rules are constants, so the panic fails the build.
-    pub const fn new(name: &'static str, code: Code, severity: Severity, refuses: Refuses) -> Self {
+    pub const fn new(
+        name: &'static str,
+        code: Code,
+        severity: Severity,
+        in_format: InFormat,
+    ) -> Self {
         assert!(
             severity.is_note() == code.is_note(),
             "a note needs the code of a note, and an error the code of an error"
@@ -80,7 +90,7 @@ impl Rule {
             name,
             code,
             severity,
-            refuses,
+            in_format,
         }
     }
 }

@@ -90,6 +90,11 @@ impl Dialect {
         }
     }
 
+    /// Returns whether this is a known version as Apache builds it.
+    pub fn is_known_apache(self) -> bool {
+        self.is_known && self.build == Build::Apache
+    }
+
     /// Returns the version, if it is known.
     pub fn version(self) -> Option<KafkaVersion> {
         self.is_known.then_some(self.assumed_version())

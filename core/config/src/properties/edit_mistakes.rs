@@ -34,7 +34,7 @@ declare_rules! {
         name: "reading/conflict-markers",
         code: ConflictMarkers,
         severity: Defect,
-        refuses: AnyFormat,
+        in_format: RefusesAnyFormat,
         message: "the file has merge conflict markers, and Kafka reads the lines of both sides.",
         help: "Resolve the conflict.",
     }

@@ -18,7 +18,7 @@ declare_rules! {
         name: "reading/hidden-key",
         code: ValueAsTyped,
         severity: Defect,
-        refuses: NewPath,
+        in_format: RefusesNewPath,
         message: "Kafka does not see {key}, since its name includes {character}.",
         help: "Remove that character.",
     }

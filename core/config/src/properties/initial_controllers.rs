@@ -18,7 +18,7 @@ declare_rules! {
         name: "formatter/static-voters-overridden",
         code: FormatMismatch,
         severity: ErrorAtFirstStart,
-        refuses: AnyFormat,
+        in_format: RefusesAnyFormat,
         message: "the format sets other voters than controller.quorum.voters, and Kafka uses those \
                   of the format. Controllers that are formatted this way elect several leaders.",
         help: "For a static quorum, format without --standalone and --initial-controllers. For a \
@@ -29,7 +29,7 @@ declare_rules! {
         name: "formatter/voter-is-broker",
         code: FormatMismatch,
         severity: ErrorAtFirstStart,
-        refuses: AnyFormat,
+        in_format: RefusesAnyFormat,
         message: "the format makes node {id} a voter, but the node is not a controller.",
         help: "List only controllers in --initial-controllers, and format this node with \
                --no-initial-controllers.",

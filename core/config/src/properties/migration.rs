@@ -28,7 +28,7 @@ declare_rules! {
         name: "formatter/level-without-migration",
         code: FormatMismatch,
         severity: ErrorAtFirstStart,
-        refuses: AnyFormat,
+        in_format: RefusesAnyFormat,
         message: "the format's metadata.version does not support a migration from ZooKeeper, so the \
                   controller stops as soon as it leads.",
         help: "Format with --release-version {lowest} or later.",

@@ -48,7 +48,7 @@ pub use entry::Entry;
 pub use format::{Chosen, Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
 pub use node::NodeConfig;
 pub use parsed::{Directories, ParsedConfig};
-pub use providers::Sources;
+pub use providers::{NoSources, Sources};
 pub use refusal::Refusal;
 pub use release::{Kafka, parse_version};
 pub use review::Review;

@@ -24,6 +24,7 @@ declare_rules! {
         name: "listeners/advertised-port-not-bound",
         code: ListenerUnusable,
         severity: Note,
+        in_format: Printed,
         message: "the inter-broker listener {name} advertises port {advertised} of this machine, but \
                   listens on port {bound}.",
         help: "Unless a proxy forwards the port, use the same port in both keys.",

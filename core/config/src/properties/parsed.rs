@@ -34,6 +34,13 @@ pub struct Directories {
     pub waived: Option<Note>,
 }
 
+impl ServerProperties<'_> {
+    /// Returns whether the file has valid roles, listeners, directories and voters.
+    pub fn is_valid_node(&self) -> bool {
+        NodeConfig::read(self).is_ok()
+    }
+}
+
 impl ParsedConfig {
     /// Reads a file both strictly and leniently.
     pub fn of(file: &ServerProperties<'_>) -> Self {

@@ -241,9 +241,13 @@ impl MountedContainer<'_> {
         )
     }
 
-    /// Formats `key=value` for a message, as an environment variable if the image is known.
+    /// Formats `key=value` for a message, as an environment variable if a known image reads those.
     fn format_setting(&self, key: &str, value: &str) -> String {
-        let prefix = match self.details.image {
+        let prefix = match self
+            .details
+            .image
+            .filter(|_| !self.details.ignores_variables)
+        {
             None => return format!("{key}={value}"),
             Some(Image::Bitnami) => "KAFKA_CFG_",
             Some(_) => "KAFKA_",

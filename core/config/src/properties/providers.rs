@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::filesystem::{ErrorKind, Fault};
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_formatter::internal::diagnostics::Detail;
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::java::properties::load;
@@ -43,6 +43,7 @@ declare_rules! {
         name: "reading/provider-not-granted",
         code: NotChecked,
         severity: Note,
+        in_format: Printed,
         message: "not checked: {key}, whose config provider needs a variable or a file that is not \
                   accessible in the sandbox or the WASI runtime.",
         help: "Write the value literally, or run the native program without --sandbox.",
@@ -152,6 +153,20 @@ fn from_directory(
             ErrorKind::NotFound | ErrorKind::NotADirectory | ErrorKind::IsADirectory => Ok(None),
             _ => Err(provided_file_unreadable(&fault.at(masked(path)))),
         },
+    }
+}
+
+/// Sources without variables or files. Those of the checking machine do not apply in a container.
+#[derive(Debug)]
+pub struct NoSources;
+
+impl Sources for NoSources {
+    fn variable(&self, _: &str) -> Option<String> {
+        None
+    }
+
+    fn file(&self, _: &str) -> Result<Vec<u8>, Fault> {
+        Err(Fault::new(Operation::Open, ErrorKind::NotFound))
     }
 }
 

@@ -64,6 +64,11 @@ impl Refusal {
         )
     }
 
+    /// Returns whether the tool that this program replaces has the same refusal.
+    pub const fn applies_to_other_tool(&self) -> bool {
+        self.kafka_also_refuses
+    }
+
     /// Returns whether this version of Kafka's tool is known to refuse too.
     pub(crate) fn is_confirmed_for(&self, dialect: Dialect) -> bool {
         // Kafka 3.x also accepts the metadata versions 3.3-IV0 to 3.3-IV2, which this program

@@ -6,9 +6,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem;
 
+use krabka_format_formatter::Code;
 use krabka_format_formatter::format::RunOptions;
 use krabka_format_formatter::internal::features::KafkaRelease;
-use krabka_format_formatter::{Code, Note};
 
 use super::dialect::{Dialect, OLDEST_ASSUMED_RELEASE, refusing_since};
 use super::findings::{NeededFiles, NodeFindings};
@@ -20,30 +20,8 @@ use super::storage::Storage;
 use super::surroundings::Surroundings;
 use super::{migration, own_addresses, persistence, security, values};
 use crate::finding::{ConfigFinding, Place, PlannedBootstrap, Suspicion};
-use crate::rule::{StaticText, declare_rules};
-
-declare_rules! {
-    fn strict_refusal(code: StaticText) {
-        name: "formatter/strict-refusal",
-        code: StrictRefusal,
-        severity: Error,
-        message: "the format command uses --strict, and fails on the warning {code}.",
-        help: "Fix the note with that code, or add --ignore {code} to the format command.",
-    }
-
-    fn unsafe_format(code: StaticText) {
-        name: "formatter/unsafe-format",
-        code: UnsafeFormat,
-        severity: Error,
-        message: "the format command is refused, because of the warning {code}.",
-        help: "Fix the note with that code, or add --ignore {code} to the format command.",
-    }
-}
 
 const VOTER_PORT_RULE: &str = "formatter/voter-port-differs";
-
-/// The rules that say which checks needed a file or a variable that the run may not read.
-const NOT_GRANTED_RULES: [&str; 2] = ["reading/provider-not-granted", "security/store-not-granted"];
 
 /// An entry for the "not checked" list. The format sets these controllers, not the configuration.
 pub const UNCHECKED_INITIAL_CONTROLLERS: &str = "the initial controllers of a dynamic quorum";
@@ -147,16 +125,6 @@ impl Review {
         }
     }
 
-    /// Returns a format's notes on the checks that the sandbox or a WASI runtime has prevented.
-    pub fn notes_on_denied_inputs(&self) -> Vec<Note> {
-        let is_denied = |finding: &&ConfigFinding| {
-            let rule = finding.rule();
-            rule.is_some_and(|rule| NOT_GRANTED_RULES.contains(&rule.name))
-        };
-        let denied = self.findings.iter().filter(is_denied);
-        denied.map(|finding| finding.format_note(false)).collect()
-    }
-
     /// Checks the configuration against a planned format, whose command is at `command`. `joins` is
     /// true for `--no-initial-controllers`.
     pub fn judge_format(&mut self, bootstrap: &PlannedBootstrap, joins: bool, command: &Place) {
@@ -172,12 +140,11 @@ impl Review {
     }
 
     /// Like [`Self::judge_format`], for a `kafka-storage format` that runs in a container.
-    /// `options` is `None` for Kafka's own tool.
     pub fn check_container_format(
         &mut self,
         bootstrap: &PlannedBootstrap,
         joins: bool,
-        options: Option<&RunOptions>,
+        options: &RunOptions,
         command: &Place,
     ) {
         self.judge_format(bootstrap, joins, command);
@@ -188,29 +155,8 @@ impl Review {
                 .rule()
                 .is_some_and(|rule| rule.name == VOTER_PORT_RULE)
         };
-        self.findings.retain(|finding| {
-            !is_about_port(finding) || options.is_some_and(|options| refuses(options, finding))
-        });
-        if let Some(options) = options {
-            self.add_format_refusals(options, command);
-        }
-    }
-
-    /// Adds an error for each note on which this `kafka-storage format` fails.
-    pub fn add_format_refusals(&mut self, options: &RunOptions, command: &Place) {
-        let is_refused =
-            |finding: &&ConfigFinding| finding.severity().is_note() && refuses(options, finding);
-        let refused = self.findings.iter().filter(is_refused);
-        let codes: BTreeSet<Code> = refused.map(ConfigFinding::code).collect();
-        let rule = if options.strict {
-            strict_refusal
-        } else {
-            unsafe_format
-        };
-        for code in codes {
-            let problem = rule(StaticText(code.name()));
-            self.findings.push(ConfigFinding::new(command, problem));
-        }
+        self.findings
+            .retain(|finding| !is_about_port(finding) || refuses(options, finding));
     }
 }
 

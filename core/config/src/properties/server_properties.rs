@@ -117,7 +117,7 @@ declare_rules! {
         name: "reading/quotation-marks",
         code: ValueAsTyped,
         severity: FormatWarning,
-        refuses: NewPath,
+        in_format: RefusesNewPath,
         message: "{key} has quotation marks, which Kafka reads as part of the value.",
         advice: "Remove the quotation marks.",
     }
@@ -126,7 +126,7 @@ declare_rules! {
         name: "reading/trailing-comment",
         code: ValueAsTyped,
         severity: FormatWarning,
-        refuses: NewPath,
+        in_format: RefusesNewPath,
         message: "{key} has a trailing comment, which Kafka reads as part of the value.",
         advice: "Move the comment to its own line.",
     }
@@ -135,7 +135,7 @@ declare_rules! {
         name: "reading/windows-path",
         code: ValueAsTyped,
         severity: FormatWarning,
-        refuses: NewPath,
+        in_format: RefusesNewPath,
         message: "{key} has a Windows path, from which Kafka drops each \\.",
         help: "Write / or \\\\.",
     }
@@ -144,7 +144,7 @@ declare_rules! {
         name: "reading/beyond-ascii",
         code: ValueAsTyped,
         severity: Note,
-        refuses: NewPath,
+        in_format: RefusesNewPath,
         message: "{key} has non-ASCII bytes, which Kafka reads as ISO-8859-1.",
         help: "Write \\uXXXX.",
     }

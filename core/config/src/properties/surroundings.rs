@@ -66,6 +66,8 @@ pub struct ContainerDetails {
     pub traits: Option<&'static ImageTraits>,
     pub runner: Runner,
     pub runs_as_root: bool,
+    /// True if the node starts from a file to which no script adds the variables.
+    pub ignores_variables: bool,
     /// The mount points whose content is lost with the container or pod.
     pub ephemeral: Vec<String>,
     /// The mount points of Docker volumes, as opposed to bind mounts.

@@ -3,6 +3,7 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_config::finding::ConfigFinding;
 use krabka_format_formatter::filesystem::Filesystem;
 use krabka_format_formatter::internal::Severity;
 use krabka_format_formatter::internal::diagnostics::{Depth, DirectoryFacts, NodeFacts};
@@ -16,7 +17,6 @@ use super::{OpenLinked, Question, assumptions, examine};
 use crate::metadata_log::Output;
 use crate::node::{NodeFiles, OpenNode, ReplayScope};
 use crate::startup::{Startup, disk_evidence};
-use krabka_format_config::finding::{self, ConfigFinding};
 
 /// The plan of a format, and what the format has reported about its input.
 #[derive(Debug, Clone, Copy)]
@@ -98,20 +98,8 @@ fn warning(entry: &Entry, format: PlannedFormat<'_>, on_plan: &[Note]) -> Option
             earlier.format_severity(format.has_new_paths) > Severity::Note
                 && earlier.original_problem() == finding.original_problem()
         });
-        // Only the node's environment or the other nodes, which the format cannot see, decide whether
-        // these work.
-        let may_fail = matches!(
-            finding.code(),
-            Code::LoginNotSeen
-                | Code::ListenerUnusable
-                | Code::StoreNotSeen
-                | Code::SuperUserMissing
-        );
-        // More brokers may follow. Until then, consumer groups do not work.
-        let lacks_brokers = finding.code() == Code::TooFewBrokers
-            && finding.severity() == finding::Severity::StrictNote;
         let note = finding.format_note(format.has_new_paths);
-        return (is_new && (note.warning || may_fail || lacks_brokers)).then_some(note);
+        return (is_new && (note.warning || finding.is_printed_by_format())).then_some(note);
     }
     let is_prediction = !matches!(entry.consequence, Effect::Note | Effect::Unknown);
     let mut notes = format.input_notes.iter().chain(on_plan);

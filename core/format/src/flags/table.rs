@@ -141,6 +141,8 @@ flags! {
         heading: "Users and ACLs",
         help: "Create an ACL, as \
                `principal=…,host=…,operation=…,permission=…,resource=TYPE:NAME[:PATTERN]`; repeatable",
+        drop_in_help: "Create an ACL, with the keys principal, host, operation, permission and \
+                       resource: 'principal=User:NAME,host=*,…,resource=Topic:NAME'; repeatable",
         leading_hyphen: true,
     }
     FromEnvironment "--from-environment", Switch, {

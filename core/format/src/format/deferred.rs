@@ -113,7 +113,7 @@ impl Deferred {
     }
 
     /// Returns the error that refuses a first format.
-    pub fn first_error(&self) -> Option<&FormatError> {
+    pub(super) fn first_error(&self) -> Option<&FormatError> {
         self.values.first().map(|value| &value.error)
     }
 

@@ -18,6 +18,7 @@
 // | `host_check` | the checks that the sandbox's guest cannot make |
 // | `report` | the result of a run, as a value |
 // | `planned_file` | a part of a report |
+// | `other_tools` | the errors that the formatters of Kafka and krabka have too |
 // | `error` | the reasons why a run fails |
 
 mod bootstrap_deadline;
@@ -33,6 +34,7 @@ mod new_entries;
 mod newer_kafka;
 pub(crate) mod notes;
 mod options;
+mod other_tools;
 pub(crate) mod plan;
 mod planned_file;
 mod platform;

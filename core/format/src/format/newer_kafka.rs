@@ -37,7 +37,7 @@ impl CheckedRequest {
     ///
     /// # Errors
     /// [`FormatError::NewerKafka`].
-    pub fn check_newer_kafka(&self) -> Result<(), FormatError> {
+    pub(super) fn check_newer_kafka(&self) -> Result<(), FormatError> {
         if !self.has_defaults_of_older_kafka() {
             return Ok(());
         }

@@ -163,6 +163,8 @@ pub struct CheckedRequest {
     pub(super) is_replaced: bool,
     pub(super) scram: ScramUse,
     pub(super) seed: Seed,
+    /// False if the plan leaves out the credentials, for a run that never writes.
+    pub(super) derives_keys: bool,
 }
 
 /// The kind of quorum.
@@ -341,6 +343,13 @@ impl CheckedRequest {
         }
         self.seed = seed;
         Ok(self)
+    }
+
+    /// Leaves the credentials out of the plan, for a run that never writes.
+    #[must_use]
+    pub const fn without_derived_keys(mut self) -> Self {
+        self.derives_keys = false;
+        self
     }
 
     /// Returns the text with which a new node stores a cluster id. krabka's layout uses the

@@ -324,6 +324,7 @@ impl RawSettings {
             is_replaced: false,
             scram: self.scram,
             seed: Seed::default(),
+            derives_keys: true,
         };
         request.check_directory_id()?;
         if request.log_directories.is_empty() {

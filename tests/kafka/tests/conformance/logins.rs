@@ -1,16 +1,19 @@
 //! Compares the notes about users and principals with Kafka's SASL classes and with Java's spelling
 //! of X.500 names, in both directions.
 
+use std::convert::Infallible;
+
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use krabka_format_formatter::Code;
 use krabka_format_formatter::format::{RunOptions, Seed};
 use krabka_format_formatter::ids::NodeId;
 use krabka_format_formatter::internal::format::{
-    CheckedRequest, RawSettings, notes_on_first_format, notes_on_request,
+    CheckedRequest, RawSettings, notes_on_request, run_checked,
 };
+use krabka_format_formatter::memory::{MemoryFilesystem, MemoryPlatform};
 use krabka_format_formatter::records::{AclOperation, ResourceType, ScramMechanism};
 use krabka_format_formatter::seed::{AclSpecification, ScramSpecification};
+use krabka_format_formatter::{Code, Note};
 use krabka_format_kafka_tests::oracle::ask;
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::platform::CountingEntropy;
@@ -26,6 +29,20 @@ const SALT: &[u8] = b"salt";
 const NAME_PIECES: [&str; 14] = [
     "a", "Z", "7", ".", "@", "=", ",", "=2C", "=3D", "a b", "\\", "~", "ü", "名",
 ];
+
+/// Returns the notes of a first format, whether they refuse it or not.
+fn notes_of_format(request: &CheckedRequest) -> Vec<Note> {
+    let mut entropy = 0_u8;
+    let fill = |bytes: &mut [u8]| {
+        entropy += 1;
+        bytes.fill(entropy);
+        Ok::<(), Infallible>(())
+    };
+    let platform = &mut MemoryPlatform::new(&MemoryFilesystem::new(), 0, fill);
+    let request = request.clone().without_derived_keys();
+    let run = run_checked(&request, &RunOptions::default(), platform, &mut |_| ());
+    run.unwrap_or_else(|failed| failed.report).notes
+}
 
 fn request(seed: Seed) -> CheckedRequest {
     let mut settings = RawSettings::new(["/d"], NodeId::new(1).unwrap());
@@ -68,7 +85,7 @@ fn a_user_has_a_warning_exactly_if_it_cannot_log_in() {
         let logs_in = ask(release, &question) == Ok(Value::Bool(true));
         logins += usize::from(logs_in);
         let request = request(Seed::default().with_credential(specification));
-        let notes = notes_on_first_format(&request, &RunOptions::default(), false);
+        let notes = notes_of_format(&request);
         let has_warning = notes
             .iter()
             .any(|note| note.code == Code::CredentialUnusable);

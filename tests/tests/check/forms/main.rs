@@ -260,7 +260,15 @@ fn compares_nodes_that_join_a_quorum(context: &Context) {
         let first = format!("{} {first}", standalone(1));
         let run = check(context, &[first, joining(flags)]);
         run.assert_code(exit_code);
-        let expected: Vec<_> = code.iter().map(|&code| (2, code.to_owned())).collect();
+        // The joiner's own format warns of its credentials.
+        let warning = [credential, scram_file]
+            .contains(&flags)
+            .then_some("credentials-ignored");
+        let expected: Vec<_> = code
+            .into_iter()
+            .chain(warning)
+            .map(|code| (2, code.to_owned()))
+            .collect();
         assert_eq!(findings(&run), expected, "{run}");
     }
     // In this layout, the files do not depend on the kind of quorum.
@@ -361,7 +369,7 @@ fn counts_a_file_as_credentials(context: &Context) {
         assert_eq!(findings(&run), expected, "{run}");
     }
     context.write("nodes", format!("--node-id 1 --log-dir /d {file}"));
-    let run = context.run(&["check", &context.path("nodes")]);
+    let run = context.run(&["check", "--verbose", &context.path("nodes")]);
     run.assert_code(0)
         .assert_stdout("1 node checked: no errors found. Credential files were not read.\n");
 }

@@ -73,8 +73,10 @@ pub fn matches(
         .command_index()
         .filter(|_| inputs.command() == Some(names::FORMAT));
     if verb.is_some() {
+        // The caller has fitted the examples to its program and its terminal.
+        let examples = command.get_after_long_help().cloned().unwrap_or_default();
         command = match program {
-            Program::Full => flags::command(),
+            Program::Full => flags::command().after_long_help(examples),
             Program::Init => for_init(flags::command()),
         };
     }

@@ -32,7 +32,7 @@ pub use arguments::{
     GlobalFlags, PIPE_HELP_WIDTH, command, format_only_command, matches, may_name_another_command,
 };
 pub use parsed::ParsedFormat;
-pub use prepare::{Prepared, check_first_format, has_meta_properties, prepare};
+pub use prepare::{Prepared, has_meta_properties, prepare};
 
 /// Parses a command line without knowing the flags of other commands. Returns `None` if it
 /// names another command.
@@ -40,7 +40,20 @@ pub use prepare::{Prepared, check_first_format, has_meta_properties, prepare};
 /// # Errors
 /// The help, the version or a usage error.
 pub fn parse(inputs: &Inputs) -> Result<Option<ParsedFormat>, Usage> {
-    let matches = matches(for_init(format_only_command()), Program::Init, inputs)?;
+    parse_as(Program::Init, inputs)
+}
+
+/// Like [`parse`], with the help and the tips of this program.
+///
+/// # Errors
+/// The help, the version or a usage error.
+#[inline]
+pub fn parse_as(program: Program, inputs: &Inputs) -> Result<Option<ParsedFormat>, Usage> {
+    let command = match program {
+        Program::Full => format_only_command(),
+        Program::Init => for_init(format_only_command()),
+    };
+    let matches = matches(command, program, inputs)?;
     let formats = matches.subcommand().is_none();
     formats
         .then(|| ParsedFormat::new(&matches, inputs))

@@ -91,15 +91,6 @@ pub fn prepare(parsed: &ParsedFormat, form: &dyn Form) -> Result<Prepared, Forma
     })
 }
 
-/// Checks a format as `check` does: for empty directories, and without its credentials file.
-///
-/// # Errors
-/// The first invalid value.
-pub fn check_first_format(parsed: &ParsedFormat) -> Result<CheckedRequest, FormatError> {
-    let Validated { request, seed } = validate(parsed, RunKind::FirstFormat, None)?;
-    request.with_users(seed)
-}
-
 fn validate(
     parsed: &ParsedFormat,
     kind: RunKind,
@@ -110,11 +101,11 @@ fn validate(
     {
         return Err(first.error());
     }
-    let has_credentials = !parsed.scram.is_empty() || parsed.scram_file.is_some();
     let mut settings = parsed.settings.clone();
-    if has_credentials {
+    if !parsed.scram.is_empty() || parsed.scram_file.is_some() {
         settings.scram = ScramUse::Typed;
     }
+    let has_credentials = settings.scram == ScramUse::Typed;
     let mut request = settings.check()?;
     let scram_support = request.check_scram();
     let deferred = &mut request.deferred;

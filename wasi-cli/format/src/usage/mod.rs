@@ -165,6 +165,11 @@ impl Usage {
         ))
     }
 
+    /// Returns false for the help and the version.
+    pub fn is_error(&self) -> bool {
+        self.exit_code != ExitCode::Success
+    }
+
     /// Returns the first paragraph, on one line. The other paragraphs may list flags.
     pub fn summary(&self) -> String {
         let lines = self.text.lines().map(str::trim);

@@ -1,28 +1,22 @@
-//! Gives the core's `check` access to files, environment variables and the format parsers.
+//! Gives the core's `check` access to files, environment variables and the format commands.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 
-use krabka_format_check::cluster::CheckedNode;
-use krabka_format_check::deployment::format::FormatParser;
 use krabka_format_check::discovery::{Inputs, MAX_FILE_BYTES};
-use krabka_format_check::report::{Checked, Finding};
+use krabka_format_check::format_command::{FirstFormat, FirstRun, Formatter};
+use krabka_format_check::report::Checked;
 use krabka_format_command::form::MAX_INPUT_BYTES;
-use krabka_format_command::names;
-use krabka_format_config::finding::ConfigFinding;
-use krabka_format_config::properties::{Kafka, Sources};
+use krabka_format_command::slips::KnownFlags;
+use krabka_format_config::properties::{Kafka, Refusal, Sources};
 use krabka_format_disks::doctor::is_server_log;
-use krabka_format_formatter::Code;
-use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem, Operation};
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem};
+use krabka_format_formatter::internal::flags::Command;
 use krabka_format_os::HOST_WINDOWS_PATHS;
-use zeroize::Zeroizing;
 
-use super::drop_in_command::{LineContext, ReadConfig, check_line};
-use super::flag_file;
-use super::format_command;
+use super::first_format;
 use crate::commands::configuration::CommandContext;
 use crate::commands::sandbox_inputs::{TRACKED_LISTING, WITHHELD_VARIABLES};
-use crate::kafka_arguments::Command;
 use crate::render::SourceFiles;
 
 pub(super) struct CheckInputs<'a, 'c> {
@@ -45,15 +39,6 @@ impl<'a, 'c> CheckInputs<'a, 'c> {
             kafka,
             sources,
             withheld_variables,
-        }
-    }
-
-    fn line_context<'l>(&'l self, config: ReadConfig<'l>) -> LineContext<'l> {
-        LineContext {
-            kafka: self.kafka,
-            config,
-            sources: self,
-            files: self.context.form,
         }
     }
 
@@ -116,11 +101,6 @@ impl Inputs for CheckInputs<'_, '_> {
     fn is_server_log(&self, head: &[u8]) -> bool {
         is_server_log(head)
     }
-
-    fn check_flags(&self, path: &str, bytes: &[u8]) -> Checked {
-        let config = |name: &str| self.file(&flag_file::resolve_relative(path, name));
-        flag_file::check(bytes, &self.line_context(&config))
-    }
 }
 
 impl Sources for CheckInputs<'_, '_> {
@@ -145,42 +125,15 @@ impl Sources for CheckInputs<'_, '_> {
     }
 }
 
-impl FormatParser for CheckInputs<'_, '_> {
-    fn parse(&self, arguments: &[String]) -> Option<Result<CheckedNode, Finding>> {
-        let mut words = Zeroizing::new(arguments.to_vec());
-        words.retain(|word| word != "--sandbox");
-        let is_format = |first: &String| first.starts_with('-') || first == names::FORMAT;
-        if !words.first().is_none_or(is_format) {
-            return None;
-        }
-        Some(format_command::check(&words, 1).map_err(|finding| *finding))
+impl Formatter for CheckInputs<'_, '_> {
+    fn first_format(&self, format: &FirstFormat<'_>) -> Result<Option<FirstRun>, Refusal> {
+        first_format::run(format, self.kafka)
     }
 
-    fn joined_flag(&self, argument: &str, is_drop_in: bool) -> Option<String> {
-        let flags = if is_drop_in {
-            Command::Format.known_flags()
-        } else {
-            krabka_format_command::slips::KnownFlags::FORMAT
-        };
-        Some(format!("{}.", flags.describe_joined(argument)?))
-    }
-
-    fn parse_drop_in(
-        &self,
-        arguments: &[String],
-        config: &dyn Fn(&str) -> Option<Vec<u8>>,
-    ) -> Option<Result<CheckedNode, Finding>> {
-        let read =
-            |path: &str| config(path).ok_or(Fault::new(Operation::Open, ErrorKind::NotFound));
-        match check_line(arguments, 1, &self.line_context(&read)) {
-            Err(finding) if finding.code == Code::NotChecked => None,
-            Err(finding) => Some(Err(*finding)),
-            Ok(mut node) => {
-                // The node's own container reports the notes on its configuration.
-                node.config_findings
-                    .retain(ConfigFinding::is_format_warning);
-                Some(Ok(node))
-            }
-        }
+    fn joined_flag(&self, argument: &str, command: Command) -> Option<String> {
+        Some(format!(
+            "{}.",
+            KnownFlags(command).describe_joined(argument)?
+        ))
     }
 }

@@ -1,15 +1,14 @@
 //! `check` in `krabka-format` and `kafka-storage`: its flags, I/O and output. The rules are in the
 //! `krabka_format_check` crate.
 
-mod drop_in_command;
-pub(crate) mod flag_file;
-mod format_command;
+mod empty_disks;
+mod first_format;
 mod inputs;
+mod usage_errors;
 
 use clap::Parser;
 use clap::builder::ArgPredicate;
 use krabka_format_check::cluster::OutsideName;
-use krabka_format_check::command;
 use krabka_format_check::discovery::{MAX_FILE_BYTES, Program, Request, Selector};
 use krabka_format_check::report::Checked;
 use krabka_format_command::console::{Console, Styled};
@@ -96,7 +95,7 @@ pub struct CheckInvocation {
     #[arg(long, conflicts_with = "json")]
     github: bool,
 
-    /// Print each note and each cluster, instead of grouping them
+    /// Print each note and each cluster, and what was left out
     #[arg(long)]
     verbose: bool,
 
@@ -135,7 +134,7 @@ A flag file has the format flags of one node per line, in shell syntax:
   --kafka-version 4.3.1 --node-id 2 --log-dir /data -t 5L6g3nShT-eMCtK--X86sw \\
     --no-initial-controllers
 A line may also be a kafka-storage format command. Its --config is relative to \
-the flag file.
+the flag file. The format commands in shell scripts are checked too.
 
 Exit codes:
   0  each node was checked, and no errors were found
@@ -249,7 +248,7 @@ pub fn check_silently(
         console: &mut Vec::new(),
     };
     let kafka = kafka_version::detect(context)?;
-    let answer = command::run(request, &kafka, &CheckInputs::new(context, &kafka));
+    let answer = krabka_format_check::run(request, &kafka, &CheckInputs::new(context, &kafka));
     let first_path = request.paths.first().map_or("-", String::as_str);
     let refusal = |fault: Fault| Refusal::new(fault.code(), fault.at(first_path));
     answer.map(|answer| answer.checked).map_err(refusal)
@@ -274,7 +273,7 @@ pub(crate) fn check_and_print(
     let kafka = kafka_version::detect(context)?;
     let first_path = request.paths.first().map_or("-", String::as_str);
     let inputs = CheckInputs::new(context, &kafka);
-    let answer = match command::run(request, &kafka, &inputs) {
+    let answer = match krabka_format_check::run(request, &kafka, &inputs) {
         Ok(answer) => answer,
         Err(fault) => {
             return Ok(report_unreadable(

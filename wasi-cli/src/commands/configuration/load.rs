@@ -48,18 +48,17 @@ fn unreadable(context: &CommandContext<'_>, path: &str, fault: Fault) -> ConfigF
 pub(crate) struct LoadedProperties<'a> {
     pub(crate) file: ServerProperties<'a>,
     /// The notes from translating environment variables.
-    notes: Vec<ConfigFinding>,
+    pub(crate) notes: Vec<ConfigFinding>,
 }
 
 impl LoadedProperties<'_> {
-    /// Returns the notes on the variables, and on the values that have been read.
-    pub(crate) fn findings(&self) -> Vec<ConfigFinding> {
-        [self.notes.clone(), self.file.findings()].concat()
-    }
-
-    /// Renders [`Self::findings`].
+    /// Renders the notes on the variables, and on the values that have been read.
     pub(crate) fn into_note_lines(self) -> Vec<Line> {
-        self.findings().iter().map(note_line).collect()
+        self.notes
+            .iter()
+            .chain(&self.file.findings())
+            .map(note_line)
+            .collect()
     }
 }
 

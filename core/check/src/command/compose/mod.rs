@@ -5,4 +5,4 @@ pub(crate) mod project;
 mod run;
 mod selected;
 
-pub(super) use run::check;
+pub(crate) use run::check;

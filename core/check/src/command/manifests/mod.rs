@@ -20,11 +20,11 @@ use krabka_format_config::properties::dialect::Dialect;
 use krabka_format_config::rule::declare_rules;
 
 use crate::cluster::outside::OutsideNames;
-use crate::deployment::format::FormatParser;
 use crate::discovery::index::NameIndex;
 use crate::discovery::input::Input;
 use crate::discovery::keywords::ShortHash;
 use crate::discovery::unsupported::single_finding_result;
+use crate::format_command::Formatter;
 use crate::kubernetes::Manifests;
 use crate::report::result::Checked;
 use catalog::Catalog;
@@ -51,7 +51,7 @@ const MAX_REFERENCE_DEPTH: usize = 3;
 
 /// The manifests of a check.
 #[derive(Default)]
-pub(super) struct ManifestFiles(Vec<ManifestFile>);
+pub(crate) struct ManifestFiles(Vec<ManifestFile>);
 
 impl ManifestFiles {
     pub(super) fn add(&mut self, input: &Input) {
@@ -112,10 +112,10 @@ impl ManifestFiles {
 
     /// Checks each set. A set without any sign of a node is reported only if the user passed it
     /// explicitly and there is no other result.
-    pub(super) fn check(
+    pub(crate) fn check(
         self,
         dialect: Dialect,
-        formatter: &dyn FormatParser,
+        formatter: &dyn Formatter,
         outside: &OutsideNames,
     ) -> Vec<Checked> {
         let mut results = Vec::new();

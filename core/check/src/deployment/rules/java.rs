@@ -47,7 +47,7 @@ declare_rules! {
         name: "container/option-gone",
         code: JavaOptions,
         severity: Error,
-        message: "the image's Java refuses the Java 8 option {flag} in {name}.",
+        message: "the image's Java refuses {flag} in {name}, which is an option of an older Java.",
         help: "Remove the option.",
     }
 
@@ -245,10 +245,13 @@ impl<'a> JvmOptions<'a> {
 }
 
 /// Returns the oldest Java that the image may have. Kafka 4 needs Java 17, and Apache's image has
-/// never had an older one.
+/// never had an older one. From 4.4.0 on, that image has Java 25.
 fn earliest_java(container: &NodeContainer<'_>) -> u16 {
     let image = container.reference.map(|reference| reference.image);
-    if image == Some(Image::Apache) || container.review.dialect.is_at_least(4, 0) {
+    let dialect = container.review.dialect;
+    if image == Some(Image::Apache) && dialect.is_known && dialect.is_at_least(4, 4) {
+        25
+    } else if image == Some(Image::Apache) || container.review.dialect.is_at_least(4, 0) {
         17
     } else {
         11

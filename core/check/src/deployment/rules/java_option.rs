@@ -24,6 +24,9 @@ const KNOWN_PROPERTY_PREFIXES: &str = "com.sun.management. dd. file.encoding jav
     java.security.auth. java.security.egd java.security.krb5. javax.net. jdk. kafka.logs.dir log4j \
     networkaddress. org.apache.kafka. otel. sun. user. zookeeper.";
 
+/// Java 24 has removed the Security Manager (JEP 486), and refuses to start if it is asked for.
+const SECURITY_MANAGER: &str = "java.security.manager";
+
 const COLLECTORS: &str = "UseG1GC UseParallelGC UseSerialGC UseShenandoahGC UseZGC";
 
 /// The boolean `-XX:` flags that every Java since 11 has.
@@ -50,6 +53,9 @@ const REMOVED_IN_11: &str = "GCLogFileSize NumberOfGCLogFiles PrintGCApplication
 /// The additional flags that Java 17 refuses.
 const REMOVED_IN_17: &str = "AggressiveOpts CMSClassUnloadingEnabled CMSInitiatingOccupancyFraction \
     CMSScavengeBeforeRemark MaxPermSize PermSize UseCMSInitiatingOccupancyOnly UseConcMarkSweepGC";
+
+/// The additional flags that Java 25 refuses.
+const REMOVED_IN_25: &str = "UseBiasedLocking";
 
 /// The meaning of one word on Java's command line.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -126,6 +132,17 @@ impl<'a> JavaOption<'a> {
     pub(super) fn parse(word: &'a str) -> Self {
         if let Some(property) = word.strip_prefix("-D") {
             let (name, value) = property.split_once('=').unwrap_or((property, ""));
+            if name == SECURITY_MANAGER {
+                let enabled = Self::Removed {
+                    flag: "-Djava.security.manager",
+                    since: 24,
+                };
+                return if value == "disallow" {
+                    Self::Harmless
+                } else {
+                    enabled
+                };
+            }
             let mut known = KNOWN_PROPERTY_PREFIXES.split_ascii_whitespace();
             if known.any(|prefix| name.starts_with(prefix)) {
                 return Self::Property { name, value };
@@ -167,7 +184,11 @@ impl<'a> JavaOption<'a> {
         let (name, value) = flag.split_once('=').unwrap_or((flag, ""));
         let switched = name.strip_prefix(['+', '-']);
         let name = switched.unwrap_or(name);
-        for (names, since) in [(REMOVED_IN_11, 11), (REMOVED_IN_17, 17)] {
+        for (names, since) in [
+            (REMOVED_IN_11, 11),
+            (REMOVED_IN_17, 17),
+            (REMOVED_IN_25, 25),
+        ] {
             if let Some(flag) = find_in(names, name) {
                 return Self::Removed { flag, since };
             }

@@ -353,9 +353,7 @@ fn check_lost_and_found(container: &NodeContainer<'_>) -> Option<ConfigFinding> 
         .flat_map(|storage| &storage.log_dirs);
     paths.find_map(|path| {
         let mounted = container.mounts.find(path)?;
-        let mount = mounted.mount;
-        let is_root =
-            mount.kind == VolumeKind::Pvc && !mount.is_sub_path && mounted.relative_path.is_empty();
-        is_root.then(|| ConfigFinding::new(&mount.place, lost_and_found(path)))
+        let finding = || ConfigFinding::new(&mounted.mount.place, lost_and_found(path));
+        mounted.is_root_of_pvc().then(finding)
     })
 }

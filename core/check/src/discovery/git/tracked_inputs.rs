@@ -6,17 +6,16 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_config::properties::Refusal;
 use krabka_format_config::properties::providers::Sources;
 use krabka_format_formatter::filesystem::{Fault, Filesystem};
 use krabka_format_formatter::internal::filesystem::clean;
+use krabka_format_formatter::internal::flags::Command;
 use zeroize::Zeroize as _;
 
 use super::{WorkTree, WorkTrees, not_found};
-use crate::cluster::CheckedNode;
-use crate::deployment::format::FormatParser;
 use crate::discovery::request::{Inputs, Request};
-use crate::report::finding::Finding;
-use crate::report::result::Checked;
+use crate::format_command::{FirstFormat, FirstRun, Formatter};
 
 /// The inputs of a check, as a clone of the next commit would have them.
 pub(crate) struct TrackedInputs<'a> {
@@ -80,10 +79,6 @@ impl Inputs for TrackedInputs<'_> {
     fn is_server_log(&self, head: &[u8]) -> bool {
         self.all.is_server_log(head)
     }
-
-    fn check_flags(&self, path: &str, bytes: &[u8]) -> Checked {
-        self.all.check_flags(path, bytes)
-    }
 }
 
 impl Sources for TrackedInputs<'_> {
@@ -104,20 +99,12 @@ impl Sources for TrackedInputs<'_> {
     }
 }
 
-impl FormatParser for TrackedInputs<'_> {
-    fn parse(&self, arguments: &[String]) -> Option<Result<CheckedNode, Finding>> {
-        self.all.parse(arguments)
+impl Formatter for TrackedInputs<'_> {
+    fn first_format(&self, format: &FirstFormat<'_>) -> Result<Option<FirstRun>, Refusal> {
+        self.all.first_format(format)
     }
 
-    fn joined_flag(&self, argument: &str, is_drop_in: bool) -> Option<String> {
-        self.all.joined_flag(argument, is_drop_in)
-    }
-
-    fn parse_drop_in(
-        &self,
-        arguments: &[String],
-        config: &dyn Fn(&str) -> Option<Vec<u8>>,
-    ) -> Option<Result<CheckedNode, Finding>> {
-        self.all.parse_drop_in(arguments, config)
+    fn joined_flag(&self, argument: &str, command: Command) -> Option<String> {
+        self.all.joined_flag(argument, command)
     }
 }

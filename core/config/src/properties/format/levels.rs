@@ -3,7 +3,6 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_formatter::Code;
 use krabka_format_formatter::features::Feature;
 use krabka_format_formatter::internal::diagnostics::Detail;
 use krabka_format_formatter::internal::features::{FeatureError, FinalizedFeatures};
@@ -98,10 +97,10 @@ impl FormatCommand<'_> {
             return problem.map_or_else(|| Refusal::new(code, error), Refusal::from);
         }
         let refusal = Refusal::new(code, error);
-        match code {
-            Code::ScramUnsupported | Code::NoVoters | Code::RepeatedVoter => refusal,
-            // This program parses voters and credentials more strictly than Kafka does.
-            _ => refusal.only_ours(),
+        if error.is_also_refused_by_kafka() {
+            refusal
+        } else {
+            refusal.only_ours()
         }
     }
 }

@@ -31,6 +31,7 @@ declare_rules! {
         name: "security/no-super-user",
         code: SuperUserMissing,
         severity: StrictNote,
+        in_format: Printed,
         message: "on the listener {listener} this node is {who}, which is not in super.users. \
                   {effect}.",
         help: "Make the nodes authenticate on that listener, and list them in super.users, \
@@ -41,7 +42,7 @@ declare_rules! {
         name: "formatter/acls-not-enforced",
         code: AclsNotEnforced,
         severity: Defect,
-        refuses: AnyFormat,
+        in_format: RefusesAnyFormat,
         message: "the format stores ACLs, but this node has no authorizer, so it allows every request.",
         help: "Set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer and \
                super.users on all nodes.",

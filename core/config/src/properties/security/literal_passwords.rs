@@ -18,7 +18,7 @@ declare_rules! {
         name: "security/reference-as-password",
         code: UnexpandedVariable,
         severity: Warning,
-        refuses: NewNode,
+        in_format: RefusesNewNode,
         message: "the listener {listener} accepts a password whose config provider has no value here. \
                   Kafka then takes the reference itself as the password.",
         help: "Set the variable or the file. Better, make the whole value one reference, so that a \

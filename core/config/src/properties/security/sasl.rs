@@ -123,6 +123,7 @@ declare_rules! {
         name: "security/once-voters-are-added",
         code: ListenerUnusable,
         severity: Note,
+        in_format: Printed,
         message: "this quorum works only while it has one voter. With more, {fault}",
         advice: "Correct the controller listener's security settings before you add a voter.",
     }
@@ -151,6 +152,7 @@ declare_rules! {
         name: "security/unless-in-jaas-file",
         code: LoginNotSeen,
         severity: Note,
+        in_format: Printed,
         message: "{missing}",
         meaning: "the Kerberos service name is missing, unless a JAAS file supplies it.",
         advice: "Set sasl.kerberos.service.name, or verify that the JAAS file has a serviceName.",
@@ -160,6 +162,7 @@ declare_rules! {
         name: "security/jaas-file-not-known",
         code: LoginNotSeen,
         severity: Note,
+        in_format: Printed,
         message: "the listener {listener} has no JAAS setting for {mechanism}. The node starts \
                   only if its Java options point to a JAAS file with a login entry. The missing \
                   key is {key}.",

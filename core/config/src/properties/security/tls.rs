@@ -32,6 +32,7 @@ declare_rules! {
         name: "security/store-not-granted",
         code: NotChecked,
         severity: Note,
+        in_format: Printed,
         message: "not checked: the file in {key}, which is not accessible in the sandbox or the \
                   WASI runtime.",
         advice: "Grant the file's directory to the runtime, or run the native program without \
@@ -50,6 +51,7 @@ declare_rules! {
         name: "security/store-directory-absent",
         code: StoreNotSeen,
         severity: Note,
+        in_format: Printed,
         message: "{key} is {path}, whose directory does not exist here. The node does not start \
                   without that file.",
         advice: "Nothing, if the directory is mounted only for the node. Otherwise, correct the path.",

@@ -59,7 +59,7 @@ declare_rules! {
         name: "values/misspelled-for-disks",
         code: UnknownKey,
         severity: Note,
-        refuses: NewPath,
+        in_format: RefusesNewPath,
         message: "Kafka ignores the unknown key {key}.",
         help: "Did you mean {meant}? A node that has run without it {harm}, so remove the key on \
                such a node.",

@@ -139,7 +139,6 @@ pub(super) fn check_bootstrap_values(
     request: &CheckedRequest,
     options: &RunOptions,
     effect: SeedEffect,
-    has_scram_file: bool,
 ) -> Vec<Note> {
     let mut warnings = Vec::new();
     // krabka's specification has no version flag, so its scripts must not get this warning.
@@ -156,7 +155,7 @@ pub(super) fn check_bootstrap_values(
     let mut of_seed = check_credentials(request);
     of_seed.extend(logins::check_credentials(request));
     of_seed.extend(check_acls(request));
-    of_seed.extend(seed::check_ignored_users(request, options, has_scram_file));
+    of_seed.extend(seed::check_ignored_users(request, options));
     warnings.extend(effect.limit(of_seed));
     warnings
 }

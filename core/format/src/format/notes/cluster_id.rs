@@ -146,7 +146,7 @@ pub(crate) fn has_other_nodes(request: &CheckedRequest) -> bool {
 
 /// Returns a note if the requested id is a sample. Does not check whether the cluster is new. An
 /// existing cluster keeps its id, and needs no note.
-pub fn note_on_sample_id(request: &CheckedRequest) -> Option<Note> {
+pub(super) fn note_on_sample_id(request: &CheckedRequest) -> Option<Note> {
     let given = request.cluster_id()?;
     let id = given.id;
     if !SAMPLES.contains(&id.to_string().as_str()) {

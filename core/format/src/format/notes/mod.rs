@@ -38,12 +38,10 @@ mod voters;
 
 pub use arguments::{joined_argument, note_on_product};
 pub use catalog::declared_warnings;
-pub use cluster_id::note_on_sample_id;
 pub use declare::Declaration;
 pub(super) use on_plan::{directories_not_synced, review_plan};
 pub use on_refusal::note_on_refusal;
 pub use on_refusal::{note_on_later_krabka, note_on_refused_text, note_on_syntax};
-pub use on_request::notes_on_first_format;
 pub(super) use on_request::notes_on_stored_values;
 pub use on_request::{notes_on_request, scram_file_exposed};
 pub(super) use on_survey::{note_on_id_mismatch, notes_on_newer_versions};

@@ -159,9 +159,7 @@ fn check_writes(
     }
     if plan.formats_metadata() {
         let effect = SeedEffect::of(request, survey.directories.first());
-        notes.extend(arguments::check_bootstrap_values(
-            request, options, effect, false,
-        ));
+        notes.extend(arguments::check_bootstrap_values(request, options, effect));
         notes.extend(if request.is_replaced {
             arguments::check_replaced_voter(request)
         } else {

@@ -4,8 +4,7 @@ use alloc::vec::Vec;
 
 use super::declare::declare_notes;
 use super::seed::SeedEffect;
-use super::{Note, arguments, cluster_id, lists, logins, seed, voters};
-use crate::format::options::RunOptions;
+use super::{Note, cluster_id, lists, logins, seed, voters};
 use crate::format::request::CheckedRequest;
 use crate::log_directories::SurveyedDirectory;
 use crate::shown::Shown;
@@ -76,37 +75,6 @@ fn collect(
             .into_iter()
             .map(limit),
     );
-    notes
-}
-
-/// Returns the further notes that a first format gets from its arguments alone. `has_scram_file` is
-/// true if the arguments name a credentials file that was not read.
-pub fn notes_on_first_format(
-    request: &CheckedRequest,
-    options: &RunOptions,
-    has_scram_file: bool,
-) -> Vec<Note> {
-    let mut notes = Vec::from_iter(arguments::check_cluster_id(request));
-    if request.cluster_id().is_none() && cluster_id::has_other_nodes(request) {
-        notes.push(cluster_id::generated(None));
-    }
-    notes.extend(arguments::check_bootstrap_values(
-        request,
-        options,
-        SeedEffect::of(request, None),
-        has_scram_file,
-    ));
-    // With a deadline, the clock decides whether a replaced node becomes a voter.
-    if options.found_until_ms.is_none() {
-        notes.extend(if options.is_always_replaced(request.node_id) {
-            arguments::check_replaced_voter(request)
-        } else {
-            arguments::check_unguarded(options)
-        });
-    }
-    for path in request.log_directories() {
-        notes.extend(arguments::check_path(path));
-    }
     notes
 }
 

@@ -7,7 +7,7 @@ use core::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use super::Note;
 use super::declare::declare_notes;
 use crate::format::options::RunOptions;
-use crate::format::request::{CheckedRequest, Quorum};
+use crate::format::request::{CheckedRequest, Quorum, ScramUse};
 use crate::ids::Uuid;
 use crate::log_directories::{KeptContent, SurveyedDirectory};
 use crate::pasted::{self, Field};
@@ -169,13 +169,8 @@ pub(super) fn check(request: &CheckedRequest) -> Vec<Note> {
     notes
 }
 
-/// Returns the warnings about credentials and ACLs that never reach the cluster. `has_scram_file`
-/// is true if the arguments name a credentials file that was not read.
-pub(super) fn check_ignored_users(
-    request: &CheckedRequest,
-    options: &RunOptions,
-    has_scram_file: bool,
-) -> Vec<Note> {
+/// Returns the warnings about credentials and ACLs that never reach the cluster.
+pub(super) fn check_ignored_users(request: &CheckedRequest, options: &RunOptions) -> Vec<Note> {
     let mut warnings = Vec::new();
     let effective = request.seed.counting_credentials();
     for credential in &request.seed.credentials {
@@ -185,7 +180,9 @@ pub(super) fn check_ignored_users(
         }
     }
     let is_expected = request.may_bootstrap() || shares_command_line(request, options);
-    if (has_scram_file || request.seed.has_users()) && !is_expected {
+    // `check` knows that there are credentials, even if it cannot read them.
+    let has_unread = request.scram == ScramUse::Typed && !request.derives_keys;
+    if (has_unread || request.seed.has_users()) && !is_expected {
         warnings.push(not_an_initial_controller());
     }
     warnings

@@ -59,7 +59,7 @@ pub fn plan(
     let stored_cluster_id = check_directories(request, survey)?;
     let ids = ids::choose(request, survey, stored_cluster_id, entropy)?;
     let seed = if ids.directories.iter().any(|assigned| assigned.index == 0) {
-        seed_records(request.seed(), entropy)?
+        seed_records(request.seed(), request.derives_keys, entropy)?
     } else {
         Vec::new()
     };
@@ -92,10 +92,11 @@ fn check_directories(
 /// and then the ACLs without duplicates.
 fn seed_records(
     seed: &Seed,
+    derives_keys: bool,
     entropy: &mut dyn Entropy,
 ) -> Result<Vec<MetadataRecord>, EntropyError> {
     let mut records = seed.records.clone();
-    for specification in &seed.credentials {
+    for specification in seed.credentials.iter().filter(|_| derives_keys) {
         let credential = specification.credential(entropy)?;
         records.push(MetadataRecord::ScramCredential(credential));
     }
@@ -218,7 +219,7 @@ mod tests {
             acls: given.map(specification).into(),
             ..Seed::default()
         };
-        let records = seed_records(&seed, &mut CountingEntropy(0)).unwrap();
+        let records = seed_records(&seed, true, &mut CountingEntropy(0)).unwrap();
         let entries = records.iter().map(|record| match record {
             MetadataRecord::AccessControlEntry(entry) => entry,
             other => panic!("{other:?}"),

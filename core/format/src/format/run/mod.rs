@@ -40,16 +40,24 @@ pub fn run_checked(
     emit: &mut dyn FnMut(Event<'_>),
 ) -> Result<Report, Box<FailedRun>> {
     let mut run = Run::start(request, options, platform, emit);
-    let result = format(&mut run, platform);
+    let result = plan_and_review(&mut run, platform)
+        .and_then(|(survey, plan)| run.apply(&plan, &survey, platform));
     run.finish(result)
 }
 
-fn format(run: &mut Run<'_>, platform: &mut dyn Platform) -> Result<(), FormatError> {
+/// Runs the steps before the first write.
+///
+/// # Errors
+/// The directories, a value or a warning refuse the format.
+pub fn plan_and_review(
+    run: &mut Run<'_>,
+    platform: &mut dyn Platform,
+) -> Result<(Survey, Plan), FormatError> {
     let survey = run.survey(platform)?;
     let plan = run.plan(&survey, platform)?;
     let notes = run.notes_on_plan(&plan, &survey, platform);
     run.review(&plan, &survey, notes, platform)?;
-    run.apply(&plan, &survey, platform)
+    Ok((survey, plan))
 }
 
 /// The steps of a run, and its report so far. A command that adds a step of its own calls them in

@@ -14,10 +14,10 @@ use krabka_format_formatter::filesystem::Fault;
 use krabka_format_formatter::internal::filesystem::clean;
 use zeroize::Zeroizing;
 
-use super::collection::{Collection, PropertiesFile};
-use super::versions::FileCluster;
-use super::{compose, properties};
 use crate::cluster::Cluster;
+use crate::command::collection::{Collection, PropertiesFile};
+use crate::command::versions::FileCluster;
+use crate::command::{compose, properties, scripts};
 use crate::compose::ComposeOptions;
 use crate::container::files::split_path;
 use crate::discovery::comments::IgnoreComments;
@@ -69,7 +69,7 @@ fn check_inputs(
     let options = ComposeOptions {
         dialect,
         outside,
-        formatter: Some(inputs),
+        formatter: inputs,
         may_be_overlay: false,
         needs_outline: files
             .compose
@@ -92,6 +92,8 @@ fn check_inputs(
         inputs,
     );
     results.extend(files.results.into_iter().chain(projects.results));
+    let unmounted = files.scripts.iter().filter(|script| !is_mounted(script));
+    results.extend(unmounted.filter_map(|script| scripts::check(script, inputs)));
     results.sort_by_key(|result| result.position);
     let mut results: Vec<Checked> = results.into_iter().map(|result| result.checked).collect();
     results.extend(files.manifests.check(dialect, inputs, outside));

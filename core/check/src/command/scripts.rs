@@ -1,0 +1,46 @@
+//! Checks the format commands in a script that no container runs, such as a node's start script.
+//!
+//! A script defines no node here, and changes the verdict on no other file.
+
+use alloc::string::String;
+
+use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_config::text::TextFile;
+use zeroize::Zeroizing;
+
+use super::flag_file::NearbyFiles;
+use crate::cluster::Cluster;
+use crate::deployment::cross_node::into_result;
+use crate::discovery::input::{Input, InputResult};
+use crate::discovery::request::Inputs;
+use crate::format_command::script::Script;
+
+/// Returns `None` if there is nothing to report.
+pub(crate) fn check(input: &Input, inputs: &dyn Inputs) -> Option<InputResult> {
+    let path = input.path.as_str();
+    let file = TextFile::lossy(&input.bytes);
+    let mut text = Zeroizing::new(String::new());
+    for (_, line) in file.lines() {
+        text.extend([&*String::from_utf8_lossy(line), "\n"]);
+    }
+    let script = Script {
+        text: &text,
+        kafka: None,
+        may_ignore: false,
+        files: &NearbyFiles { path, inputs },
+    };
+    let problems = script.check(inputs);
+    if problems.is_empty() {
+        return None;
+    }
+    let mut cluster = Cluster::default();
+    cluster.register_file(path);
+    for (line, problem) in problems {
+        let place = Place::line(path, line.saturating_add(1));
+        cluster.add_finding(&ConfigFinding::new(&place, problem));
+    }
+    Some(InputResult {
+        position: input.position,
+        checked: into_result(cluster),
+    })
+}

@@ -1,0 +1,96 @@
+//! The real format command, as `check` calls it.
+
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use krabka_format_config::finding::{ConfigFinding, PlannedBootstrap};
+use krabka_format_config::properties::{Dialect, Refusal, ServerProperties};
+use krabka_format_formatter::format::RunOptions;
+use krabka_format_formatter::internal::flags::Command;
+use krabka_format_formatter::internal::format::CheckedRequest;
+use krabka_format_formatter::{Code, Note};
+
+/// The format commands of this program. The crate of the command line implements this.
+pub trait Formatter {
+    /// Runs a command on empty disks, up to its first write. Returns `None` if it is no format.
+    fn first_format(&self, format: &FirstFormat<'_>) -> Result<Option<FirstRun>, Refusal>;
+
+    /// Describes the flag that one argument has swallowed, whatever the rest of its text is.
+    fn joined_flag(&self, argument: &str, command: Command) -> Option<String>;
+}
+
+/// A command whose words are all known.
+#[derive(derive_more::Debug)]
+#[debug("FirstFormat {{ .. }}")]
+pub struct FirstFormat<'a> {
+    /// True for the syntax of `kafka-storage`.
+    pub is_drop_in: bool,
+    /// The words after the program.
+    pub arguments: &'a [String],
+    /// The value of `KRABKA_FORMAT_IGNORE`.
+    pub ignored: Option<&'a str>,
+    /// The Kafka that is installed beside the command. `None` stands for that of the check.
+    pub kafka: Option<Dialect>,
+    /// The value of `KRABKA_VERSION`.
+    pub krabka: Option<&'a str>,
+    /// True if the command has more credentials than `arguments` shows.
+    pub has_unknown_credentials: bool,
+    pub files: &'a dyn CommandFiles,
+}
+
+/// The files that a command names. A file is `None` if the inputs of the check do not show it.
+pub trait CommandFiles {
+    /// Returns the file of `--config`, or the configuration of `--from-environment` for no path.
+    fn config(
+        &self,
+        path: Option<&str>,
+        dialect: Dialect,
+    ) -> Result<Option<ServerProperties<'_>>, Refusal>;
+
+    /// Returns the file of `--add-scram-file`.
+    fn credentials(&self, _path: &str) -> Option<&str> {
+        None
+    }
+}
+
+/// The result of a first format that has no invalid value.
+#[derive(Debug)]
+pub struct FirstRun {
+    pub node: CheckedNode,
+    /// The notes and warnings, apart from those about the configuration.
+    pub notes: Vec<Note>,
+    /// The findings about the configuration of `kafka-storage format`.
+    pub config_findings: Vec<ConfigFinding>,
+    /// The codes of the warnings that refuse the run.
+    pub refused_for: Vec<Code>,
+    /// True if the run had to assume a configuration.
+    pub lacks_config: bool,
+    /// True if the run had to assume the latest Kafka.
+    pub lacks_version: bool,
+}
+
+/// One node's valid format command, and its line in the input.
+#[derive(Debug)]
+pub struct CheckedNode {
+    /// The number of the line, from 1.
+    pub line: usize,
+    pub request: CheckedRequest,
+    /// True if the command has credentials that the request lacks, as in a file that was not read.
+    pub has_unknown_credentials: bool,
+    /// The run options, such as `--strict`.
+    pub options: RunOptions,
+    /// True if the configuration makes the node a static voter, whatever its quorum flag is.
+    pub is_static_voter: bool,
+    /// The pod's name. If it is set, messages identify the node by it instead of by the line.
+    pub name: Option<Arc<str>>,
+}
+
+impl CheckedNode {
+    /// Returns the voters and users with which the node is formatted.
+    pub fn bootstrap(&self) -> PlannedBootstrap {
+        let mut bootstrap = PlannedBootstrap::from_request(&self.request);
+        (bootstrap.credentials).take_if(|_| self.has_unknown_credentials);
+        bootstrap
+    }
+}

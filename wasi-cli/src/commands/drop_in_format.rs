@@ -1,0 +1,149 @@
+//! The steps of `kafka-storage format` before its first write, which `check` runs too.
+//!
+//! With the configuration available, it has one more step than a format with flags: `doctor`
+//! examines the planned result, and each failure that it predicts becomes a warning (INV-14).
+
+use krabka_format_command::console::Console;
+use krabka_format_command::form::Form;
+use krabka_format_command::format::{ParsedFormat, Prepared, has_meta_properties, hint, prepare};
+use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::properties::{
+    FormatCommand, Kafka, NodeConfig, ParsedConfig, Refusal, Review, ServerProperties, Storage,
+    Surroundings,
+};
+use krabka_format_disks::doctor::PlannedFormat;
+use krabka_format_formatter::Note;
+use krabka_format_formatter::internal::format::{FormatError, Plan, Run, note_on_refusal};
+use krabka_format_formatter::internal::log_directories::Survey;
+use krabka_format_formatter::internal::pasted::is_garbled;
+use krabka_format_os::InputFiles;
+
+use super::configuration::question;
+use super::doctor;
+use crate::render;
+
+/// The node's configuration. It is read once, since it may come from a pipe.
+pub(crate) struct Configuration {
+    pub(crate) parsed: ParsedConfig,
+    /// The result of all rules, if Kafka's tool accepts the file.
+    pub(crate) review: Option<Review>,
+    /// The notes and warnings that every run prints.
+    findings: Vec<ConfigFinding>,
+    /// True if the node is new, or gets a directory whose path includes a comment or is garbled.
+    pub(crate) has_new_paths: bool,
+}
+
+impl Configuration {
+    /// Reads a configuration. `findings` are the notes on the variables from which it was made.
+    pub(crate) fn new(
+        file: ServerProperties<'_>,
+        mut findings: Vec<ConfigFinding>,
+        surroundings: &Surroundings,
+        files: &dyn InputFiles,
+    ) -> Self {
+        let parsed = ParsedConfig::of(&file);
+        findings.extend(file.findings());
+        findings.extend_from_slice(&parsed.value_notes);
+        let paths = parsed.storage.iter().flat_map(Storage::directories);
+        let (formatted, new): (Vec<_>, Vec<_>) =
+            paths.partition(|path| has_meta_properties(path, files));
+        let is_mistaken = |path: &&str| path.contains('#') || is_garbled(path);
+        let has_new_paths = formatted.is_empty() || new.iter().any(is_mistaken);
+        // The review opens key stores and JAAS files, which a restart must not depend on.
+        let may_write = !new.is_empty();
+        let review = (may_write && parsed.config.is_ok()).then(|| Review::of(file, surroundings));
+        Self {
+            parsed,
+            review,
+            findings,
+            has_new_paths,
+        }
+    }
+
+    /// Returns the notes and warnings that every run prints.
+    pub(crate) fn notes(&self) -> Vec<Note> {
+        let findings = self.findings.iter();
+        findings
+            .map(|it| it.format_note(self.has_new_paths))
+            .collect()
+    }
+}
+
+/// Validates the values of a format, and words an error as this Kafka version's tool does.
+pub(crate) fn validate(
+    invocation: &ParsedFormat,
+    command: &FormatCommand<'_>,
+    config: &NodeConfig,
+    form: &dyn Form,
+) -> Result<Prepared, Refusal> {
+    let prepared = prepare(invocation, form).map_err(|error| {
+        let mut refusal = command.refusal(&error);
+        let hints = [
+            note_on_refusal(&invocation.settings, &error),
+            hint(invocation, &error),
+        ];
+        for hint in hints.into_iter().flatten() {
+            refusal.text = format!("{}\n{}", refusal.text, render::note(&hint).text());
+        }
+        refusal
+    })?;
+    command.check_levels(config, prepared.request.features())?;
+    Ok(prepared)
+}
+
+/// A valid format, and the node that it is for.
+pub(crate) struct DropInFormat<'a> {
+    pub(crate) prepared: &'a Prepared,
+    pub(crate) configuration: Configuration,
+    pub(crate) kafka: &'a Kafka,
+    /// Returns a note on the Kafka that is installed beside the command.
+    pub(crate) installation_note: &'a dyn Fn(&NodeConfig, &Plan) -> Option<Note>,
+}
+
+impl DropInFormat<'_> {
+    /// Inspects the directories, plans the format, and refuses it for a warning, which may be one of
+    /// `doctor`.
+    pub(crate) fn plan(
+        self,
+        run: &mut Run<'_>,
+        form: &mut dyn Form,
+        console: &mut dyn Console,
+    ) -> Result<(Survey, Plan), FormatError> {
+        let Self {
+            prepared,
+            configuration,
+            ..
+        } = self;
+        let mut survey = run.survey(form)?;
+        let config = configuration.parsed.config.ok();
+        let review = config.zip(configuration.review).map(|(config, review)| {
+            let question = question::for_node(&config, review, self.kafka);
+            (config, question)
+        });
+        if let Some((_, question)) = &review
+            && survey.used_directory().is_some()
+        {
+            let evidence = doctor::compare_disks(question, &survey, form, console);
+            run.add_evidence(&mut survey, evidence);
+        }
+        let plan = run.plan(&survey, form)?;
+        let mut notes = run.notes_on_plan(&plan, &survey, form);
+        if !plan.directories.is_empty()
+            && let Some((config, question)) = review
+        {
+            let planned = PlannedFormat {
+                plan: &plan,
+                input_notes: &prepared.options.notes,
+                config_findings: &configuration.findings,
+                has_new_paths: configuration.has_new_paths,
+            };
+            notes.extend((self.installation_note)(&config, &plan));
+            notes = doctor::review_format(&question, planned, notes, form, console);
+            if plan.formats_metadata() {
+                notes.extend(config.notes_on_first_format(&prepared.request, &plan));
+            }
+        }
+        run.review(&plan, &survey, notes, form)?;
+        Ok((survey, plan))
+    }
+}
