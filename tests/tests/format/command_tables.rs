@@ -16,7 +16,7 @@ use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::tools::require_program;
 use krabka_format_tests::volumes::install_program;
 
-const TABLES: [(&str, &str); 10] = [
+const TABLES: [(&str, &str); 12] = [
     ("other_machines", "other-machines/cases.tsv"),
     ("defaults", "safe-defaults/format.tsv"),
     ("bugs", "safe-defaults/format-bugs.tsv"),
@@ -27,6 +27,8 @@ const TABLES: [(&str, &str); 10] = [
     ("drop_in", "safe-defaults/drop-in.tsv"),
     ("proofs", "proofs/format.tsv"),
     ("krabka", "proofs/krabka.tsv"),
+    ("one_model", "proofs/check.tsv"),
+    ("krabka_check", "proofs/krabka-check.tsv"),
 ];
 
 /// A row must not count as refused because of a mistake in its command.

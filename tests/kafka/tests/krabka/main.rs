@@ -24,6 +24,7 @@ macro_rules! trials {
 
 mod accidents;
 mod broker;
+mod check;
 mod formats;
 mod formatter;
 mod guide;
