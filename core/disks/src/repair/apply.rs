@@ -6,7 +6,7 @@
 //! is synced again on resume, because the crash may have come between its rename and its sync.
 
 use alloc::boxed::Box;
-use alloc::collections::BTreeSet;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -47,6 +47,10 @@ pub(super) fn apply(
         source,
         owner: disks.owner,
         durable_folders: BTreeSet::new(),
+        displaced: (record.work.changes())
+            .filter(|change| matches!(change.edit, Edit::MoveAside | Edit::Replace))
+            .map(|change| ((change.entry_path.disk, &*change.entry_path.entry), change))
+            .collect(),
     };
     let record_dir = disks.folder(record.disk_index())?;
     let begun = &attempt.file(BEGUN);
@@ -83,6 +87,8 @@ struct Executor<'a> {
     owner: Option<Owner>,
     /// The paths of the folders that this run has made durable.
     durable_folders: BTreeSet<String>,
+    /// The changes that move an entry aside, by the entry's disk and path.
+    displaced: BTreeMap<(usize, &'a str), &'a Change>,
 }
 
 impl Executor<'_> {
@@ -105,6 +111,7 @@ impl Executor<'_> {
             } => {
                 if is_pending {
                     keep_private(disk, &components(from), entry)?;
+                    self.inherit_mode(disk, &components(from), &change.entry_path)?;
                     rename(disk, &components(from), entry)?;
                 }
                 sync_parent(disk, entry)?;
@@ -138,7 +145,7 @@ impl Executor<'_> {
                 sync_parent(disk, aside)?;
                 return Ok(sync_former_parent(disk, entry)?);
             }
-            Edit::Rename(name) if is_pending => rename(disk, entry, &[name])?,
+            Edit::Rename(name) if is_pending => self.rename_to(disk, &change.entry_path, name)?,
             Edit::Rename(_) => {}
             Edit::Write(_) | Edit::Salvage(_) | Edit::Restore(_) => {
                 if is_pending {
@@ -160,6 +167,24 @@ impl Executor<'_> {
             }
         }
         Ok(sync_parent(disk, entry)?)
+    }
+
+    fn rename_to(&self, disk: &Folder, from: &EntryPath, name: &str) -> Result<(), FsError> {
+        let to = EntryPath {
+            entry: name.into(),
+            ..*from
+        };
+        self.inherit_mode(disk, &components(from), &to)?;
+        rename(disk, &components(from), &[name])
+    }
+
+    /// Prepares the directory `new` to take the place `to`. If this repair has moved a directory away
+    /// from there, that one's mode may be all that kept the node's later files private (INV-17).
+    fn inherit_mode(&self, disk: &Folder, new: &[&str], to: &EntryPath) -> Result<(), FsError> {
+        let Some(former) = self.displaced.get(&(to.disk, &*to.entry)) else {
+            return Ok(());
+        };
+        keep_stricter_mode(disk, new, &self.attempt.moved_path(former))
     }
 
     fn copies_directory(
@@ -211,6 +236,7 @@ impl Executor<'_> {
         self.sync_attempt_folder(disk)?;
         sync_parent(disk, wrapper)?;
         if disk.kind_below(staged)?.is_some() {
+            self.inherit_mode(disk, staged, to)?;
             rename(disk, staged, &components(to))?;
         }
         sync_parent(disk, &components(to))?;
@@ -219,7 +245,8 @@ impl Executor<'_> {
 
     fn create(&mut self, disk: &Folder, change: &Change) -> Result<(), RepairError> {
         let entry = &components(&change.entry_path);
-        let damaged = &self.attempt.moved_path(change);
+        let attempt = self.attempt;
+        let damaged = &attempt.moved_path(change);
         let created = match (&change.edit, self.source) {
             (Edit::Write(text), _) => self.write(disk, entry, text.as_bytes()),
             (Edit::Salvage(ranges), _) => self.publish(disk, entry, &|partial, owner| {
@@ -250,6 +277,7 @@ impl Executor<'_> {
                         Readers::Everybody,
                     )?;
                 }
+                keep_stricter_mode(disk, &attempt.file(partial.name), damaged)?;
                 folder.sync()
             }),
             _ => return Err(RepairError::InvalidRecord(disk.path.clone())),
@@ -396,4 +424,9 @@ fn keep_private(disk: &Folder, from: &[&str], to: &[&str]) -> Result<(), FsError
         }
         Ok(())
     })
+}
+
+fn keep_stricter_mode(disk: &Folder, new: &[&str], former: &[&str]) -> Result<(), FsError> {
+    let kept = disk.repairable()?.keep_stricter_mode(new, former);
+    kept.map_err(|fault| fault.at(join_all(&disk.path, new)))
 }

@@ -122,6 +122,19 @@ pub trait Repairable {
         self.make_private()
     }
 
+    /// Takes from the directory `new` each permission of the group and of others that the directory
+    /// `former` lacks, and syncs it. Both are paths below this directory. Does nothing unless both are
+    /// directories, or if this user may not change the mode.
+    ///
+    /// If their owners differ, a class that may write `new` keeps its permissions, since that class may
+    /// be the node's only access.
+    ///
+    /// # Errors
+    /// Those of the platform.
+    fn keep_stricter_mode(&self, _new: &[&str], _former: &[&str]) -> Result<(), Fault> {
+        Ok(())
+    }
+
     /// Returns whether others may read the file `name`, or enter the directory `name` or this one.
     fn is_open_to_others(&self, _name: Option<&str>) -> bool {
         false

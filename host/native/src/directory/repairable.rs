@@ -5,14 +5,18 @@ use std::io;
 use std::sync::Arc;
 
 use cap_fs_ext::{DirExt as _, FollowSymlinks, OpenOptionsFollowExt as _, OpenOptionsSyncExt as _};
-use cap_std::fs::{Dir, File, MetadataExt as _, OpenOptions, Permissions, PermissionsExt as _};
+use cap_std::fs::{
+    Dir, File, Metadata, MetadataExt as _, OpenOptions, Permissions, PermissionsExt as _,
+};
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation, Owner, Readers};
 use krabka_format_formatter::internal::filesystem::{FinishProgram, RenameLimits, Repairable};
 use krabka_format_os::fault;
 use rustix::fs::{AtFlags, Gid, Mode, Uid, chownat, fchmod, fchown};
 use rustix::process::geteuid;
 
-use super::{NativeDirectory, move_exclusively, open_for_reading, open_regular, to_fault};
+use super::{
+    NativeDirectory, move_exclusively, open_for_reading, open_regular, sync_directory, to_fault,
+};
 use crate::lock::RecordLock;
 
 const GROUP_CLASS: u32 = 0o070;
@@ -94,15 +98,19 @@ impl Repairable for NativeDirectory {
     }
 
     fn writer_classes(&self) -> u32 {
-        const WRITE: u32 = 0o222;
         let status = self.directory.dir_metadata();
-        let mode = status.map_or(0, |status| status.mode());
-        let classes = [GROUP_CLASS, OTHERS_CLASS].into_iter();
-        classes.filter(|class| mode & class & WRITE != 0).sum()
+        status.map_or(0, |status| writer_classes(status.mode()))
     }
 
     fn restrict_to(&self, classes: u32) -> Result<(), Fault> {
         match clear_mode_bits(&self.directory, (GROUP_CLASS | OTHERS_CLASS) & !classes) {
+            Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(()),
+            changed => changed.map_err(to_fault(Operation::Write)),
+        }
+    }
+
+    fn keep_stricter_mode(&self, new: &[&str], former: &[&str]) -> Result<(), Fault> {
+        match keep_stricter_mode(&self.directory, new, former) {
             Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(()),
             changed => changed.map_err(to_fault(Operation::Write)),
         }
@@ -132,6 +140,44 @@ impl Repairable for NativeDirectory {
             Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(()),
             result => result.map_err(to_fault(Operation::Write)),
         }
+    }
+}
+
+/// Returns the permission bits of the group and of others, each if `mode` lets it write.
+fn writer_classes(mode: u32) -> u32 {
+    const WRITE: u32 = 0o222;
+    let classes = [GROUP_CLASS, OTHERS_CLASS].into_iter();
+    classes.filter(|class| mode & class & WRITE != 0).sum()
+}
+
+/// Implements [`Repairable::keep_stricter_mode`].
+fn keep_stricter_mode(disk: &Dir, new: &[&str], former: &[&str]) -> io::Result<()> {
+    let Some(former) = directory_status(disk, former)? else {
+        return Ok(());
+    };
+    let Some(status) = directory_status(disk, new)? else {
+        return Ok(());
+    };
+    let mut excess = status.mode() & !former.mode() & (GROUP_CLASS | OTHERS_CLASS);
+    if status.uid() != former.uid() {
+        excess &= !writer_classes(status.mode());
+    }
+    if excess == 0 {
+        return Ok(());
+    }
+    let directory = open_descendant(disk, new)?;
+    clear_mode_bits(&directory, excess)?;
+    sync_directory(&directory.open(".")?).map(drop)
+}
+
+/// Returns the status of the entry at a path below `disk`, if it is a directory.
+fn directory_status(disk: &Dir, path: &[&str]) -> io::Result<Option<Metadata>> {
+    let Some((name, parents)) = path.split_last() else {
+        return Ok(None);
+    };
+    match open_descendant(disk, parents).and_then(|parent| parent.symlink_metadata(name)) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        status => Ok(Some(status?).filter(Metadata::is_dir)),
     }
 }
 
