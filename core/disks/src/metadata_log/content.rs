@@ -10,6 +10,8 @@ use krabka_format_formatter::internal::records::kafka::schema::{
     later_version,
 };
 
+use super::redaction::redact;
+
 use super::damage::Damage;
 
 /// The content of a record, or the reason why it cannot be decoded.
@@ -76,7 +78,7 @@ impl Content {
     /// Redacts the keys of a credential, and a configured secret.
     pub(crate) fn redact(&mut self) {
         if let Self::Metadata(message) = self {
-            message.redact();
+            redact(message);
         }
     }
 

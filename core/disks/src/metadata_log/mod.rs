@@ -24,6 +24,7 @@ pub(crate) mod output;
 mod parallel;
 mod properties;
 pub(crate) mod recognition;
+pub(crate) mod redaction;
 mod report;
 pub(crate) mod scan;
 pub(crate) mod segments;

@@ -10,7 +10,7 @@ use krabka_format_formatter::internal::records::kafka::schema::REDACTED;
 use krabka_format_formatter::records::MetadataRecord;
 use serde::Serialize;
 
-use crate::metadata_log::BootstrapEntry;
+use crate::metadata_log::{BootstrapEntry, redaction};
 
 /// The fields of a record, in the order in which krabka writes them.
 #[derive(Serialize)]
@@ -117,7 +117,7 @@ fn as_kafka_message(entry: &BootstrapEntry<'_>, redact: bool) -> String {
     let mut data = String::new();
     if let Some(mut message) = entry.message.clone() {
         if redact {
-            message.redact();
+            redaction::redact(&mut message);
         }
         message.write_json(&mut data);
     }

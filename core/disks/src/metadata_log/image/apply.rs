@@ -19,6 +19,7 @@ use krabka_format_formatter::records::ScramMechanism;
 use super::error::Conflict;
 use super::partition::PartitionUpdate;
 use super::{AccessControl, ConfigResourceType, Grouped, Metadata, Registration, Token, key};
+use crate::metadata_log::redaction::redact;
 
 /// The context that affects how a record is applied.
 #[derive(Debug, Default)]
@@ -59,7 +60,7 @@ impl Metadata {
             }
             api_key => {
                 let mut message = decode_metadata(Some(value))?;
-                message.redact();
+                redact(&mut message);
                 let fields = message.body_mut();
                 // Each of these ignores the record types that it does not handle.
                 self.apply_topic_record(api_key, fields, context)?;
