@@ -2,43 +2,70 @@
 //! without one is UTF-8.
 
 use alloc::borrow::Cow;
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use encoding_rs::{Decoder, Encoding, UTF_8};
 use krabka_format_formatter::internal::text_file::{EncodingError, EncodingFault, lines};
+use memchr::memmem;
 use zeroize::Zeroize as _;
+
+/// The size up to which malformed UTF-8 is replaced. That needs a copy of up to three times the size,
+/// while valid UTF-8 needs none.
+const MAX_REPLACED_BYTES: usize = 1 << 20;
 
 /// The content of a text file. It may hold secrets: it is never shown, and a copy is overwritten when
 /// it is dropped.
 #[derive(derive_more::Debug)]
 #[debug("TextFile {{ .. }}")]
-pub struct TextFile<'a>(Cow<'a, str>);
+pub struct TextFile<'a>(Cow<'a, [u8]>);
 
 impl<'a> TextFile<'a> {
-    /// Decodes a file. Malformed bytes become U+FFFD, since they may be only in a comment.
+    /// Decodes a file. Malformed bytes become U+FFFD, since they may be only in a comment. In a large
+    /// UTF-8 file, they stay as they are.
     pub fn lossy(bytes: &'a [u8]) -> Self {
-        Self(UTF_8.decode(bytes).0)
+        match large_utf8(bytes) {
+            Some(content) => Self(content.into()),
+            None => Self::from_text(UTF_8.decode(bytes).0),
+        }
     }
 
-    /// Like [`Self::lossy`], but fails if the file is plainly in another encoding.
+    /// Like [`Self::lossy`], but fails if the file is plainly in another encoding, or is large and
+    /// malformed. The result is valid UTF-8.
     pub fn decode(bytes: &'a [u8]) -> Result<Self, EncodingError> {
+        if let Some(content) = large_utf8(bytes) {
+            let file = Self(content.into()).without_zero_bytes()?;
+            let Err(error) = str::from_utf8(content) else {
+                return Ok(file);
+            };
+            let before = content.get(..error.valid_up_to());
+            return Err(error_after(before, EncodingFault::MalformedUtf8));
+        }
         let (text, encoding, is_malformed) = UTF_8.decode(bytes);
-        let file = Self(text);
-        let (line, fault) = if file.as_bytes().iter().take(2).any(|byte| *byte == 0) {
-            (1, EncodingFault::ZeroBytes)
-        } else if is_malformed && encoding != UTF_8 {
-            let before = file.0.split(char::REPLACEMENT_CHARACTER).next();
-            let line = lines(before.unwrap_or_default().as_bytes()).count();
-            (line, EncodingFault::MalformedUtf16)
-        } else {
-            return Ok(file);
-        };
-        Err(EncodingError { line, fault })
+        let file = Self::from_text(text).without_zero_bytes()?;
+        if is_malformed && encoding != UTF_8 {
+            let replaced = memmem::find(&file, "\u{fffd}".as_bytes());
+            let before = replaced.and_then(|position| file.get(..position));
+            return Err(error_after(before, EncodingFault::MalformedUtf16));
+        }
+        Ok(file)
+    }
+
+    fn from_text(text: Cow<'a, str>) -> Self {
+        Self(match text {
+            Cow::Borrowed(text) => text.as_bytes().into(),
+            Cow::Owned(text) => text.into_bytes().into(),
+        })
+    }
+
+    fn without_zero_bytes(self) -> Result<Self, EncodingError> {
+        if self.iter().take(2).any(|byte| *byte == 0) {
+            return Err(error_after(None, EncodingFault::ZeroBytes));
+        }
+        Ok(self)
     }
 
     pub fn as_bytes(&self) -> &[u8] {
-        self.0.as_bytes()
+        &self.0
     }
 
     /// Returns the [`lines`] with their numbers.
@@ -58,9 +85,21 @@ impl core::ops::Deref for TextFile<'_> {
 impl Drop for TextFile<'_> {
     fn drop(&mut self) {
         if let Cow::Owned(text) = &mut self.0 {
-            String::zeroize(text);
+            Vec::zeroize(text);
         }
     }
+}
+
+/// Returns a file without its byte order mark, if it is not UTF-16 and too large for replacements.
+fn large_utf8(bytes: &[u8]) -> Option<&[u8]> {
+    let content = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
+    (bytes.len() > MAX_REPLACED_BYTES && !is_utf16(bytes)).then_some(content)
+}
+
+/// Returns the error for a fault that follows the text `before`.
+fn error_after(before: Option<&[u8]>, fault: EncodingFault) -> EncodingError {
+    let line = lines(before.unwrap_or_default()).count();
+    EncodingError { line, fault }
 }
 
 /// Decodes a file that is read in blocks, as [`TextFile::lossy`] does.
@@ -110,6 +149,27 @@ pub fn first_wide_line(bytes: &[u8]) -> Option<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_large_malformed_file_is_never_copied() {
+        let mut bytes = b"\xef\xbb\xbfa\n\xff".to_vec();
+        assert_eq!(
+            *TextFile::decode(&bytes).unwrap(),
+            *"a\n\u{fffd}".as_bytes()
+        );
+        bytes.resize(MAX_REPLACED_BYTES + 1, 0xff);
+        assert!(matches!(
+            &TextFile::lossy(&bytes).0,
+            Cow::Borrowed([b'a', ..])
+        ));
+        let error = TextFile::decode(&bytes).unwrap_err();
+        assert_eq!((error.line, error.fault), (2, EncodingFault::MalformedUtf8));
+        bytes.fill(b'a');
+        assert!(matches!(
+            &TextFile::decode(&bytes).unwrap().0,
+            Cow::Borrowed(_)
+        ));
+    }
 
     /// The bytes are those of `iconv`.
     #[test]

@@ -31,6 +31,9 @@ pub enum EncodingFault {
          file as UTF-8."
     )]
     ZeroBytes,
+    /// A large file has a malformed byte. Replacing such bytes could triple its size.
+    #[error("the line is not UTF-8. Save the file as UTF-8.")]
+    MalformedUtf8,
 }
 
 impl EncodingFault {

@@ -21,7 +21,8 @@ pub(crate) fn check(input: &Input, inputs: &dyn Inputs) -> Option<InputResult> {
     let file = TextFile::lossy(&input.bytes);
     let mut text = Zeroizing::new(String::new());
     for (_, line) in file.lines() {
-        text.extend([&*String::from_utf8_lossy(line), "\n"]);
+        // Only a large file has malformed lines, such as an archive after an installer's commands.
+        text.extend([str::from_utf8(line).unwrap_or_default(), "\n"]);
     }
     let script = Script {
         text: &text,

@@ -153,11 +153,11 @@ fn read_as_one_line(file: &mut dyn ReadFile, path: &str) -> Result<Vec<u8>, Repo
     let length = fill(file, &mut bytes).map_err(|fault| fault.at(path))?;
     bytes.truncate(length);
     let text = TextFile::decode(&bytes)?;
-    Ok(text
-        .lines()
-        .map(|(_, line)| line)
-        .collect::<Vec<_>>()
-        .concat())
+    let mut joined = Vec::with_capacity(text.len());
+    for (_, line) in text.lines() {
+        joined.extend_from_slice(line);
+    }
+    Ok(joined)
 }
 
 fn parse(json: &[u8]) -> Result<Sealed, ReportFileError> {

@@ -74,7 +74,9 @@ impl<'a> Reader<'a> {
         let mut room = MAX_INDEX_BYTES;
         for _ in 0..self.number()? {
             let extended_flags = self.entry(version, &mut path)?;
-            room = room.checked_sub(path.len())?;
+            // The replacement of a malformed byte takes three bytes.
+            let growth = if str::from_utf8(&path).is_ok() { 1 } else { 3 };
+            room = room.checked_sub(path.len().saturating_mul(growth))?;
             if extended_flags & INTENT_TO_ADD == 0 {
                 paths.push(String::from_utf8_lossy(&path).into());
             }
