@@ -21,23 +21,21 @@ fn properties(home: &KafkaHome, variables: &str) -> ScriptOutput {
     home.bash(&format!("{SASL} {variables} {command}"))
 }
 
+/// The other commands examine what the image's own script would write.
 #[test]
 fn notes_each_default_password_of_the_image() {
-    let output = properties(&KafkaHome::with_version("4.1.1"), "");
-    output.assert_output(0, r#"user_user="bitnami""#);
+    let command = "kafka-storage info --from-environment --image bitnami";
+    let output = KafkaHome::with_version("4.1.1").bash(&format!("{SASL} {command}"));
     for name in VARIABLES {
-        output.assert_output(0, &format!("{name} is not set, so a login uses"));
+        let note = format!("{name} is not set, so a login uses");
+        assert_eq!(output.stderr.matches(&note).count(), 1, "{output:#?}");
     }
-    assert_eq!(
-        output.stderr.lines().count(),
-        VARIABLES.len(),
-        "{output:#?}"
-    );
 }
 
 #[test]
-fn writes_no_default_password_that_the_image_may_lack() {
+fn writes_no_default_password() {
     for home in [
+        KafkaHome::with_version("4.1.1"),
         KafkaHome::with_version("4.2.0"),
         KafkaHome::with_version("4.3.1"),
         KafkaHome::without_jars(),

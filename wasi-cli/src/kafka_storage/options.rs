@@ -25,6 +25,7 @@ pub(super) fn node(arguments: &Arguments) -> NodeOptions {
         cluster_id: value(Flag::ClusterId),
         is_deep: arguments.has(Flag::Deep),
         ignored: Vec::new(),
+        is_written: false,
     }
 }
 

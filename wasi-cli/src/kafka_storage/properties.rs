@@ -21,6 +21,7 @@ pub(super) fn run(
     arguments: &Arguments,
     context: &mut CommandContext<'_>,
 ) -> Result<ExitCode, Refusal> {
+    context.node.is_written = true;
     let dialect = kafka_version::detect(context)?.dialect;
     let loaded = load::properties(context, dialect)?;
     let text = loaded.file.store();

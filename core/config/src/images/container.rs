@@ -45,6 +45,8 @@ pub struct Container<'a> {
     /// from a file is not resolved.
     #[debug(skip)]
     pub files: Option<&'a dyn Sources>,
+    /// True if the result is written for a node, which must not get the image's public passwords.
+    pub omits_default_passwords: bool,
 }
 
 impl<'a> Container<'a> {
@@ -57,6 +59,7 @@ impl<'a> Container<'a> {
             mounts: &[],
             mounted_entries: None,
             files: None,
+            omits_default_passwords: false,
         }
     }
 

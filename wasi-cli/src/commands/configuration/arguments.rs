@@ -17,6 +17,8 @@ pub(crate) struct NodeOptions {
     pub(crate) cluster_id: Option<String>,
     pub(crate) is_deep: bool,
     pub(crate) ignored: Vec<Code>,
+    /// True if the command writes the configuration, instead of examining what an image would write.
+    pub(crate) is_written: bool,
 }
 
 // Not a doc comment, because clap would print it in the help.

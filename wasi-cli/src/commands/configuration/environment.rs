@@ -58,6 +58,7 @@ pub(crate) fn translation(
     let variables = variables(context.environment.ok_or_else(no_environment)?);
     let mut container = Container::at(&Place::Defaults, &variables);
     container.files = Some(context);
+    container.omits_default_passwords = context.node.is_written;
     let translation = run_script(image(context)?, dialect, &container)
         .map_err(|refused| Refusal::from(refused).only_ours())?;
     if !translation.is_complete {

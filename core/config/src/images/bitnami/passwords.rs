@@ -1,5 +1,5 @@
 //! The default passwords of Bitnami's image (`kafka-env.sh`). They are publicly known, so they are
-//! applied only for versions whose image certainly has them.
+//! applied only for versions whose image certainly has them, and never written to a file (INV-17).
 
 use super::names::{BROKER_PASSWORD, CONTROLLER_PASSWORD, PASSWORDS, USERS};
 use crate::images::shell::ScriptState;
@@ -20,8 +20,8 @@ declare_rules! {
         name: "images/password-missing",
         code: PasswordMissing,
         severity: Note,
-        message: "{name} is not set, and only images up to Kafka 4.1 are known to have a default. \
-            The logins that need it are left out.",
+        message: "{name} is not set, and only images up to Kafka 4.1 are known to have a default, \
+            which is public and never written. The logins that need it are left out.",
         help: "Set the variable.",
     }
 }
@@ -61,6 +61,7 @@ impl Defaults {
 pub(super) fn apply_defaults(shell: &mut ScriptState<'_>) {
     for (name, default) in DEFAULTS {
         match Defaults::for_version(shell.dialect) {
+            Defaults::Present if name != USERS && shell.container.omits_default_passwords => {}
             Defaults::Present => shell.set_default(name, default),
             Defaults::Unknown if shell.uses_image_script() && shell.is_empty(name) => {
                 shell.export(name, None, name);
