@@ -34,6 +34,11 @@ impl Collector {
         self.groups.splice(..0, entries.into_iter().map(Group::new));
     }
 
+    /// Adds an entry that `repair` has no part in.
+    pub(super) fn append(&mut self, entry: Option<Entry>) {
+        self.groups.extend(entry.map(Group::new));
+    }
+
     /// Adds a finding, merging it into an entry with the same code, consequence and remedy.
     pub(super) fn add(&mut self, guarded: &Guarded) {
         let finding = guarded.finding();

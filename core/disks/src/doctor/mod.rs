@@ -13,6 +13,7 @@ mod configuration;
 mod examination;
 mod group;
 mod preview;
+mod readable_keys;
 mod repair_flags;
 mod repairs;
 mod saved_copies;
@@ -232,6 +233,7 @@ pub(crate) fn examine_for_repair(
         StoppedNode::new(question, start, RepairFlags::new(question, &node, inferred));
     let offered =
         stopped_node.map(|stopped_node| collector.add_repair_commands(&stopped_node, filesystem));
+    collector.append(readable_keys::check(start, filesystem));
     let assumed = assumptions::describe(question, start);
     let not_read = assumptions::not_read(question, start);
     ExaminationWithRepairs {

@@ -305,8 +305,10 @@ pub(super) const NOTES: Section = Section {
         ExplainedCodes {
             codes: &[Code::CredentialsExposed],
             meaning: "Everybody may read the credentials, since everybody may write the metadata log \
-                      directory, or the file system has fixed modes.",
-            help: "Give the directory to the node's user, with mode 700. On SMB, use the mount \
+                      directory, the file system has fixed modes, or Kafka has written them for all \
+                      to read.",
+            help: "Give the directory to the node's user, with mode 700, or run `chmod o-rwx` on \
+                   the entry that the note names. On SMB, use the mount \
                    options `uid=` and `dir_mode=`.",
         },
         ExplainedCodes {

@@ -226,6 +226,21 @@ impl BootstrapFiles {
         self.log == Ok(MetadataLogState::Empty) && is_explained
     }
 
+    /// Lists the entries of the log directory that may hold SCRAM keys, each with whether the bootstrap
+    /// files show that it does. A node copies the seeded keys into its metadata log.
+    pub fn key_holders(&self) -> [(&'static str, bool); 4] {
+        let in_krabka = has_keys(&self.krabka_records);
+        let in_kafka = has_keys(&self.kafka_checkpoint);
+        let has_records = self.log == Ok(MetadataLogState::Written) && !self.has_empty_log;
+        let in_log = has_keys(&self.zero_checkpoint) || has_records && (in_krabka || in_kafka);
+        [
+            (METADATA_PARTITION, in_log),
+            (BOOTSTRAP_CHECKPOINT, in_kafka),
+            (BOOTSTRAP_RECORDS, in_krabka),
+            (BOOTSTRAP_MANIFEST, in_krabka),
+        ]
+    }
+
     /// Returns the initial voters, or `None` if a node may have written to the metadata log.
     pub(crate) fn first_voters(&self) -> Option<&[Voter]> {
         match (&self.log, &self.zero_checkpoint) {
@@ -244,6 +259,12 @@ impl BootstrapFiles {
             _ => self.first_voters(),
         }
     }
+}
+
+fn has_keys(file: &Result<BootstrapFile, UnreadReason>) -> bool {
+    let is_credential = |record| matches!(record, &MetadataRecord::ScramCredential(_));
+    file.as_ref()
+        .is_ok_and(|file| file.records.iter().any(is_credential))
 }
 
 /// Returns whether a metadata log has only an empty first segment, and no later snapshot.

@@ -390,6 +390,12 @@ pub trait Directory: core::fmt::Debug {
         false
     }
 
+    /// Returns whether the modes let every user read the file `name`, or a segment or a snapshot in the
+    /// directory `name`. Each directory above must let them pass. Returns false if that is not known.
+    fn is_world_readable(&self, _name: &str) -> bool {
+        false
+    }
+
     /// Reads the permissions of the entry `name`, or of this directory for `.`. Returns `None` if the
     /// platform hides them.
     ///

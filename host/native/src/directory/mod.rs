@@ -25,7 +25,7 @@ use crate::lock::{DirectoryLock, RecordLock, directory_lock_holder, record_lock_
 use crate::room::{access_to, room};
 use system_calls::{move_exclusively, sync_directory};
 
-pub use crate::permissions::{entry_permissions, is_restricted};
+pub use crate::permissions::{entry_permissions, is_restricted, is_world_readable};
 pub use creator::EntryCreator;
 pub use system_calls::{open_for_sync, rename_exclusively, sync_to_disk};
 
@@ -253,6 +253,10 @@ impl Directory for NativeDirectory {
 
     fn is_restricted(&self, name: &str) -> bool {
         is_restricted(&self.directory, name)
+    }
+
+    fn is_world_readable(&self, name: &str) -> bool {
+        is_world_readable(&self.directory, name)
     }
 
     fn permissions(&self, name: &str) -> Result<Option<EntryPermissions>, Fault> {

@@ -2,6 +2,7 @@
 
 mod acl;
 mod entry;
+mod exposure;
 
 use std::io;
 use std::os::fd::OwnedFd;
@@ -19,6 +20,7 @@ use crate::room::{access_to, room};
 use acl::{ACCESS_ATTRIBUTE, Acl, DEFAULT_ATTRIBUTE, ENTER, READ, WRITE};
 pub(crate) use entry::refuses_mode_change;
 pub use entry::{entry_permissions, is_restricted};
+pub use exposure::is_world_readable;
 
 const ROOT: u32 = 0;
 const SET_GROUP_ID: u32 = 0o2000;

@@ -90,6 +90,12 @@ impl GuestDirectory {
         Ok(answer.to_string_lossy().into_owned())
     }
 
+    /// Asks a question about an entry's mode. Only the sandbox host knows modes.
+    fn host_confirms(&self, name: &str, question: &str) -> bool {
+        let ask = || self.ask_host(name, question, Operation::Inspect);
+        host_sets_modes() && ask().is_ok_and(|answer| answer == "true")
+    }
+
     fn stat(&self, name: impl Arg) -> Result<Stat, Errno> {
         statat(&self.handle, name, AtFlags::SYMLINK_NOFOLLOW)
     }
@@ -302,8 +308,11 @@ impl Directory for GuestDirectory {
     }
 
     fn is_restricted(&self, name: &str) -> bool {
-        let ask = || self.ask_host(name, "is-restricted", Operation::Inspect);
-        host_sets_modes() && ask().is_ok_and(|answer| answer == "true")
+        self.host_confirms(name, "is-restricted")
+    }
+
+    fn is_world_readable(&self, name: &str) -> bool {
+        self.host_confirms(name, "is-world-readable")
     }
 
     fn permissions(&self, name: &str) -> Result<Option<EntryPermissions>, Fault> {

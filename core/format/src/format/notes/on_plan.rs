@@ -12,14 +12,16 @@ use super::{Note, Outcomes, arguments, cluster_id, differences, directories, mis
 use crate::Code;
 use crate::diagnostics::partitions::{self, TopicSource};
 use crate::diagnostics::{Consequence, Depth, MetadataLogState, NodeFacts, bootstrap, placement};
-use crate::filesystem::{Filesystem, Readers};
+use crate::filesystem::{Filesystem, Readers, join};
 use crate::format::deferred::NeededFor;
 use crate::format::disk_proof::{NoDiskMissing, Unproven};
 use crate::format::error::FormatError;
 use crate::format::options::RunOptions;
 use crate::format::plan::Plan;
 use crate::format::request::{CheckedRequest, Quorum};
-use crate::log_directories::{EnclosingLogDirectory, FormerId, KeptContent, MisplacedLog, Survey};
+use crate::log_directories::{
+    EnclosingLogDirectory, FormerId, KeptContent, MisplacedLog, Survey, SurveyedDirectory,
+};
 use crate::seed::ScramFileError;
 use crate::shown::{Shown, noun};
 
@@ -68,6 +70,12 @@ declare_notes! {
         "file modes cannot be set here, so other users may be able to read the credentials in the \
          metadata log directory. Start the runtime with umask 077. A pod cannot set a umask: mount \
          the volume only in containers that may read credentials, or format with the native image.";
+
+    /// Every user can read SCRAM keys that are on the disk already. This must stop no restart.
+    #[note(Note, CredentialsExposed)]
+    fn keys_readable(path: &str) =
+        "every user can read the SCRAM keys in {}. If the node's user owns it, run chmod o-rwx on it.",
+        Shown(path);
 
     /// A directory was not synced. Either the platform cannot sync directories, or this user
     /// may not open the directory.
@@ -135,10 +143,27 @@ pub(crate) fn review_plan(
     }
     notes.extend(of_node.into_iter().chain(of_disks));
     notes.extend(check_file_modes(plan, filesystem));
+    add_readable_keys(&mut notes, survey, &node);
     let paths = plan.directories.iter().map(|planned| planned.path.as_str());
     let relocated = paths.filter(|path| filesystem.is_below_relative_preopen(path));
     notes.extend(relocated.map(|path| relative_preopen(Shown(path))));
     notes
+}
+
+/// Reads no segment, so that a restart stays fast. Only `doctor` sees the keys of later users.
+fn add_readable_keys(notes: &mut Vec<Note>, survey: &Survey, node: &NodeFacts) {
+    let handle = survey
+        .directories
+        .first()
+        .and_then(SurveyedDirectory::handle);
+    let Some((handle, facts)) = handle.zip(node.directories.first()) else {
+        return;
+    };
+    for &(name, has_keys) in &facts.bootstrap.key_holders() {
+        if has_keys && handle.is_world_readable(name) {
+            notes.push(keys_readable(&join(&facts.path, name)));
+        }
+    }
 }
 
 /// Checks only what the plan writes, so a restart costs nothing.

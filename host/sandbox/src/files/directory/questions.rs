@@ -6,7 +6,9 @@
 use krabka_format_formatter::filesystem::Readers;
 use krabka_format_formatter::internal::layout::METADATA_PARTITION;
 use krabka_format_formatter::internal::meta_properties::TEMPORARY_FILE_NAME;
-use krabka_format_native::internal::directory::{entry_permissions, is_restricted};
+use krabka_format_native::internal::directory::{
+    entry_permissions, is_restricted, is_world_readable,
+};
 use wasi_common::{Error, ErrorExt};
 
 use super::GuestDirectory;
@@ -34,6 +36,10 @@ impl GuestDirectory {
             Some((name @ METADATA_PARTITION, "is-restricted")) => {
                 self.require(name, Operation::Inspect)?;
                 Ok(is_restricted(&self.directory, name).to_string())
+            }
+            Some((name, "is-world-readable")) if name != PARENT => {
+                self.require(name, Operation::Inspect)?;
+                Ok(is_world_readable(&self.directory, name).to_string())
             }
             Some((name, "try-owner")) => {
                 self.require_change(name, Operation::CreateDirectory)?;
