@@ -22,7 +22,7 @@ causes! {
         "Leave the host empty in listeners. The name for clients belongs in advertised.listeners.";
 
     // File systems
-    Fatal NoSpace, "No space left on device" | "Disk quota exceeded",
+    Fatal NoSpace, "No space left on device" | "Disk quota exceeded" | "not enough space on the disk",
         "A file system is full.",
         "Enlarge the volume, or free up space outside the log directories. Do not delete \
          segments.",
@@ -46,8 +46,14 @@ causes! {
     Fatal NoAccess, "WindowsException….checkpoint.deleted…AccessDeniedException",
         "Windows refuses to delete an old metadata snapshot, which is read-only or still open.",
         "Clear the file's read-only attribute with attrib -R.", AVOID_WINDOWS, KEEP_FILES;
+    // Windows translates its messages, so these patterns need only the exception, and a Windows
+    // frame or path. A file that is mapped cannot be resized, which is a plain IOException.
     Fatal NoAccess,
         "WindowsException…AccessDeniedException" | ":\\…AccessDeniedException"
+            | "AccessDeniedException: \\" | "\\00000…AccessDeniedException"
+            | "WindowsException…FileSystemException" | ":\\…FileSystemException"
+            | "FileSystemException: \\" | "\\00000…FileSystemException"
+            | ":\\…RandomAccessFile.setLength…java.io.IOException"
             | "being used by another process" | "user-mapped section open"
             | "another process has locked a portion",
         "Windows refuses access to a file. It does not delete or rename one that is open or read-only.",
