@@ -17,13 +17,17 @@ use crate::starts::SECRET;
 /// The label, in place of a code, of a node that started.
 pub const HEALTHY: &str = "healthy";
 
-/// The messages that Kafka logs when it takes a directory offline, or stops serving a stray
-/// partition.
-const DEGRADED_LINES: [&str; 4] = [
+/// The messages that Kafka logs when it takes a directory offline, stops serving a stray
+/// partition, or erases records in a recovery.
+const DEGRADED_LINES: [&str; 8] = [
     "Stopping serving replicas in dir",
     "potentially offline log directories",
     "marked stray and renamed",
     "Found stray log dir",
+    "Found invalid offset during recovery",
+    "Found invalid messages in log segment",
+    "Deleting all segments",
+    "Deleting segments as part of log recovery",
 ];
 
 /// A directory of logs.

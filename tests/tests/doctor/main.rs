@@ -9,6 +9,7 @@ mod directory_order;
 mod false_starts;
 mod findings;
 mod krabka;
+mod log_causes;
 mod log_evidence;
 mod log_formats;
 mod logs;
@@ -39,6 +40,7 @@ fn main() -> ExitCode {
         .group("directory_order", &[], directory_order::cases)
         .group("findings", &Form::THIRD_PARTY, findings::cases)
         .group("krabka", &Form::THIRD_PARTY, krabka::cases)
+        .group("log_causes", &[], log_causes::cases)
         .group("log_evidence", &Form::THIRD_PARTY, log_evidence::cases)
         .group("log_formats", &Form::THIRD_PARTY, log_formats::cases)
         .group("logs", &Form::THIRD_PARTY, logs::cases)

@@ -36,8 +36,9 @@ pub(super) const SERVER_LOG_FINDINGS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::JavaUnfit],
-            meaning: "Java is missing, is too old, or cannot run on this machine.",
-            help: "Use Java 17 or later, built for this CPU architecture.",
+            meaning: "Java is missing, is too old or too new, or cannot run on this machine.",
+            help: "Use Java 17 or later, built for this CPU architecture. Before Kafka 3.9.1, SASL \
+                   fails on Java 23 and later.",
         },
     ],
 };

@@ -97,6 +97,7 @@ pub(super) fn each_line(outer: &Line<'_>, matcher: &Matcher, visit: &mut dyn FnM
                 each_line(&line, matcher, visit);
                 continue;
             }
+            Origin::Node if name.is_some() && line.level.is_none() => Origin::JsonTrace,
             origin => origin,
         };
         visit(&line);

@@ -7,6 +7,7 @@ use core::ops::Range;
 
 use Token::{Address, Host, Name, Number, OneOf, Path, ScriptVariable, Text, Variable};
 
+use super::fixed_words::fixed_words;
 use krabka_format_config::mask::known::is_setting_name_char;
 
 /// A part of a message.
@@ -66,6 +67,8 @@ const MESSAGES: &[&[Token]] = &[
     &[Text("Error connecting to node "), Name, Text(":"), Number, Text(" (id: ")],
     &[Text("Connection to node "), Number, Text(" ("), Address, Text(") ")],
     &[Text("[RaftManager id="), Number, Text("]")],
+    &[Text("[NodeToControllerChannelManager id="), Number, Text(" name="), Name, Text("]")],
+    &[Text("[BrokerToControllerChannelManager id="), Number, Text(" name="), Name, Text("]")],
     // JVM options and classes
     &[Text("VM option '"), Name],
     &[Text("Cannot invoke \""), Name, Text("()\" because \""), Name, Text("\" is null")],
@@ -176,7 +179,13 @@ pub(super) fn is_variable_name(name: &str) -> bool {
 
 /// Finds the known messages in a line.
 pub(super) fn known_messages(line: &str) -> impl Iterator<Item = KnownMessage> {
-    MESSAGES.iter().filter_map(|tokens| {
+    let fixed = fixed_words()
+        .flat_map(|words| line.match_indices(words))
+        .map(|(start, words)| KnownMessage {
+            range: start..start.saturating_add(words.len()),
+            has_fields: false,
+        });
+    let messages = MESSAGES.iter().filter_map(|tokens| {
         let Text(first) = tokens.first()? else {
             return None;
         };
@@ -190,7 +199,8 @@ pub(super) fn known_messages(line: &str) -> impl Iterator<Item = KnownMessage> {
                 .iter()
                 .all(|token| matches!(token, Text(_) | OneOf(_))),
         })
-    })
+    });
+    fixed.chain(messages)
 }
 
 /// Returns the directory of a path whose file name may be a password. The images read

@@ -26,6 +26,8 @@ pub(super) enum Origin {
     Node,
     /// The node, in a JSON layout that is not parsed yet.
     Json,
+    /// The node, in the exception fields of a JSON entry.
+    JsonTrace,
     /// Compose or systemd, reporting that the process has exited.
     Exit,
     /// systemd, reporting anything else.
@@ -80,7 +82,7 @@ impl<'a> Line<'a> {
         let is_frame = self.message.trim_ascii_start().starts_with(b"at ") && has(b".java:");
         match self.origin {
             Origin::Node => (self.level.is_some() && self.time.is_some()) || is_frame,
-            Origin::Json => false,
+            Origin::Json | Origin::JsonTrace => false,
             Origin::Exit | Origin::Supervisor => true,
         }
     }

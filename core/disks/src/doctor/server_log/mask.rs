@@ -95,7 +95,7 @@ const SAFE_PREFIXES: [&str; 31] = [
 const VARIABLE_PREFIXES: [&str; 4] = ["ALLOW_", "BITNAMI_", "CONFLUENT_", "KAFKA_"];
 
 /// The tools that the command of a container may call.
-const TOOLS: [&str; 8] = [
+pub(super) const TOOLS: [&str; 8] = [
     "kafka-acls",
     "kafka-configs",
     "kafka-features",
@@ -200,7 +200,8 @@ pub(crate) fn masked_log_line(line: &str, fragments: &[&str], trust: Trust) -> S
         let begins_value =
             is_assigned && !has_known_value && !is_log_field(word) && !is_harmless(word);
         if begins_value || secret_directory.is_some() {
-            harmless.clear();
+            // Fixed words are no secret, even if they follow one.
+            harmless = harmless_ranges(line, Trust::Sensitive);
             trust = Trust::Sensitive;
         }
         rest = after;

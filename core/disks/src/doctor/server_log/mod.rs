@@ -9,11 +9,15 @@
 //! | `line`, `json`, `krabka` | parse a line into source, time, level and message |
 //! | `matcher`, `sampled_search` | find pattern fragments in a message |
 //! | `node`, `entry` | group one node's lines into entries and start attempts |
+//! | `commands` | finds where the output of another command begins |
 //! | `start` | decides the outcome of one start attempt |
+//! | `losses` | collects the partitions that have lost records |
 //! | `report` | turns outcomes into findings |
-//! | `mask`, `known_messages` | hide secrets in quoted lines |
+//! | `mask`, `known_messages`, `fixed_words` | hide secrets in quoted lines |
 
+mod commands;
 mod entry;
+mod fixed_words;
 mod input;
 mod json;
 mod known_messages;
@@ -21,6 +25,7 @@ mod krabka;
 mod line;
 mod line_splitter;
 mod loki;
+mod losses;
 mod mask;
 mod matcher;
 mod node;
@@ -110,7 +115,11 @@ pub fn is_server_log(head: &[u8]) -> bool {
 /// Returns whether the first bytes of a file match a known cause. This detects the error output of
 /// a script or the JVM, which does not otherwise look like a log.
 pub fn matches_known_cause(head: &[u8]) -> bool {
-    !line_splitter::is_binary(head) && Matcher::new().matches_any_pattern(head)
+    let matcher = Matcher::new();
+    let mut unpadded = (head.split(|byte| *byte == b'\n')).filter_map(commands::without_padding);
+    !line_splitter::is_binary(head)
+        && (matcher.matches_any_pattern(head)
+            || unpadded.any(|line| matcher.matches_any_pattern(&line)))
 }
 
 /// The nodes of one file.

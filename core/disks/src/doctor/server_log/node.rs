@@ -8,12 +8,16 @@ use krabka_format_formatter::internal::features::{KafkaVersion, ParsedVersion};
 use memchr::memmem;
 use smallvec::SmallVec;
 
+use super::commands;
 use super::entry::{CauseMatch, LogEntry, Quote, is_in_stack_frame};
 use super::krabka;
 use super::line::{Level, Line, Origin};
+use super::losses::{Loss, Losses};
 use super::matcher::{Author, Matcher, STORAGE_TOOL};
 use super::start::{Outcome, StartAttempt};
-use crate::explain::causes::{FormatScript, KRABKA_BANNER, Mark, Program, STRIMZI_BANNER};
+use crate::explain::causes::{
+    CauseKind, FormatScript, KRABKA_BANNER, Mark, Program, STRIMZI_BANNER,
+};
 
 /// A service whose name ends in one of these words is taken for a Kafka node.
 const NODE_NAMES: [&str; 5] = ["kafka", "broker", "controller", "kraft", "node"];
@@ -39,6 +43,7 @@ pub(super) struct Node {
     /// True if the current entry has a stack frame of the storage tool.
     is_entry_of_tool: bool,
     start: StartAttempt,
+    losses: Losses,
     /// The outcome of the previous start attempt.
     previous: Option<Outcome>,
     earlier_starts: u64,
@@ -57,6 +62,9 @@ pub(super) struct AnnouncedFormat {
 pub(super) struct NodeSummary {
     pub(super) last: Outcome,
     pub(super) note: Option<CauseMatch>,
+    pub(super) losses: Vec<Loss>,
+    /// True if `last` is the outcome of a command after a failed start.
+    pub(super) is_later_command: bool,
     pub(super) is_understood: bool,
     /// True if the log has the output of a client, and none of a node.
     pub(super) is_client: bool,
@@ -85,6 +93,7 @@ impl Node {
             entry: LogEntry::default(),
             is_entry_of_tool: false,
             start: StartAttempt::default(),
+            losses: Losses::default(),
             previous: None,
             earlier_starts: 0,
         }
@@ -110,7 +119,10 @@ impl Node {
         match line.origin {
             Origin::Exit => return self.add_exit(line_number, line, matcher),
             Origin::Supervisor => return,
-            Origin::Node | Origin::Json => {}
+            Origin::Node | Origin::Json | Origin::JsonTrace => {}
+        }
+        if let Some(message) = &commands::without_padding(line.message) {
+            return self.add(line_number, &Line { message, ..*line }, matcher);
         }
         if self.start.has_exited() {
             // A pasted log may end with blank lines, which do not begin a new start.
@@ -139,12 +151,27 @@ impl Node {
         if let Some(error) = krabka::exit_message(line, self.is_krabka) {
             return self.add_krabka_exit(line_number, &error, line, matcher);
         }
-        if !self.entry.accepts_continuation(line) {
+        if self.begins_command(line, matcher) {
+            self.close_entry(matcher);
+            self.entry.begin(None);
+            self.start.next_entry(line.time);
+            self.start.return_to_shell();
+        } else if !self.entry.accepts_continuation(line) {
             self.close_entry(matcher);
             self.entry.begin(line.level);
             self.start.next_entry(line.time);
         }
         self.match_fragments(line_number, line, matcher);
+    }
+
+    /// Returns whether a line is the first of another command than the one that has run so far.
+    fn begins_command(&self, line: &Line<'_>, matcher: &Matcher) -> bool {
+        let may_begin = self.start.is_between_commands();
+        line.level.is_none()
+            && line.origin == Origin::Node
+            && !line.message.starts_with(b"\t")
+            && (commands::is_prompt(line.message)
+                || (may_begin && commands::is_command_error(line.message, matcher)))
     }
 
     /// Adds the error with which krabka exits.
@@ -214,7 +241,7 @@ impl Node {
             let is_in_frame = self.entry.is_error() && is_in_stack_frame(line.message, at);
             self.entry.add_fragment(id, is_in_frame, quote);
         }
-        if self.entry.is_error() && self.start.lacks_error() {
+        if self.entry.is_error() && self.start.needs_error() {
             self.entry.update_error(line_number, line);
         }
     }
@@ -243,6 +270,11 @@ impl Node {
         if mark == Mark::Harmless && line.level.is_some() {
             self.entry.begin(Some(Level::Info));
         }
+        // A log without INFO lines has no banners between its starts.
+        if mark == Mark::Exits && self.start.has_announced_exit_earlier() {
+            self.begin_start();
+            self.start.next_entry(line.time);
+        }
         if let Mark::Begins(stage) = mark {
             // A banner may directly follow the previous start's error. Neither has a level, so they
             // would otherwise form one entry.
@@ -269,20 +301,30 @@ impl Node {
             .and_then(|hit| matcher.causes.get(hit.cause_index));
         let is_of_tool = mem::take(&mut self.is_entry_of_tool);
         // A script or a tool prints no banner, so only its error shows that the user has run it.
-        if (is_of_tool || cause.is_some_and(|cause| cause.is_from_script))
-            && self.start.has_died_earlier()
+        let is_of_script = is_of_tool || cause.is_some_and(|cause| cause.is_from_script);
+        let is_failure =
+            error.is_some() || cause.is_some_and(|cause| !cause.kind.matches_at_any_level());
+        if (is_of_script && self.start.has_died_earlier())
+            || (is_failure && self.start.has_returned())
         {
+            // The command may have logged a note before its error.
+            let note = self.start.note.take();
             self.begin_start();
+            self.start.note = note;
+            self.start.is_later_command = true;
         }
         if let Some(error) = error {
             self.start.add_error(error);
         }
-        if let Some(hit) = hit {
-            self.start.add(hit);
+        match hit {
+            Some(hit) if hit.kind == CauseKind::Erased => self.losses.add(hit),
+            Some(hit) => self.start.add(hit),
+            None => {}
         }
     }
 
     fn begin_start(&mut self) {
+        self.losses.begin_start();
         let start = mem::take(&mut self.start);
         if start.has_events() {
             self.earlier_starts = self.earlier_starts.saturating_add(1);
@@ -295,6 +337,8 @@ impl Node {
         NodeSummary {
             is_client: self.is_client(),
             note: self.start.note.take(),
+            losses: self.losses.all,
+            is_later_command: self.start.is_later_command,
             is_understood: self.is_understood,
             has_beginning: self.start.has_beginning(),
             has_formatted: self.start.has_formatted,

@@ -13,6 +13,7 @@ use krabka_format_formatter::internal::shown::{Shown, counted, joined};
 use krabka_format_formatter::{Code, ExitCode};
 
 use super::entry::{CauseMatch, Quote};
+use super::losses::Loss;
 use super::matcher::Matcher;
 use super::node::{AnnouncedFormat, Node, NodeSummary};
 use super::start::Outcome;
@@ -31,6 +32,11 @@ const PASS_EARLIER_LINES: &str = "Run doctor again with more of the log, from th
     If there is no more, run krabka-format check{version} on the configuration. Delete nothing.";
 const ONLY_HINT: &str = "The log does not include the beginning of startup, and the rest has only a \
     hint.";
+const REASON_MISSING: &str =
+    "The log does not include the beginning of startup, which may show why.";
+const NOT_ACCEPTED: &str = "The broker has given up waiting for the quorum leader to accept it, and \
+    the log does not show why. This is the first error of the last start.";
+const COMMAND_FAILED: &str = "A command has failed after the last start. No known cause matches.";
 const ENDS_AT_FORMAT: &str = "The log ends where the image's start script runs the format. If the \
     container has exited, the format has failed, and the script has hidden its error.";
 const SHOW_FORMAT_ERROR: &str = "In Confluent 7.9.0, a common cause is a controller listener on \
@@ -178,10 +184,45 @@ impl<'a> ReportBuilder<'a> {
     }
 
     fn node_findings(&self, summary: NodeSummary) -> Vec<RankedEntry> {
-        match self.client_finding(&summary) {
-            Some(finding) => Vec::from([finding]),
-            None => self.outcome_findings(summary),
+        let losses = summary.losses.iter();
+        let mut findings: Vec<_> = losses.map(|loss| self.loss_finding(loss)).collect();
+        if let Some(both) = self.unknown_command_findings(&summary) {
+            findings.extend(both);
+        } else if let Some(finding) = self.client_finding(&summary) {
+            findings.push(finding);
+        } else {
+            findings.extend(self.outcome_findings(summary));
         }
+        findings
+    }
+
+    fn loss_finding(&self, loss: &Loss) -> RankedEntry {
+        let prefix = if loss.is_in_last_start {
+            ""
+        } else {
+            "This happened in an earlier start. "
+        };
+        let mut finding = self.match_finding(&loss.hit, Effect::Degraded, prefix);
+        if !loss.partitions.is_empty() {
+            let names = format_names(&loss.partitions);
+            finding.entry.message = format!("{} This affects {names}.", finding.entry.message);
+        }
+        finding
+    }
+
+    /// Describes a command with an unknown error, and then the failed start before it, whose cause
+    /// may also be that of the command's error.
+    fn unknown_command_findings(&self, summary: &NodeSummary) -> Option<[RankedEntry; 2]> {
+        let (Outcome::NoKnownCause { error, .. }, Some(Outcome::Failed { hit, .. })) =
+            (&summary.last, &summary.previous)
+        else {
+            return None;
+        };
+        let error = error.as_ref().filter(|_| summary.is_later_command)?;
+        Some([
+            unknown_finding(COMMAND_FAILED, Some(Advice::RunCheckAndDoctor), Some(error)),
+            self.match_finding(hit, Effect::Unknown, "The start before it failed. "),
+        ])
     }
 
     /// Describes the outcome of a node's last start.
@@ -224,6 +265,7 @@ impl<'a> ReportBuilder<'a> {
                 "The log does not show that this stops the node. ",
             ),
             (Outcome::BeginningMissing(hit), _) => self.partial_log_finding(&hit),
+            (Outcome::NotAccepted(error), _) => not_accepted_finding(&error),
             (
                 Outcome::NoKnownCause {
                     started,
@@ -261,7 +303,7 @@ impl<'a> ReportBuilder<'a> {
     fn client_finding(&self, summary: &NodeSummary) -> Option<RankedEntry> {
         match &summary.last {
             _ if !summary.is_client => None,
-            Outcome::Failed { .. } | Outcome::Degraded { .. } => None,
+            Outcome::Failed { .. } | Outcome::Degraded { .. } | Outcome::NotAccepted(_) => None,
             Outcome::Waiting(hit) | Outcome::BeginningMissing(hit) => {
                 Some(self.match_finding(hit, Effect::Unknown, ""))
             }
@@ -273,18 +315,26 @@ impl<'a> ReportBuilder<'a> {
         }
     }
 
-    /// A healthy node logs the same while a peer is down, so the line is only a hint, not a cause.
+    /// Says what a symptom means, but gives it no code, because its reason is in the missing part. A
+    /// healthy node also waits while a peer is down, so a wait is only a hint.
     fn partial_log_finding(&self, hit: &CauseMatch) -> RankedEntry {
         let mut finding = unknown_finding(
             BEGINNING_MISSING,
             Some(Advice::Text(PASS_EARLIER_LINES)),
             None,
         );
-        set_log_line(&mut finding.entry, &hit.quote, &[], Trust::Known);
-        if let Some(cause) = self.cause(hit).filter(|_| hit.is_routine()) {
-            let advice = cause.advice.first().copied();
-            finding.entry.message = format!("{ONLY_HINT} {}", cause.meaning);
-            finding.advice.splice(..0, advice);
+        let Some(cause) = self.cause(hit) else {
+            return finding;
+        };
+        let texts = cause.fragments();
+        set_log_line(&mut finding.entry, &hit.quote, &texts, Trust::Known);
+        finding.entry.message = if hit.kind == CauseKind::Waiting {
+            format!("{ONLY_HINT} {}", cause.meaning)
+        } else {
+            format!("{} {REASON_MISSING}", cause.meaning)
+        };
+        if hit.is_routine() {
+            finding.advice.splice(..0, cause.advice.first().copied());
         }
         finding
     }
@@ -347,11 +397,7 @@ impl<'a> ReportBuilder<'a> {
             entry.other_codes = others.into();
             entry.message.push_str(cause.meaning);
             advice.extend(cause.advice);
-            let texts: Vec<&str> = cause
-                .patterns
-                .iter()
-                .flat_map(|pattern| pattern.split('…'))
-                .collect();
+            let texts = cause.fragments();
             let trust = if hit.kind == CauseKind::FatalWithInput {
                 Trust::Sensitive
             } else {
@@ -391,7 +437,7 @@ impl<'a> ReportBuilder<'a> {
             .map(|ranked| ranked.entry)
             .collect();
         for entry in findings.iter_mut().filter(|entry| !entry.nodes.is_empty()) {
-            entry.message = format!("{}: {}", format_node_names(&entry.nodes), entry.message);
+            entry.message = format!("{}: {}", format_names(&entry.nodes), entry.message);
         }
         if self.earlier_starts > 0 {
             self.not_read.push(counted(
@@ -435,12 +481,12 @@ fn set_log_line(entry: &mut Entry, quote: &Quote, texts: &[&str], trust: Trust) 
     ));
 }
 
-fn format_node_names(nodes: &[String]) -> String {
+fn format_names(names: &[String]) -> String {
     const MAX_NAMES: usize = 3;
-    let named = joined(nodes.iter().take(MAX_NAMES));
-    match nodes.len().saturating_sub(MAX_NAMES) {
-        0 => named,
-        more => format!("{named} and {more} more"),
+    let first = joined(names.iter().take(MAX_NAMES));
+    match names.len().saturating_sub(MAX_NAMES) {
+        0 => first,
+        more => format!("{first} and {more} more"),
     }
 }
 
@@ -458,6 +504,10 @@ fn hidden_error_finding(format: AnnouncedFormat) -> RankedEntry {
         advice: Vec::from([advice]),
         is_secondary: false,
     }
+}
+
+fn not_accepted_finding(error: &Quote) -> RankedEntry {
+    unknown_finding(NOT_ACCEPTED, Some(Advice::RunCheckAndDoctor), Some(error))
 }
 
 /// Describes the last start if no known cause matches.

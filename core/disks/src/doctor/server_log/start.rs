@@ -55,6 +55,15 @@ enum Termination {
     Signalled(u64),
 }
 
+/// The state of a command that has begun after a failed attempt.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+enum NextCommand {
+    #[default]
+    None,
+    Running,
+    Died,
+}
+
 /// The outcome of a start attempt.
 #[derive(Debug)]
 pub(super) enum Outcome {
@@ -75,6 +84,8 @@ pub(super) enum Outcome {
     },
     /// The log lacks the beginning of the start, and has only a symptom.
     BeginningMissing(CauseMatch),
+    /// The broker has given up although the quorum had a leader. The value is its first error.
+    NotAccepted(Quote),
     /// No known cause matches. `started` and `signalled` are line numbers.
     NoKnownCause {
         started: Option<u64>,
@@ -84,6 +95,7 @@ pub(super) enum Outcome {
 }
 
 #[derive(Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub(super) struct StartAttempt {
     now: LogPosition,
     /// The second of the day of the latest entry that has one.
@@ -97,7 +109,12 @@ pub(super) struct StartAttempt {
     end: Option<Termination>,
     /// The number of the entry that first reported the death of the process.
     fatal_entry: Option<u64>,
+    /// The second at which the node announced its exit.
+    exit_announced: Option<u32>,
     has_exited: bool,
+    next_command: NextCommand,
+    /// True if the attempt is only the output of a command after a failed start.
+    pub(super) is_later_command: bool,
     /// The best explanation of a failure so far.
     cause: Option<TimedMatch>,
     /// The value of `cause` when the node came up. Another thread may still stop the node because
@@ -163,16 +180,47 @@ impl StartAttempt {
 
     /// Returns whether the process has died before the current entry.
     pub(super) fn has_died_earlier(&self) -> bool {
-        self.fatal_entry
-            .is_some_and(|fatal| fatal < self.now.entries)
+        self.is_later_command || (self.fatal_entry).is_some_and(|fatal| fatal < self.now.entries)
+    }
+
+    /// Returns whether the process has died, in the current entry or before it.
+    const fn has_died(&self) -> bool {
+        self.is_later_command || self.fatal_entry.is_some()
+    }
+
+    /// Returns whether no process is left that could add an error to the current entry. The lines of
+    /// one command form one entry, in which the most specific cause wins.
+    pub(super) fn is_between_commands(&self) -> bool {
+        self.has_died() && self.next_command != NextCommand::Running
+    }
+
+    /// Returns whether the node has announced its exit before the current second. Two appenders may
+    /// print one announcement twice, but with the same time.
+    pub(super) fn has_announced_exit_earlier(&self) -> bool {
+        self.exit_announced
+            .is_some_and(|second| second < self.now.seconds)
+    }
+
+    /// Records that another command begins. That matters only if this attempt has ended or failed.
+    pub(super) fn return_to_shell(&mut self) {
+        let has_error = self.cause.is_some() || self.gave_up.is_some() || !self.waits.is_empty();
+        if self.has_died() || self.is_signalled() || (has_error && !self.is_up()) {
+            self.next_command = NextCommand::Running;
+        }
+    }
+
+    /// Returns whether this attempt has failed, and another command has begun since.
+    pub(super) fn has_returned(&self) -> bool {
+        self.next_command != NextCommand::None
     }
 
     pub(super) const fn has_exited(&self) -> bool {
         self.has_exited
     }
 
-    pub(super) const fn lacks_error(&self) -> bool {
-        self.error.is_none()
+    /// Returns whether an error still matters: as the first one, or as that of a later command.
+    pub(super) fn needs_error(&self) -> bool {
+        self.error.is_none() || self.has_died() || self.has_returned()
     }
 
     pub(super) const fn has_events(&self) -> bool {
@@ -200,6 +248,8 @@ impl StartAttempt {
         match mark {
             Mark::Begins(stage) => {
                 self.stage = Some(stage);
+                self.next_command = NextCommand::None;
+                self.is_later_command = false;
                 // The next stage has begun, so earlier errors were not fatal.
                 self.script_error = self
                     .cause
@@ -225,6 +275,10 @@ impl StartAttempt {
             }
             Mark::Started => self.started = Some(line_number),
             Mark::Dies => self.die(),
+            Mark::Exits => {
+                self.exit_announced = Some(self.now.seconds);
+                self.die();
+            }
             Mark::Signalled => self.end = self.end.or(Some(Termination::Signalled(line_number))),
         }
         if self.is_up() && !was_up {
@@ -245,6 +299,9 @@ impl StartAttempt {
     }
 
     fn die(&mut self) {
+        if self.has_returned() {
+            self.next_command = NextCommand::Died;
+        }
         self.discard_survived_cause();
         self.end = self.end.or(Some(Termination::Died));
         self.fatal_entry.get_or_insert(self.now.entries);
@@ -287,6 +344,15 @@ impl StartAttempt {
         }
         match hit.kind {
             CauseKind::Offline | CauseKind::Degraded => self.add_degradation(hit),
+            // The node keeps its losses, which outlast this start.
+            CauseKind::Erased => {}
+            CauseKind::Disconnected => {
+                // A start may not need the connection, and come up without it.
+                self.add_degradation(hit.clone());
+                if !self.is_up() {
+                    self.cause.get_or_insert(TimedMatch { hit, at });
+                }
+            }
             CauseKind::Note => {
                 self.note.get_or_insert(hit);
             }
@@ -375,10 +441,14 @@ impl StartAttempt {
             Outcome::Failed { hit, started, .. }
                 if hit.code == Code::NoLeader && self.has_leader == Some(true) =>
             {
+                let error = self.error.unwrap_or(hit.quote);
+                if hit.kind == CauseKind::GaveUp && started.is_none() {
+                    return Outcome::NotAccepted(error);
+                }
                 Outcome::NoKnownCause {
                     started,
                     signalled: None,
-                    error: self.error.or(Some(hit.quote)),
+                    error: Some(error),
                 }
             }
             outcome => outcome,

@@ -8,6 +8,11 @@ use super::Advice;
 const READ_BROKER_LOG: Advice = Advice::Text("The broker's log may have the reason.");
 
 causes! {
+    // The client reports this as a failed connection or login, so it precedes the rows for those.
+    Rejected JavaUnfit, "getSubject is not supported" | "getSubject is supported only if",
+        "SASL fails, because Java 23 and later are too new for this client's Kafka version.",
+        "Run the client on Java 17, or upgrade its Kafka libraries to 3.9.1 or later.";
+
     // The client's own settings
     Fatal TlsStore,
         "Failed to load SSL keystore" | "Failed to load PEM SSL keystore" | "Invalid PEM keystore configs"

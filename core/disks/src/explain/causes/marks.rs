@@ -42,6 +42,8 @@ pub(crate) enum Mark {
     Started,
     /// The process ends by itself.
     Dies,
+    /// Like `Dies`, but a process logs it only once.
+    Exits,
     /// The process has received a termination signal.
     Signalled,
 }
@@ -96,7 +98,8 @@ pub(crate) const MARKS: &[(&str, Mark)] = &[
     ("still don't know the high water", Mark::LacksLeader),
     ("finished catching up to the", Mark::HasLeader),
     ("Kafka Server started", Mark::Started),
-    ("Exiting Kafka", Mark::Dies),
+    ("Exiting Kafka", Mark::Exits),
+    ("A fatal exception has occurred", Mark::Dies),
     ("Encountered fatal fault", Mark::Dies),
     ("Fatal error during", Mark::Dies),
     ("Shutdown broker because", Mark::Dies),

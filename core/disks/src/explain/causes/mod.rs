@@ -36,6 +36,7 @@ mod clients;
 mod configuration;
 mod degraded;
 mod disks;
+mod erased;
 mod general;
 mod java;
 mod krabka;
@@ -54,7 +55,8 @@ pub(crate) use marks::{
 
 /// Predicted log lines that are not used as patterns, because other failures or healthy nodes log
 /// them too.
-const AMBIGUOUS_LINES: [&str; 5] = [
+const AMBIGUOUS_LINES: [&str; 6] = [
+    "Corruption found in segment",
     "Encountered fatal fault",
     "Invalid value",
     "NumberFormatException",
@@ -83,6 +85,11 @@ pub(crate) enum CauseKind {
     Offline,
     /// At any level: the node runs, but has stopped serving some records.
     Degraded,
+    /// At any level: a failure of every connection of some kind. It stops a start that needs one,
+    /// and degrades a node that is up.
+    Disconnected,
+    /// At any level: the node has erased records, whatever becomes of its start.
+    Erased,
     /// At any level: worth knowing, but a healthy node logs it too.
     Note,
 }
@@ -127,6 +134,14 @@ pub(crate) struct Cause {
     pub(crate) advice: &'static [Advice],
 }
 
+impl Cause {
+    /// Returns the literal texts of all patterns.
+    pub(crate) fn fragments(&self) -> Vec<&'static str> {
+        let patterns = self.patterns.iter();
+        patterns.flat_map(|pattern| pattern.split('…')).collect()
+    }
+}
+
 /// Returns all causes in order of precedence: those of clients, the specific tables, then the log
 /// lines that disk checks predict, then the fallbacks.
 pub(crate) fn all() -> Vec<Cause> {
@@ -140,6 +155,7 @@ pub(crate) fn all() -> Vec<Cause> {
         (configuration::ROWS, false),
         (quorum::ROWS, false),
         (degraded::ROWS, false),
+        (erased::ROWS, false),
     ];
     let from_row = |row: &CauseRow| Cause {
         kind: row.kind,

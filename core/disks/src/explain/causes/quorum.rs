@@ -82,7 +82,7 @@ causes! {
     GaveUp NoLeader | ListenerMismatch | NotAVoter | VotersNotConfigured | MetadataLogMissing,
         "unable to register with the controller quorum" | "Timed out while waiting for"
             | "controller to acknowledge that we are caught up",
-        "The broker has given up waiting for a quorum leader.",
+        "The broker has given up waiting for a quorum leader to accept it.",
         "A majority of the voters must be running and reachable. Read their logs too.", RUN_CHECK,
         "If that finds nothing:", RUN_QUORUM, KEEP_IDENTITY;
 }

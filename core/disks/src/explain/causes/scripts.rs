@@ -15,6 +15,7 @@ const CORRECT_SCRIPT: Advice = Advice::AboutLine(
 const CORRECT_COMMAND: Advice = Advice::AboutLine(
     "Correct the command. The names and paths of Kafka's tools differ between images.",
 );
+const CORRECT_FLAG: Advice = Advice::AboutLine("Correct the flag that the line is about.");
 const CHOOSE_CLUSTER_ID: Advice = Advice::Text(
     "For a new cluster, generate an id with krabka-format random-uuid, and use it on all nodes. For \
      an existing cluster, use the cluster.id in meta.properties.",
@@ -94,6 +95,24 @@ causes! {
         "The format command runs at each start, and fails because the directory is already \
          formatted.",
         "Add --ignore-formatted.", KEEP_IDENTITY;
+    // The storage tool prints these without a stack trace, and without the word "error".
+    Fatal CommandFails,
+        "Unknown metadata.version" | "metadata.version… is not yet stable" | "Unsupported feature: "
+            | "Can't parse feature=level string" | " is not supported for feature "
+            | "Use --release-version instead of" | "SCRAM is only supported in metadata"
+            | "You can only use --standalone on a controller",
+        "The format command rejects a release version, a feature or a flag.", CORRECT_FLAG, RUN_CHECK;
+    FatalWithInput CommandFails,
+        "Failed to find equals sign in SCRAM argument" | "No equals sign found in SCRAM component"
+            | "Expected configuration string to start with" | "Expected configuration string to end with"
+            | "Unknown SCRAM configurations" | "Failed to decode given saltedPassword"
+            | "Failed to decode given salt" | "Failed to parse iterations count"
+            | "The add-scram mechanism… is not supported" | "The 'iterations' value must be"
+            | "You must supply 'name' to add-scram"
+            | "You must supply 'salt' with 'saltedpassword' to add-scram"
+            | "supply one of 'password' or 'saltedpassword' to add-scram",
+        "The format command rejects the value of --add-scram.",
+        "Write 'SCRAM-SHA-256=[name=NAME,password=PASSWORD]', with the quotation marks.", RUN_CHECK;
     FatalWithInput CommandFails, "kafka-storage: error:" | "USAGE: ",
         "A Kafka command rejects its arguments.", "Correct the command.", RUN_CHECK;
 

@@ -8,6 +8,11 @@ const MOUNT: Advice =
     Advice::Text("Check the path and the mount, and that the node's user can read the file.");
 
 causes! {
+    // Kafka reports this as a failed connection or login, so it precedes the rows for those.
+    Disconnected JavaUnfit, "getSubject is not supported" | "getSubject is supported only if",
+        "SASL fails, because Java 23 and later are too new for this Kafka version.",
+        "Run this Kafka version on Java 17, or upgrade to Kafka 3.9.1 or later.";
+
     // Key stores
     Fatal NamedFileUnreadable | FileNotMounted | TlsStore,
         "Modification time of key store could not be obtained"
