@@ -54,7 +54,7 @@ fn doctor_lets_an_operator_accept_a_loss(context: &Context) {
 
 fn doctor_hides_no_loss_behind_an_accepted_one(context: &Context) {
     UsedDiskCase::named("txnindex-removed").unpack(context.dir());
-    shell("rm d2/tx-0/*23.*", context.dir());
+    shell("rm d2/tx-0/*23.*; chmod o-rwx d1", context.dir());
     let [gap, aborted] = [
         "--ignore=records-missing",
         "--ignore=aborted-records-served",

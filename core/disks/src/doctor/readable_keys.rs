@@ -15,9 +15,6 @@ use super::examination::{Effect, Entry};
 use crate::remedy::command_on;
 use crate::startup::Startup;
 
-const REMEDY: &str = "If the node runs as the owner or in the group, keep all other users out. Change \
-    the passwords if you do not trust those users.";
-
 /// Returns a note, since the node starts all the same.
 pub(super) fn check(start: &Startup<'_>, filesystem: &dyn Filesystem) -> Option<Entry> {
     let facts = start.node.directories.first()?;
@@ -34,11 +31,16 @@ pub(super) fn check(start: &Startup<'_>, filesystem: &dyn Filesystem) -> Option<
     let path = paths.first()?.clone();
     let message = format!("{} has SCRAM keys that every user can read", Shown(&path));
     let operands: Vec<&str> = paths.iter().map(String::as_str).collect();
+    // This is no `command` for a script to run: the node's user may be among the others.
+    let remedy = format!(
+        "Change the passwords if you do not trust those users. If the node runs as the owner or in \
+         the group, run {}",
+        command_on("chmod o-rwx", &operands)?
+    );
     Some(Entry {
         path: Some(path),
         count: u64::try_from(paths.len()).ok()?,
-        remedy: Some(REMEDY.into()),
-        command: command_on("chmod o-rwx", &operands),
+        remedy: Some(remedy),
         paths,
         ..Entry::without_path(Code::CredentialsExposed, Effect::Note, message)
     })
