@@ -115,6 +115,13 @@ impl ConfigFinding {
         }
     }
 
+    /// Marks the finding as one with which the node starts, but must not run.
+    #[must_use]
+    pub(crate) fn degrading(mut self) -> Self {
+        self.0.consequence = Consequence::Degraded;
+        self
+    }
+
     /// Adds the location that contradicts this one.
     #[must_use]
     pub fn contradicted_by(mut self, other: Place) -> Self {

@@ -111,10 +111,13 @@ pub(crate) fn reviewed_config(
     context: &mut CommandContext<'_>,
     dialect: Dialect,
 ) -> Result<(NodeConfig, Review), Refusal> {
-    let loaded = properties(context, dialect)?;
+    let mut loaded = properties(context, dialect)?;
     match ParsedConfig::of(&loaded.file).config {
         Ok(config) => {
-            let mut review = Review::of(loaded.file, &surroundings(context));
+            let mut review = Review::from_borrowed(&mut loaded.file, &surroundings(context));
+            if has_environment(context) {
+                config.judge_secrets(&loaded.file, &mut review.findings);
+            }
             review.findings.extend(loaded.notes);
             Ok((config, review))
         }
@@ -124,6 +127,12 @@ pub(crate) fn reviewed_config(
             Err(refusal)
         }
     }
+}
+
+/// Returns whether a variable that looks unset is unset. An external WASI runtime, the only platform
+/// without modes, passes the environment only on request.
+fn has_environment(context: &CommandContext<'_>) -> bool {
+    context.form.filesystem().sets_modes() || context.variable("PATH").is_some()
 }
 
 /// Describes the node's environment for the rules. The command runs on the node's machine, so the

@@ -1,9 +1,12 @@
-//! Finds accepted passwords that are the reference of a config provider without a value. Kafka leaves
+//! Finds passwords that are the reference of a config provider without a value. Kafka leaves
 //! such a reference as it is (`ConfigTransformer`), so whoever knows the configuration can log in.
 
+use alloc::format;
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::internal::java::text::trim;
+use krabka_format_formatter::internal::mask::is_password_key;
 
 use super::jaas::{self, LoginEntry};
 use super::sasl::{self, PLAIN};
@@ -24,6 +27,15 @@ declare_rules! {
         help: "Set the variable or the file. Better, make the whole value one reference, so that a \
                node without it stops.",
     }
+
+    fn reference_as_secret(key: &str) {
+        name: "security/reference-as-secret",
+        code: UnexpandedVariable,
+        severity: StrictNote,
+        message: "{key} has a reference whose config provider has no value here. Kafka then takes \
+                  the reference itself as the secret.",
+        help: "Set the variable or the file, or run doctor in the node's environment.",
+    }
 }
 
 impl NodeConfig {
@@ -33,6 +45,56 @@ impl NodeConfig {
         let listeners = ListenerSettings::all(file, self.view());
         listeners.iter().filter_map(check_listener).collect()
     }
+
+    /// Completes the `findings` of a review for `doctor`, which runs in the node's environment. There,
+    /// any secret that stays a reference degrades the node.
+    pub fn judge_secrets(&self, file: &ServerProperties<'_>, findings: &mut Vec<ConfigFinding>) {
+        let listeners = ListenerSettings::all(file, self.view());
+        let accepted: Vec<_> = listeners.iter().filter_map(check_listener).collect();
+        findings.retain(|finding| !accepted.contains(finding));
+        let stays_reference = |key: &&str| {
+            let value = file.secret(key);
+            value.is_some_and(|value| file.keeps_reference(key, value.reveal()))
+        };
+        let others: Vec<_> = (file.keys())
+            .filter(|key| is_password_key(key) && is_used(key, &listeners))
+            .filter(stays_reference)
+            .map(|key| file.finding(key, reference_as_secret(key)))
+            .filter(|finding| accepted.iter().all(|it| it.place() != finding.place()))
+            .collect();
+        let all = accepted.into_iter().chain(others);
+        findings.extend(all.map(ConfigFinding::degrading));
+    }
+}
+
+/// Returns whether the node uses a secret. A template often has keys for listeners, protocols or
+/// mechanisms that this node lacks.
+fn is_used(key: &str, listeners: &[ListenerSettings<'_>]) -> bool {
+    if key.starts_with("delegation.token.") {
+        return true;
+    }
+    listeners.iter().any(|listener| {
+        let own = key.strip_prefix(&listener.prefix);
+        if own.unwrap_or(key).starts_with("ssl.") {
+            let is_overridden = listener.file.has(&format!("{}{key}", listener.prefix));
+            return listener.protocol.has_tls() && !is_overridden;
+        }
+        let mechanism = own.and_then(|own| own.strip_suffix(".sasl.jaas.config"));
+        let mechanism = mechanism.filter(|_| listener.protocol.has_sasl());
+        mechanism.is_some_and(|mechanism| has_mechanism(listener, mechanism))
+    })
+}
+
+/// Returns whether a listener accepts a mechanism, or logs in to the controllers with it.
+fn has_mechanism(listener: &ListenerSettings<'_>, mechanism: &str) -> bool {
+    let is_it = |name: &str| name.eq_ignore_ascii_case(mechanism);
+    let accepts = |names: Vec<String>| names.iter().any(|name| is_it(name));
+    let sends = || {
+        let name = listener.file.text("sasl.mechanism.controller.protocol");
+        name.is_ok_and(|name| name.is_some_and(|name| is_it(&name)))
+    };
+    listener.is_bound && sasl::enabled_mechanisms(listener).is_ok_and(accepts)
+        || listener.connects_to_quorum && sends()
 }
 
 fn check_listener(listener: &ListenerSettings<'_>) -> Option<ConfigFinding> {
