@@ -4,6 +4,7 @@
 //! them. `tests/data/safe-defaults` has what a format refuses without `--strict`, and what it must
 //! not refuse. Its `disks.tsv` has the defaults of the commands for an outage, and
 //! `check.tsv` those of `check`. `drop-in.tsv` has ACLs and the sandbox in `kafka-storage format`.
+//! `secrets.tsv` has exposed and masked secrets, and large files that are not UTF-8.
 //! `tests/data/proofs` has missing and added disks of real nodes, access that must fail closed,
 //! and the disks and logs of a real krabka.
 
@@ -16,10 +17,11 @@ use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::tools::require_program;
 use krabka_format_tests::volumes::install_program;
 
-const TABLES: [(&str, &str); 12] = [
+const TABLES: [(&str, &str); 13] = [
     ("other_machines", "other-machines/cases.tsv"),
     ("defaults", "safe-defaults/format.tsv"),
     ("bugs", "safe-defaults/format-bugs.tsv"),
+    ("secrets", "safe-defaults/secrets.tsv"),
     ("causes", "safe-defaults/causes.tsv"),
     ("callers", "safe-defaults/callers.tsv"),
     ("disks", "safe-defaults/disks.tsv"),
