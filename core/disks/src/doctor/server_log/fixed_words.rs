@@ -12,9 +12,9 @@ const STORAGE_OPTIONS: &[&str] = &[
 /// The errors of `kafka-storage`'s argument parser. It wraps long lines, so some occur in parts.
 #[rustfmt::skip]
 const ARGUMENT_ERRORS: &[&str] = &[
-    "error: unrecognized arguments", "error: too few arguments", "error: too many arguments",
-    "error: argument", "error: one of the arguments", "error: invalid choice", "(choose from",
-    "error: ambiguous option", "error: ambiguous command", " could match", " is required",
+    " error: unrecognized arguments", " error: too few arguments", " error: too many arguments",
+    " error: argument", " error: one of the arguments", " error: invalid choice", "(choose from",
+    " error: ambiguous option", " error: ambiguous command", " could match", " is required",
     ": expected one argument", ": expected one", ": expected", ": not allowed", "allowed with",
     "with argument", "ignore implicit argument", "could not convert",
     "'info'", "'format'", "'version-mapping'", "'feature-dependencies'", "'random-uuid'",
