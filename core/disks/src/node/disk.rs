@@ -6,10 +6,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::{Access, EntryKind, Fault, Holder, Room};
+use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::internal::diagnostics::{Depth, DirectoryFacts};
 use krabka_format_formatter::internal::filesystem::{fill, join};
 use krabka_format_formatter::internal::layout::{
-    BOOTSTRAP_CHECKPOINT, BROKER_LOCK, CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS,
+    ASIDE, BOOTSTRAP_CHECKPOINT, BROKER_LOCK, CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS,
     LOG_START_OFFSETS, METADATA_PARTITION, METADATA_TOPIC, RECOVERY_POINTS, REMOTE_INDEX_CACHE,
 };
 use krabka_format_formatter::internal::log_directories::restoring::MARKER_COMMENT;
@@ -17,6 +18,7 @@ use krabka_format_formatter::internal::log_directories::{State, Unreadable};
 use krabka_format_formatter::internal::partition_name::PartitionName;
 use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties};
 
+use super::MOVED;
 use super::folder::{AccessProblems, Folder, NodeFiles, read_all};
 use super::listing::Listing;
 use super::small_files::{self, partition_key};
@@ -68,6 +70,8 @@ pub(crate) struct Disk {
     pub(crate) broker_epoch: Option<i64>,
     /// True if a restore has written its `meta.properties`.
     pub(crate) is_restored: bool,
+    /// The directory ids of the `meta.properties` files that repairs have moved aside.
+    pub(crate) former_ids: Vec<Uuid>,
     /// The process that holds the lock on the directory.
     pub(crate) lock_holder: Option<Holder>,
     /// True if permissions were checked, which needs a platform that reports permissions and locks.
@@ -132,6 +136,7 @@ impl Disk {
             was_shut_down_cleanly: folder.kind(CLEAN_SHUTDOWN).is_some(),
             broker_epoch: broker_epoch(folder),
             is_restored: is_restored(folder),
+            former_ids: former_ids(folder),
             lock_holder: has_lock
                 .then(|| folder.handle.file_locked_by(BROKER_LOCK))
                 .flatten(),
@@ -214,6 +219,30 @@ fn broker_epoch(folder: &Folder<'_>) -> Option<i64> {
         .filter(|kind| *kind == EntryKind::File)?;
     let mut file = folder.open_file(CLEAN_SHUTDOWN).ok()?;
     small_files::parse_broker_epoch(&read_all(file.as_mut()).ok()?)
+}
+
+/// Reads the ids from the folders of earlier repairs. Kafka does not open these, so an unreadable
+/// one is no finding.
+fn former_ids(folder: &Folder<'_>) -> Vec<Uuid> {
+    // Only `doctor` needs them. The sandbox of `quorum` cannot enter these folders.
+    let is_read = folder.files.checks_access && folder.has(ASIDE);
+    let Some(Ok(aside)) = is_read.then(|| folder.enter(ASIDE)) else {
+        return Vec::new();
+    };
+    let former_id = |repair: &str| {
+        let moved = aside.enter(repair).ok()?.enter(MOVED).ok()?;
+        let bytes = moved.with_file(FILE_NAME, read_all)?;
+        Some(
+            MetaProperties::parse_for_kafka(&bytes)
+                .ok()?
+                .directory_id()?
+                .0,
+        )
+    };
+    aside
+        .names(EntryKind::Directory)
+        .filter_map(former_id)
+        .collect()
 }
 
 /// Returns whether `meta.properties` starts with the comment that a restore writes. Read errors are

@@ -95,7 +95,7 @@ impl AccessProblems {
 
 /// An open directory and its listing. A failed read is recorded here, and returns `None`.
 pub(crate) struct Folder<'a> {
-    files: NodeFiles<'a>,
+    pub(super) files: NodeFiles<'a>,
     pub(super) handle: Box<dyn Directory>,
     pub(crate) path: String,
     pub(super) listing: Rc<Listing>,

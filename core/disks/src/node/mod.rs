@@ -61,3 +61,6 @@ pub(crate) use small_files::{EpochStart, QuorumState, partition_key};
 pub(crate) use summary::{Coverage, MAX_VOTERS, QuorumChange, RecordedVoter, ReplicaKey, Summary};
 pub(crate) use transactions::TxnIndexCheck;
 pub(crate) use walk::WalkSummary;
+
+/// The subdirectory of a repair folder with the entries that the repair has moved aside.
+pub(crate) const MOVED: &str = "moved";

@@ -26,13 +26,13 @@ use serde::{Deserialize, Serialize};
 use super::RepairError;
 use super::disks::Disks;
 use super::folder::Folder;
+pub(super) use crate::node::MOVED;
 use crate::remedy::{
     Change, Edit, EntryPath, FindingId, LastSegment, REPAIR_COPIES, REPAIR_DONE, Work,
 };
 
 pub(super) const BEGUN: &str = REPAIR_BEGUN;
 pub(super) const DONE: &str = REPAIR_DONE;
-pub(super) const MOVED: &str = "moved";
 pub(super) const REPLACED: &str = "replaced";
 pub(super) const COPIED: &str = REPAIR_COPIES;
 pub(super) const REVERTED: &str = "reverted.json";

@@ -7,6 +7,7 @@
 //! A *returned* disk has an older epoch too, but is no old copy. It was not mounted, so the node ran
 //! with a new directory in its place. A repair has then given it the id of that replacement. If
 //! it left in a kill, it has no broker epoch, and the leader epochs of its partitions show its age.
+//! Old epochs alone do not: a new disk gets them too, with the records that it fetches.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -63,7 +64,15 @@ impl StaleDisks {
         directory: PartitionDirectory<'_>,
         folder: &LogFolder<'_>,
     ) {
-        if let Some(predates) = predates_displacement(startup, directory.parsed.partition, folder) {
+        let index = directory.parsed.partition;
+        let Some(predates) = predates_displacement(startup, index, folder) else {
+            return;
+        };
+        // Only a sole replica cannot fetch its records. If it has led since, it has a new epoch.
+        let has_missed_an_epoch = folder.replica.is_some_and(|replica| {
+            replica.peers == Peers::None && !is_idle_since_displacement(startup, replica, index)
+        });
+        if !predates || has_missed_an_epoch || had_dropped_id(startup, directory.log_dir) {
             *self
                 .predates_displacement
                 .entry(folder.disk)
@@ -135,6 +144,14 @@ impl StaleDisks {
         let is_older = log_dir.disk.broker_epoch.is_some() && log_dir.disk.broker_epoch < newest;
         is_older || was_offline(startup, log_dir, newest) || self.has_returned(startup, log_dir)
     }
+}
+
+/// Returns whether a repair has replaced an id of the directory that the broker had dropped.
+fn had_dropped_id(startup: &Startup<'_>, log_dir: LogDir<'_>) -> bool {
+    let known = startup.log.zip(startup.node_id);
+    let dropped = known.and_then(|(log, broker)| log.records.directories.dropped_by(broker));
+    let mut former_ids = log_dir.disk.former_ids.iter();
+    dropped.is_some_and(|dropped| former_ids.any(|id| dropped.ids.contains(id)))
 }
 
 fn check_broker_epoch(

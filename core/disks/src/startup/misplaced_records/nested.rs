@@ -76,8 +76,8 @@ pub(super) enum OtherNode {
 /// Returns the owner of `inner`, if it is a log directory of another node or cluster.
 pub(super) fn other_node(logs: &LiveLogs<'_>, inner: &FoundDirectory) -> Option<OtherNode> {
     // A repair keeps the `meta.properties` that it has replaced in `ASIDE/ID/moved`.
-    let is_repair_folder =
-        inner.target.name() == "moved" && is_aside(&inner.target.parent().parent().entry);
+    let is_repair_folder = inner.target.name() == crate::node::MOVED
+        && is_aside(&inner.target.parent().parent().entry);
     if inner.target.entry.is_empty() || is_repair_folder {
         return None;
     }
