@@ -244,8 +244,8 @@ pub(crate) fn see_the_system_log() -> Remedy {
 
 pub(crate) fn free_disk_space() -> Remedy {
     Remedy::new(
-        "Check df and df -i. Enlarge the volume, or move other files off it. Do not delete \
-         segments by hand: lower the retention once the node is running.",
+        "Check df and df -i. Before starting the node, enlarge the volume, or move other files off \
+         it. Do not delete segments by hand: lower the retention once the node is running.",
     )
 }
 

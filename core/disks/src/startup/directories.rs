@@ -15,7 +15,7 @@ use krabka_format_formatter::internal::log_directories::Survey;
 use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::meta_properties::FILE_NAME;
 
-use super::{LogDir, Startup, newer_format};
+use super::{LogDir, Startup, failed_recovery, newer_format};
 use crate::diagnostics::Effects as _;
 use crate::node::{AccessProblems, InvalidCheckpoint, ShutdownMark};
 use crate::remedy::directories as remedy;
@@ -180,8 +180,13 @@ pub(super) fn check_start_offsets(log_dir: LogDir<'_>) -> Option<Finding> {
     })
 }
 
-/// Reports a full or read-only file system. Every start writes some small files.
-pub(super) fn check_free_space(startup: &Startup<'_>, log_dir: LogDir<'_>) -> Option<Finding> {
+/// Reports a full or read-only file system. Every start writes some small files, and one for
+/// each of the `segments_at_risk` of a [failed recovery](failed_recovery).
+pub(super) fn check_free_space(
+    startup: &Startup<'_>,
+    log_dir: LogDir<'_>,
+    segments_at_risk: u64,
+) -> Option<Finding> {
     /// With fewer free blocks or inodes than this, the node may or may not start.
     const LOW_SPACE: u64 = 64;
     let free = match &log_dir.disk.free_space {
@@ -202,14 +207,25 @@ pub(super) fn check_free_space(startup: &Startup<'_>, log_dir: LogDir<'_>) -> Op
         Ok(Some(free)) => free,
         Ok(None) | Err(_) => return None,
     };
-    let finding = match free.blocks.min(free.entries) {
-        0 if log_dir.number == 0 => Fails.at(log_dir.path, full()),
+    let (consequence, problem) = match free.blocks.min(free.entries) {
+        0 if log_dir.number == 0 => (Fails, full()),
+        0 if segments_at_risk > 0 => (Degraded, nearly_full()),
         // A broker frees a little space by removing `.kafka_cleanshutdown`, which may be enough to
         // start.
-        ..LOW_SPACE => Unknown.at(log_dir.path, nearly_full()),
+        room if room < LOW_SPACE.saturating_add(segments_at_risk) => (Unknown, nearly_full()),
         _ => return None,
     };
-    Some(finding.with(remedy::free_disk_space()))
+    let can_erase = segments_at_risk > 0 || failed_recovery::is_metadata_at_risk(startup, log_dir);
+    let problem = if can_erase {
+        failed_recovery::without_room(problem)
+    } else {
+        problem
+    };
+    Some(
+        consequence
+            .at(log_dir.path, problem)
+            .with(remedy::free_disk_space()),
+    )
 }
 
 /// Reports the first permission problem or read error.
@@ -228,6 +244,7 @@ pub(super) fn check_access(
     let path = obstacles.denied_to_owner.as_ref()?;
     let owner = startup.owner?;
     let problem = denied_to_the_owner(owner).logged_with_path(path);
+    let problem = failed_recovery::without_access(startup, disk, path, problem);
     // If the node is running, either it runs as another user or it has not needed the file yet.
     let finding = if startup.is_running {
         Unknown.at(path, problem)
@@ -248,7 +265,9 @@ pub(super) fn access_denied_finding(startup: &Startup<'_>, disk: usize, path: &s
     let user = accesses
         .find(|access| access.may_write)
         .and_then(|access| access.user);
+    let problem = access_denied().logged_with_path(path);
+    let problem = failed_recovery::without_access(startup, disk, path, problem);
     startup
-        .offline_finding(disk, path, access_denied().logged_with_path(path))
+        .offline_finding(disk, path, problem)
         .with(remedy::chown_to_current_user(user, startup.path(disk)))
 }

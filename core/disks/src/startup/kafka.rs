@@ -3,6 +3,7 @@
 //! The caller creates the checker, passes it each log directory and partition, and then runs the
 //! final checks. Partitions are read one at a time, so their files need not all be in memory.
 
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
@@ -21,7 +22,8 @@ use super::stale_disks::StaleDisks;
 use super::start_offsets::{self, StartOffsets};
 use super::{
     EmitFinding, LoadedReplica, LogDir, PartitionDirectory, Startup, cleaner, controller,
-    directories, directory_identity, gaps, release, restored, settings, strays, unclean_stop,
+    directories, directory_identity, failed_recovery, gaps, release, restored, settings, strays,
+    unclean_stop,
 };
 use crate::node::search::Search;
 use crate::node::{CheckpointedOffsets, PartitionFacts, PartitionFiles};
@@ -37,6 +39,8 @@ pub(crate) struct KafkaChecker<'a> {
     leader_epochs: LeaderEpochs<'a>,
     dropped_disks: DroppedDisks,
     stale_disks: StaleDisks,
+    /// For each disk, the number of segments that a failed recovery would empty.
+    segments_at_risk: BTreeMap<usize, u64>,
     /// True if the node may wait for a controller forever. It loads no partition until it has
     /// registered.
     may_never_register: bool,
@@ -75,6 +79,7 @@ impl<'a> KafkaChecker<'a> {
             accepted,
             search,
             stale_disks: StaleDisks::default(),
+            segments_at_risk: BTreeMap::new(),
             inventory: ReplicaInventory::new(startup, search),
             start_offsets: StartOffsets::new(startup),
             leader_epochs: LeaderEpochs::default(),
@@ -213,6 +218,8 @@ impl<'a> KafkaChecker<'a> {
             checkpointed: evidence.unwrap_or_default(),
             is_clean: directory.log_dir.disk.was_shut_down_cleanly,
         };
+        let at_risk = self.segments_at_risk.entry(folder.disk).or_default();
+        *at_risk = at_risk.saturating_add(failed_recovery::segments_at_risk(&log));
         if is_needed_stray && state == PartitionState::Live {
             findings.extend(check_interrupted_copy(&log, checkpointed));
         }
@@ -305,9 +312,14 @@ impl<'a> KafkaChecker<'a> {
         for log_dir in startup.loaded_log_dirs() {
             let obstacles =
                 directories::check_access(startup, log_dir.number, &log_dir.disk.access_problems);
+            let at_risk = self.segments_at_risk.get(&log_dir.number).copied();
             obstacles
                 .into_iter()
-                .chain(directories::check_free_space(startup, log_dir))
+                .chain(directories::check_free_space(
+                    startup,
+                    log_dir,
+                    at_risk.unwrap_or(0),
+                ))
                 .for_each(&mut *emit);
         }
         if startup.can_find_missing_replicas() {

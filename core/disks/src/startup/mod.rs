@@ -18,6 +18,7 @@ pub(crate) mod directory_identity;
 pub(crate) mod disk_evidence;
 mod dropped_disks;
 mod emptied_metadata;
+mod failed_recovery;
 pub(crate) mod files;
 pub(crate) mod gaps;
 pub(crate) mod kafka;

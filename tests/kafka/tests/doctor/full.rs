@@ -4,10 +4,12 @@ use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::golden::shell;
 
 use crate::disk::Disk;
+use crate::killed_nodes::{ledger, served};
 use crate::log;
 use crate::node_runner::NodeRunner;
 use crate::report::Report;
 use crate::table::Verdict;
+use crate::trial::Trial;
 
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
@@ -33,5 +35,62 @@ fn only_a_full_metadata_disk_is_sure_to_stop_a_node() {
                 node.verdict == Verdict::Fails && report.predicted_lines().iter().any(is_logged);
             assert_eq!(stops, expected.is_some(), "{report}: {node}");
         }
+    }
+}
+
+const PARTITIONS: [&str; 5] = ["big-0", "orders-0", "orders-1", "pay-0", "pay-1"];
+
+/// A killed node whose disk `name` is filled by `fill`. A segment that was written in the last run has
+/// no producer snapshot yet, so that the recovery needs room for one.
+fn killed_on_a_full_disk(release: Release, name: &str, fill: &str) -> Trial {
+    let trial = Trial::new(release, "safe-defaults/healthy-killed.tar.gz");
+    trial.shell(&format!(
+        "mv {name} old && mkdir {name} && mount -t tmpfs -o size=2m,nr_inodes=200 tmpfs {name} && \
+         cp -a old/. {name} && cd {name} && rm */*[46]0.snapshot && ! {fill} 2>/dev/null"
+    ));
+    trial
+}
+
+/// Each disk, what fills it, the verdict, and a segment that a start empties.
+const FULL_DISKS: [(&str, &str, &str, &str); 2] = [
+    ("d2", "cat /dev/zero > filler", "degraded", "pay-1/*21.log"),
+    (
+        "d1",
+        "seq -f filler%g 200 | xargs touch",
+        "fails",
+        "__cluster_metadata-0/*.log",
+    ),
+];
+
+#[test]
+#[ignore = "make test-nodes SUITE=doctor runs it"]
+fn a_start_on_a_full_disk_erases_records() {
+    for (name, fill, verdict, segment) in FULL_DISKS {
+        let mut trial = killed_on_a_full_disk(Release::V4_3_1, name, fill);
+        assert!(trial.assert_verdict(verdict).mentions("erase records"));
+        trial.runner.start(&trial.disk);
+        trial.runner.wait_until_ready();
+        trial.runner.host.kill();
+        trial.shell(&format!(
+            "test -s old/{segment} && test ! -s {name}/{segment}; erased=$?; umount --lazy {name}; exit $erased"
+        ));
+    }
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=doctor runs it"]
+fn no_record_is_lost_if_a_full_disk_is_freed_before_the_start() {
+    for (name, fill, verdict, _) in FULL_DISKS {
+        let mut trial = killed_on_a_full_disk(Release::V4_3_1, name, fill);
+        assert!(
+            trial
+                .assert_verdict(verdict)
+                .mentions("move other files off it")
+        );
+        trial.shell(&format!("rm {name}/filler*"));
+        trial.assert_verdict("starts");
+        let records = served(&mut trial, &PARTITIONS);
+        trial.shell(&format!("umount --lazy {name}"));
+        assert_eq!(records, ledger(&trial));
     }
 }

@@ -62,7 +62,7 @@ fn assert_records_came_back(log: &str, claimed: u64) {
 }
 
 /// Returns the number of alarms, with and without `--deep`.
-fn count_alarms(disk: &Disk, moment: &str) -> usize {
+pub(crate) fn count_alarms(disk: &Disk, moment: &str) -> usize {
     let is_alarm = |flags: &&[&str]| {
         let report = Report::run(disk, flags);
         let is_alarm = report.verdict() != Some(Verdict::Starts)

@@ -15,7 +15,7 @@ use crate::served_records::consume_partitions;
 use crate::trial::Trial;
 
 /// Records as `PARTITION:OFFSET`.
-type Records = BTreeSet<String>;
+pub(crate) type Records = BTreeSet<String>;
 
 const PARTITIONS: [&str; 4] = ["orders-0", "orders-1", "pay-0", "pay-1"];
 
@@ -29,14 +29,14 @@ fn records(partition: &str, offsets: Range<u64>) -> Records {
         .collect()
 }
 
-fn ledger(trial: &Trial) -> Records {
+pub(crate) fn ledger(trial: &Trial) -> Records {
     let bytes = fs::read(trial.disk.path().join("ledger.json")).unwrap();
     let rows: Vec<Value> = serde_json::from_slice(&bytes).unwrap();
     let name = |row: &Value| format!("{}-{}:{}", row[0].as_str().unwrap(), row[1], row[2]);
     rows.iter().map(name).collect()
 }
 
-fn served(trial: &mut Trial, partitions: &[&'static str]) -> Records {
+pub(crate) fn served(trial: &mut Trial, partitions: &[&'static str]) -> Records {
     let served = consume_partitions(&mut trial.runner, partitions.into(), &trial.disk).unwrap();
     let served = served.iter();
     served

@@ -26,6 +26,7 @@ mod accidents;
 mod agreement;
 mod backups;
 mod bases;
+mod changed_disks;
 mod comparison;
 mod disk;
 mod first_start;
