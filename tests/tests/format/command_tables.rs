@@ -17,7 +17,7 @@ use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::tools::require_program;
 use krabka_format_tests::volumes::install_program;
 
-const TABLES: [(&str, &str); 13] = [
+const TABLES: [(&str, &str); 14] = [
     ("other_machines", "other-machines/cases.tsv"),
     ("defaults", "safe-defaults/format.tsv"),
     ("bugs", "safe-defaults/format-bugs.tsv"),
@@ -31,6 +31,7 @@ const TABLES: [(&str, &str); 13] = [
     ("krabka", "proofs/krabka.tsv"),
     ("one_model", "proofs/check.tsv"),
     ("krabka_check", "proofs/krabka-check.tsv"),
+    ("tools", "proofs/tools.tsv"),
 ];
 
 /// A row must not count as refused because of a mistake in its command.

@@ -209,7 +209,8 @@ fn quorum_answers_for_all_directories_of_a_node(context: &Context) {
     let alone = broker(&["--log-dir", "n1/d1"]);
     assert_eq!(alone["complete"], true);
     assert_eq!(alone["findings"][0]["code"], "disk-missing");
-    let (answer, _) = quorum_json(context, &["n1/d1", "n2/d2", "n1/d2", "n2/d1"], 0);
+    // Node 3 was not given, and could lead.
+    let (answer, _) = quorum_json(context, &["n1/d1", "n2/d2", "n1/d2", "n2/d1"], 4);
     assert_eq!(answer["brokers"][0], all);
     assert_eq!(answer["brokers"][1]["directories"], 2);
 }

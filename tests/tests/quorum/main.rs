@@ -193,14 +193,14 @@ fn quorum_warns_of_a_broker_without_a_disk(context: &Context) {
     unpack_combined(context);
     let all = ["n1/d1", "n2/d1", "n3/d1"];
     assert!(
-        !quorum_json(context, &all, 0)
+        !quorum_json(context, &all, 4)
             .1
             .contains("broker-without-disk")
     );
     shell("rm -r n3/d1/__cluster_metadata-0", context.dir());
     // Without its metadata log, nothing shows what becomes of the third node's partitions.
-    for (given, exit) in [(&all[..2], 0), (&all, 4)] {
-        let (answer, codes) = quorum_json(context, given, exit);
+    for given in [&all[..2], &all] {
+        let (answer, codes) = quorum_json(context, given, 4);
         assert_eq!(answer["canElect"], true);
         assert!(codes.contains("broker-without-disk"), "{answer:#}");
         assert!(

@@ -79,8 +79,9 @@ fn quorum_answers_from_reports_as_from_disks(context: &Context) {
 
     shell("rm -rf ./*", context.dir());
     unpack_combined(context);
-    assert_equivalent(context, &["n1/d1", "n2/d1", "n3/d1"], 0);
-    assert_equivalent(context, &["n2/d1", "n3/d1"], 0);
+    // Each node could lead the replicas on its second disk, which is not given.
+    assert_equivalent(context, &["n1/d1", "n2/d1", "n3/d1"], 4);
+    assert_equivalent(context, &["n2/d1", "n3/d1"], 4);
     assert_equivalent(context, &["n3/d1"], 3);
 }
 

@@ -62,12 +62,12 @@ Examples:
   krabka-format quorum 1.json 4.json
 
 Exit codes:
-  0  the disks agree, and can elect a leader. The report of one node needs no
-     majority, and may show lost records
+  0  the disks agree, and can elect a leader. The report of one node among
+     several needs no majority, and may show lost records
   2  invalid command line
   3  the disks elect no leader or belong to different quorums, one is missing
      or corrupt, the voters are behind, or records would be lost
-  4  something could not be read, or a loss depends on the other replicas";
+  4  something could not be read, or a possible leader may lack records";
 
 /// The maximum number of directories. Each has a buffer and two open handles.
 const MAX_DIRECTORIES: usize = 100;

@@ -32,6 +32,15 @@ To restore the cluster, keep all nodes stopped:
   on every node     krabka-format restore apply KIT --node-id N DIR...
   anywhere          krabka-format restore verify KIT";
 
+const ONLY_JOINERS: &str = "The given disks cannot elect a leader: they were formatted to join a \
+    quorum, and none lists a voter. If the cluster has never started, see krabka-format explain \
+    founding-over.";
+
+/// In Kafka's layout, a new node of a static quorum has the same files as one that joins a dynamic one.
+const NO_VOTERS: &str = "None of the given disks lists the voters. A new static quorum has them only \
+    in its configuration. In a new dynamic quorum, these nodes cannot vote: see krabka-format explain \
+    founding-over.";
+
 const LOSSES: &str = "
 Data that was only on the lost disks is gone. If the cluster ran past that time,
 this includes later topics, settings and records, which no survivor can list.
@@ -126,8 +135,9 @@ fn verdict(answer: &Description) -> Vec<Line> {
             format!("The given disks can elect a leader. {count} See the findings about brokers without a disk.")
         }
         Some(true) => format!("The given disks can elect a leader. {count}"),
+        Some(false) if all == 0 => ONLY_JOINERS.into(),
         Some(false) => format!("The given disks cannot elect a leader. {count}"),
-        None if all == 0 => "None of the given disks lists the voters.".into(),
+        None if all == 0 => NO_VOTERS.into(),
         None => "It is not known whether the given disks can elect a leader.".into(),
     }));
     match answer.broker {

@@ -10,7 +10,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Note};
+use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Note, Unknown};
 use krabka_format_formatter::internal::diagnostics::{Finding, problems};
 use krabka_format_formatter::internal::shown::joined;
 use serde::Serialize;
@@ -247,8 +247,8 @@ pub(crate) fn risk_findings(quorum: &Quorum<'_>, risks: &[Risk]) -> Vec<Finding>
             }
             _ if is_restored => continue,
             RiskCause::LostRecords => Degraded.without_path(lossy_leader(*node_id, named)),
-            RiskCause::Shorter => Note.without_path(shorter_leader(*node_id, named)),
-            RiskCause::NotSeen => Note.without_path(unseen_leader(*node_id, named)),
+            RiskCause::Shorter => Unknown.without_path(shorter_leader(*node_id, named)),
+            RiskCause::NotSeen => Unknown.without_path(unseen_leader(*node_id, named)),
             RiskCause::OutOfSync => Note.without_path(unclean_leader(*node_id, named)),
         };
         findings.push(finding.with(restore_the_cluster().for_broker(quorum.broker())));

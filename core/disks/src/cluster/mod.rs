@@ -366,6 +366,24 @@ impl<'a> Quorum<'a> {
         is_known.then(|| voting.iter().any(can_win) && outdated::find(self).is_none())
     }
 
+    /// Returns whether the nodes wait to join a dynamic quorum, of which none is a voter.
+    pub(crate) fn has_only_joiners(&self) -> bool {
+        self.voters.is_empty()
+            && self.members.iter().all(|member| member.end().offset == 0)
+            && self.members.iter().any(|member| member.summary.is_dynamic)
+    }
+
+    /// Returns whether the only given node is the whole cluster: its only voter, and the only broker
+    /// that has registered.
+    pub(crate) fn is_single_node_cluster(&self) -> bool {
+        let [only] = *self.members else {
+            return false;
+        };
+        let mut brokers = only.summary.brokers.iter().flatten();
+        self.voter_ids() == BTreeSet::from([only.node_id()])
+            && brokers.all(|id| *id == only.node_id())
+    }
+
     /// Returns the first offset at which `replica` has a record that `other` lacks, because the
     /// logs diverge there or `other` ends there.
     pub(crate) fn first_extra_offset(&self, replica: &Replica, other: &Replica) -> Option<i64> {

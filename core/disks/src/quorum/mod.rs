@@ -73,9 +73,12 @@ pub fn describe(
     for number in Quorum::with_details(&replicas, &details).nodes_to_replay() {
         replicas.replay(number, files, output);
     }
-    let mut description = build_description(&Quorum::with_details(&replicas, &details), &replicas);
+    let quorum = &Quorum::with_details(&replicas, &details);
+    let mut description = build_description(quorum, &replicas);
     // A script collects a report from each machine. What they show is judged when they are compared.
-    if !is_json || description.report.is_none() {
+    let awaits_other_reports =
+        is_json && description.report.is_some() && !quorum.is_single_node_cluster();
+    if !awaits_other_reports {
         description.exit_code = exit_code(&description);
     }
     description
@@ -132,7 +135,9 @@ fn build_description(quorum: &Quorum<'_>, replicas: &Replicas) -> Description {
         .collect();
     nodes.extend(quorum.missing_voters().map(|key| Row::new(key, true)));
     nodes.sort_by_key(|row| (row.status != "Leader", !row.voter, row.node_id));
-    let can_elect = quorum.can_elect();
+    let can_elect = quorum
+        .can_elect()
+        .or(quorum.has_only_joiners().then_some(false));
     let mut entries: Vec<Entry> = findings.iter().map(Entry::from_finding).collect();
     entries.iter_mut().for_each(Entry::name_path_in_remedy);
     entries.sort_by_key(|entry| entry.consequence);
@@ -219,9 +224,10 @@ fn exit_code(description: &Description) -> ExitCode {
         entries.any(|entry| entry.consequence == effect)
     };
     let lacks_leader = description.can_elect == Some(false);
+    let is_open = has_effect(Effect::Unknown) || description.can_elect.is_none();
     if lacks_leader || has_effect(Effect::Fails) || has_effect(Effect::Degraded) {
         ExitCode::Directory
-    } else if description.exit_code == ExitCode::Success && has_effect(Effect::Unknown) {
+    } else if description.exit_code == ExitCode::Success && is_open {
         ExitCode::Write
     } else {
         description.exit_code
