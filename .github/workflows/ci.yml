@@ -14,16 +14,13 @@ jobs:
         with:
           # The checks compare with the latest release.
           fetch-depth: 0
-      - uses: actions/setup-python@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-python@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-      - uses: mamba-org/setup-micromamba@v2
-      - uses: actions/cache@v5
+      - uses: ./.github/actions/setup-java
+      - uses: mamba-org/setup-micromamba@v3
+      - uses: actions/cache@v6
         with:
           path: |
             ~/.cargo/registry
@@ -39,15 +36,12 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
-      - uses: actions/setup-python@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-python@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: ./.github/actions/setup-java
+      - uses: mamba-org/setup-micromamba@v3
       - run: sudo --preserve-env=PATH,HOME make check-release
   dist:
     if: github.event_name == 'push'
@@ -55,15 +49,15 @@ jobs:
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
-      - uses: actions/setup-python@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-python@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: sudo apt-get update && sudo apt-get install --yes gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-user skopeo
       - run: make dist
       - run: sudo --preserve-env=PATH make check-dist
       - run: packaging/check-reproducible
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: npm-package
           path: dist/*-npm.tgz
@@ -94,10 +88,10 @@ jobs:
           sparse-checkout: |
             packaging
             tests/data/compose
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: npm-package
       - run: npm install --global ./*-npm.tgz

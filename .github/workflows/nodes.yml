@@ -24,9 +24,6 @@ jobs:
         suite: ${{ fromJSON(needs.suites.outputs.names) }}
     steps:
       - uses: actions/checkout@v7
-      - uses: actions/setup-python@v6
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
+      - uses: actions/setup-python@v7
+      - uses: ./.github/actions/setup-java
       - run: sudo --preserve-env=PATH,HOME make test-nodes SUITE=${{ matrix.suite }}

@@ -15,8 +15,8 @@ jobs:
         run: grep -qxF "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
       # The checkout has the tag without its message.
       - run: git fetch --force origin "refs/tags/$GITHUB_REF_NAME:refs/tags/$GITHUB_REF_NAME"
-      - uses: actions/setup-python@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-python@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: sudo apt-get update && sudo apt-get install --yes libc6-dev gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-user skopeo
