@@ -92,9 +92,7 @@ fn parse_calendar_time(text: &str) -> Option<(i128, Spelling)> {
 /// Fills in what people and Kafka's logs leave out. The parser for `time`'s own format descriptions
 /// could read these spellings, but all of it would be linked into the `.wasm` that only formats.
 fn to_rfc_3339(text: &str) -> Option<(String, Spelling)> {
-    let inner = text
-        .strip_prefix('[')
-        .and_then(|rest| rest.strip_suffix(']'));
+    let inner = text.strip_circumfix('[', ']');
     let text = inner.unwrap_or(text);
     let Some((date, time)) = text.split_once(['T', 't', ' ']) else {
         return Some(([text, "T00:00:00Z"].concat(), Spelling::Date));
@@ -113,7 +111,7 @@ fn to_rfc_3339(text: &str) -> Option<(String, Spelling)> {
     let minutes = if minutes.is_empty() {
         "00"
     } else {
-        minutes.strip_prefix(':').unwrap_or(minutes)
+        minutes.trim_prefix(':')
     };
     let full = [
         date,

@@ -94,7 +94,7 @@ fn each_input_produces_its_expected_output() {
         match catch_unwind(|| run_input(input)) {
             Ok(actual) if actual.trim_end() == expected.trim_end() => {}
             Ok(actual) if should_update => {
-                let input = input.strip_suffix('\n').unwrap_or(input);
+                let input = input.trim_suffix('\n');
                 fs::write(&path, format!("{input}\n{OUTPUT_HEADING}{actual}")).unwrap();
             }
             Ok(actual) => failures.push(format!(
@@ -120,7 +120,7 @@ fn declared_names(path: &Path) -> Vec<String> {
         .lines()
         .skip_while(|line| !line.ends_with("declare_rules! {"))
         .take_while(|line| *line != "}")
-        .filter_map(|line| line.trim().strip_prefix("name: \"")?.strip_suffix("\","))
+        .filter_map(|line| line.trim().strip_circumfix("name: \"", "\","))
         .map(String::from)
         .collect()
 }

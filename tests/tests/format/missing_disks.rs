@@ -172,7 +172,7 @@ fn recorded_nodes(context: &Context, spare: &BTreeSet<String>) -> Vec<Node> {
     let mut groups: BTreeMap<(String, i32, String), Vec<String>> = BTreeMap::new();
     for directory in formatted_directories(context, "") {
         let marker = context.meta_properties(&directory);
-        let volume = directory.strip_suffix("/data").unwrap_or(&directory);
+        let volume = directory.trim_suffix("/data");
         let folder = volume.rsplit_once('/').map_or("", |(folder, _)| folder);
         let node_id = marker["node.id"].parse().expect(&directory);
         let key = (folder.to_owned(), node_id, marker["cluster.id"].clone());

@@ -72,7 +72,7 @@ pub(crate) fn only_the_renderers_create_lines() {
             continue;
         }
         for (number, line) in text(&file).lines().enumerate() {
-            let is_comment = line.trim_start().starts_with("//") || line.contains("strip_prefix");
+            let is_comment = line.trim_start().starts_with("//") || line.contains("_prefix(");
             let creates_message = ["\"Note: ", "\"error: ", "println!("]
                 .iter()
                 .any(|pattern| line.contains(pattern));

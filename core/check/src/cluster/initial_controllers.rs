@@ -243,9 +243,7 @@ impl ControllerAddress {
     fn parse(value: &str) -> Option<Self> {
         let (node_id, address) = value.split_once('@')?;
         let (host, port) = address.rsplit_once(':')?;
-        let in_brackets = host
-            .strip_prefix('[')
-            .and_then(|rest| rest.strip_suffix(']'));
+        let in_brackets = host.strip_circumfix('[', ']');
         let host = in_brackets.or(Some(host).filter(|host| !host.contains(':')))?;
         Some(Self {
             node_id: NodeId::new(node_id.parse().ok()?).ok()?,

@@ -135,7 +135,7 @@ pub(super) fn read(service: &Service, files: &mut FileCache<'_>) -> Option<Built
         if instruction.is_empty() {
             first_line = number;
         }
-        instruction.push_str(line.strip_suffix('\\').unwrap_or(line));
+        instruction.push_str(line.trim_suffix('\\'));
         if !line.ends_with('\\') {
             reader.add(
                 core::mem::take(&mut instruction).trim_start(),

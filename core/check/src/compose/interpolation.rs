@@ -45,7 +45,7 @@ impl Interpolation<'_> {
                 rest = after;
             } else if name.is_empty() {
                 result.text.push('$');
-                rest = after.strip_prefix('$').unwrap_or(after);
+                rest = after.trim_prefix('$');
             } else {
                 result.append(
                     self.look_up(name)?

@@ -137,7 +137,7 @@ impl ProbeConnection {
     /// `/dev/tcp/HOST/PORT`, or `http://HOST:PORT` for `curl` or `wget`.
     pub(crate) fn from_command(command: &str) -> Option<Self> {
         let command = command.trim();
-        let command = command.strip_suffix("|| exit 1").unwrap_or(command);
+        let command = command.trim_suffix("|| exit 1");
         if command.contains("|| true") || command.contains("|| exit 0") {
             return None;
         }

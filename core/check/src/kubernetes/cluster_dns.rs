@@ -151,7 +151,7 @@ impl<'h> DnsRecord<'h> {
     /// `NAMESPACE.svc.cluster.local`, `svc.cluster.local`, `cluster.local`, and then the name
     /// itself. A name with a trailing dot skips the search path.
     fn search_order(host: &'h str, namespace: Option<&'h str>) -> impl Iterator<Item = Self> {
-        let labels: Vec<&str> = host.strip_suffix('.').unwrap_or(host).split('.').collect();
+        let labels: Vec<&str> = host.trim_suffix('.').split('.').collect();
         let relative = [
             Self::parse(&labels, namespace),
             Self::parse_with_namespace(&labels),

@@ -189,7 +189,7 @@ fn unknown_key(kind: ObjectKind, name: &str) -> PartialText {
 /// Returns whether a whole value is `${NAME}`, which a pipeline replaces before it applies the
 /// file.
 fn is_for_envsubst(value: &str) -> bool {
-    let name = value.strip_prefix("${").and_then(|it| it.strip_suffix('}'));
+    let name = value.strip_circumfix("${", '}');
     name.is_some_and(is_name)
 }
 
@@ -457,7 +457,7 @@ impl Environment {
                 rest = after;
             } else {
                 result.text.push('$');
-                rest = after.strip_prefix('$').unwrap_or(after);
+                rest = after.trim_prefix('$');
             }
         }
         result.text.push_str(rest);

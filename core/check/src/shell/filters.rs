@@ -81,7 +81,7 @@ pub(super) fn ordinal_pattern_prefix(pattern: &str) -> Option<&str> {
     if matches!(before, ".*-" | "^.*-") {
         return Some("-");
     }
-    let is_known = before.ends_with('-') && is_word(before.strip_prefix('^').unwrap_or(before));
+    let is_known = before.ends_with('-') && is_word(before.trim_prefix('^'));
     (is_known || before.is_empty()).then_some(before)
 }
 
@@ -108,13 +108,13 @@ pub(super) fn run_filter(words: &[&str], line: &str) -> Option<String> {
         }
         ["sed", "s/.*-//" | "s/^.*-//"] => line.rsplit('-').next(),
         ["sed", script] => {
-            let text = script.strip_prefix("s/")?.strip_suffix("//")?;
+            let text = script.strip_circumfix("s/", "//")?;
             return is_word(text).then(|| line.replacen(text, "", 1));
         }
         ["cut", "-d-", "-f", position] | ["cut", "-d", "-", "-f", position] => field(position),
         ["cut", "-d-", option] | ["cut", "-d", "-", option] => field(option.strip_prefix("-f")?),
         ["awk", "-F-", script] | ["awk", "-F", "-", script] => {
-            let inside = script.strip_prefix('{')?.strip_suffix('}')?;
+            let inside = script.strip_circumfix('{', '}')?;
             match inside.trim_matches(' ').strip_prefix("print $")? {
                 "NF" => line.rsplit('-').next(),
                 position => field(position),

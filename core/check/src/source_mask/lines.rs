@@ -100,11 +100,11 @@ impl<'a> Line<'a> {
         let indented = line.trim_start();
         let item = indented.strip_prefix("- ");
         let text = item.unwrap_or(indented).trim_start_matches([' ', '{']);
-        let text = text.strip_prefix("export ").unwrap_or(text);
+        let text = text.trim_prefix("export ");
         Self {
             indentation: line.len().saturating_sub(indented.len()),
             is_item: item.is_some(),
-            text: text.strip_prefix(QUOTES).unwrap_or(text),
+            text: text.trim_prefix(QUOTES),
         }
     }
 
@@ -114,7 +114,7 @@ impl<'a> Line<'a> {
             .text
             .strip_suffix(rest)
             .filter(|name| !name.is_empty())?;
-        let from_separator = rest.strip_prefix(QUOTES).unwrap_or(rest).trim_start();
+        let from_separator = rest.trim_prefix(QUOTES).trim_start();
         let (separator, value) = match from_separator.split_at_checked(1) {
             Some((":", value)) if value.is_empty() || value.starts_with(' ') => {
                 (Separator::YamlColon, value)

@@ -219,7 +219,7 @@ impl ImageTraits {
     /// tools.
     pub fn tool(&self, name: &str) -> Option<String> {
         let tools = self.tools?;
-        let stem = name.strip_suffix(".sh").unwrap_or(name);
+        let stem = name.trim_suffix(".sh");
         Some(if tools.is_in_path {
             format!("{stem}{}", tools.suffix)
         } else {
@@ -244,7 +244,7 @@ impl ImageTraits {
             };
         }
         let (directory, name) = program.rsplit_once('/').unwrap_or(("", program));
-        let stem = name.strip_suffix(".sh").unwrap_or(name);
+        let stem = name.trim_suffix(".sh");
         if !TOOLS.contains(&stem) {
             return None;
         }

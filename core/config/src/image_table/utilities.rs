@@ -20,7 +20,7 @@ const UTILITIES: [&str; 9] = [
 /// `is_minimal` is true for Confluent 8.1 and later, whose base image has fewer packages. It is
 /// `None` if the version is unknown.
 pub fn presence(program: &str, image: Image, is_minimal: Option<bool>) -> Option<Presence> {
-    let name = program.strip_prefix("/usr/bin/").unwrap_or(program);
+    let name = program.trim_prefix("/usr/bin/");
     // `confluent-local` has a smaller base image, with curl as its only such utility.
     let is_in_base_image = matches!(image, Image::Confluent | Image::ConfluentServer)
         || image == Image::ConfluentLocal && name == "curl";

@@ -123,7 +123,7 @@ fn write_default_config(shell: &mut ScriptState<'_>) {
 /// prefix is also removed from the middle of a name.
 fn to_property_key(name: &str, dialect: Dialect) -> String {
     if dialect.is_at_least(4, 0) {
-        key_without_prefix(name.strip_prefix(PREFIX).unwrap_or(name))
+        key_without_prefix(name.trim_prefix(PREFIX))
     } else {
         key_without_prefix(&name.replace(PREFIX, ""))
     }

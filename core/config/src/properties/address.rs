@@ -41,8 +41,8 @@ impl<Port: FromStr> Address<Port> {
     /// Parses `[HOST]:PORT` or `HOST:PORT`, with the characters that Kafka allows in a host.
     pub fn parse(text: &str) -> Option<Self> {
         let (host, port) = text.rsplit_once(':')?;
-        let host = host.strip_prefix('[').unwrap_or(host);
-        let host = host.strip_suffix(']').unwrap_or(host);
+        let host = host.trim_prefix('[');
+        let host = host.trim_suffix(']');
         // Rust's numbers may begin with a plus sign, but Kafka's pattern has none.
         if !host.chars().all(is_host_char) || port.starts_with('+') {
             return None;
@@ -79,7 +79,7 @@ impl<Port: FromStr> Address<Port> {
             return None;
         }
         let (front, _) = text.rsplit_once(':')?;
-        let front = front.strip_suffix(']').unwrap_or(front);
+        let front = front.trim_suffix(']');
         let skipped = front.trim_end_matches(is_host_char);
         Self::parse(text.strip_prefix(skipped)?)
     }

@@ -130,7 +130,7 @@ impl Question {
 /// files for misplaced records.
 pub fn reads_file(name: &str) -> bool {
     let is_checkpoint = BROKER_FILES.contains(&name) && name.ends_with("-checkpoint");
-    let unswapped = name.strip_suffix(".swap").unwrap_or(name);
+    let unswapped = name.trim_suffix(".swap");
     let is_index = [".index", ".timeindex", ".txnindex"]
         .iter()
         .any(|end| unswapped.ends_with(end));

@@ -41,7 +41,7 @@ pub(crate) fn find_snapshot_name(name: &str) -> Option<&str> {
 /// Returns whether this is a temporary or deleted file that Kafka would remove, or a gzipped copy
 /// of one.
 pub(crate) fn is_leftover(name: &str) -> bool {
-    let name = name.strip_suffix(".gz").unwrap_or(name);
+    let name = name.trim_suffix(".gz");
     let stems = [".deleted", ".cleaned", ".part"].map(|end| name.strip_suffix(end));
     stems.into_iter().flatten().any(is_kafka_file_name) || is_unfinished_snapshot(name)
 }
@@ -53,7 +53,7 @@ fn is_unfinished_snapshot(name: &str) -> bool {
 /// Returns whether this is one of Kafka's files that holds no log records, such as an index.
 pub(crate) fn is_auxiliary(name: &str) -> bool {
     let Some(file) = parse_offset_name(name) else {
-        let name = &name.strip_suffix(".tmp").unwrap_or(name);
+        let name = &name.trim_suffix(".tmp");
         return PARTITION_FILES.contains(name)
             || BROKER_FILES.contains(name)
             || SEEDED_FILES.contains(name)

@@ -18,8 +18,8 @@ use crate::diagnostics::ParserException;
 fn lines(bytes: &[u8]) -> Result<impl Iterator<Item = &str>, ParserException> {
     let text = str::from_utf8(bytes).map_err(|_| ParserException::NOT_UTF_8)?;
     Ok(text.split_inclusive('\n').flat_map(|line| {
-        let ended = line.strip_suffix('\n').unwrap_or(line);
-        ended.strip_suffix('\r').unwrap_or(ended).split('\r')
+        let ended = line.trim_suffix('\n');
+        ended.trim_suffix('\r').split('\r')
     }))
 }
 

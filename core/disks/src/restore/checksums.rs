@@ -134,8 +134,7 @@ fn stated_checksum<'a>(bytes: &'a [u8], path: &str) -> Result<&'a str, KitError>
     let (version, rest) = fields.ok_or_else(damaged)?;
     match version.parse().map_err(|_| damaged())? {
         version if Version::ALL.map(Version::number).contains(&version) => rest
-            .strip_prefix("\"sha256\":\"")
-            .and_then(|rest| rest.strip_suffix("\",\"content\":"))
+            .strip_circumfix("\"sha256\":\"", "\",\"content\":")
             .ok_or_else(damaged),
         version => Err(KitError::Version {
             path: path.into(),

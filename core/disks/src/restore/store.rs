@@ -137,7 +137,7 @@ impl Kit {
                 // A backup or an archive of an entry has a longer name, and is ignored.
                 id: fields
                     .next()
-                    .filter(|id| is_content_id(id.strip_suffix(".json").unwrap_or(id)))?
+                    .filter(|id| is_content_id(id.trim_suffix(".json")))?
                     .into(),
                 name: name.into(),
             })

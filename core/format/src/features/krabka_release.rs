@@ -47,7 +47,7 @@ impl FromStr for KrabkaRelease {
     /// counts as 0: assuming a newer version could select a level that stops the node.
     fn from_str(text: &str) -> Result<Self, InvalidKrabkaRelease> {
         check_suffix(text).or(Err(InvalidKrabkaRelease))?;
-        let text = text.strip_prefix('v').unwrap_or(text);
+        let text = text.trim_prefix('v');
         let numbers = text.split(['-', '+']).next().unwrap_or_default();
         let mut numbers = numbers.splitn(3, '.');
         let mut next = || {

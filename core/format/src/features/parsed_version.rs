@@ -179,7 +179,7 @@ fn is_kafka_version(word: &str) -> bool {
 
 /// Removes the `v` of a version that is spelled like a tag, as in `v4.3.1`.
 fn without_tag_prefix(version: &str) -> &str {
-    version.strip_prefix('v').unwrap_or(version)
+    version.trim_prefix('v')
 }
 
 #[cfg(test)]

@@ -30,9 +30,7 @@ pub fn recorded_host(host: &str) -> String {
     if host.is_empty() {
         return "localhost".to_owned();
     }
-    let unbracketed = host
-        .strip_prefix('[')
-        .and_then(|rest| rest.strip_suffix(']'));
+    let unbracketed = host.strip_circumfix('[', ']');
     let (literal, scope) = split_scope(unbracketed.unwrap_or(host));
     let address = match (unbracketed, scope) {
         (None, None) => parse_ip(literal),

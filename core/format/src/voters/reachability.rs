@@ -43,7 +43,7 @@ impl HostKind {
 }
 
 fn is_localhost(host: &str) -> bool {
-    let name = host.strip_suffix('.').unwrap_or(host).as_bytes();
+    let name = host.trim_suffix('.').as_bytes();
     let last_label = name.rsplit(|byte| *byte == b'.').next().unwrap_or(name);
     last_label.eq_ignore_ascii_case(b"localhost")
         || name.eq_ignore_ascii_case(b"localhost.localdomain")
@@ -108,7 +108,7 @@ fn is_interface_name(scope: &str) -> bool {
 }
 
 fn is_host_name(host: &str) -> bool {
-    let name = host.strip_suffix('.').unwrap_or(host);
+    let name = host.trim_suffix('.');
     let is_label_byte = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
     let is_label = |label: &str| {
         (1..=MAX_LABEL_LENGTH).contains(&label.len()) && label.bytes().all(is_label_byte)

@@ -60,7 +60,7 @@ fn cause(log: &str) -> Option<String> {
 
 /// Returns the first line of a stack trace without the package of the exception.
 fn exception(line: &str) -> Option<&str> {
-    let line = line.strip_prefix("Caused by: ").unwrap_or(line);
+    let line = line.trim_prefix("Caused by: ");
     let class = line.split(':').next()?;
     let is_class = !class.contains(char::is_whitespace)
         && (class.ends_with("Exception") || class.ends_with("Error"));

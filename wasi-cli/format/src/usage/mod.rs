@@ -149,7 +149,7 @@ impl Usage {
         }
         let text = text.trim_end();
         Self {
-            text: text.strip_prefix("error: ").unwrap_or(text).to_owned(),
+            text: text.trim_prefix("error: ").to_owned(),
             exit_code,
             json: false,
             codes: false,

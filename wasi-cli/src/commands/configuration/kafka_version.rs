@@ -156,7 +156,7 @@ fn versions_in(folder: &str, form: &dyn Form) -> BTreeSet<String> {
     let opened = opened.filter(|opened| opened.missing.is_empty());
     let entries = opened.and_then(|opened| opened.directory.list(MAX_JARS).ok());
     let version = |name: &str| {
-        let version = name.strip_prefix("kafka-metadata-")?.strip_suffix(".jar")?;
+        let version = name.strip_circumfix("kafka-metadata-", ".jar")?;
         version
             .starts_with(|first: char| first.is_ascii_digit())
             .then(|| version.to_owned())

@@ -217,7 +217,7 @@ impl<'a> JvmOptions<'a> {
             }
             JavaOption::Property { name, value } => match name {
                 "java.security.auth.login.config" => {
-                    let path = value.strip_prefix('=').unwrap_or(value);
+                    let path = value.trim_prefix('=');
                     self.jaas_file = Some(located(path, place));
                 }
                 "com.sun.management.jmxremote.port" | "com.sun.management.jmxremote.rmi.port" => {

@@ -162,7 +162,7 @@ fn may_be_wrapped_secret(name: &str) -> bool {
 /// belongs to a different image.
 fn key_of(name: &str) -> Option<String> {
     let name = name.strip_prefix("KAFKA_")?;
-    let name = name.strip_prefix("CFG_").unwrap_or(name);
+    let name = name.trim_prefix("CFG_");
     Some(key_without_prefix(name))
 }
 

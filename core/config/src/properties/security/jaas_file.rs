@@ -45,7 +45,7 @@ impl JaasFile {
         };
         // Java's `ConfigFile` drops a second `=`. It also accepts URLs and expands `${PROPERTY}`,
         // so such paths are not read here.
-        let path = path.strip_prefix('=').unwrap_or(path);
+        let path = path.trim_prefix('=');
         if !surroundings.reads_files || path.contains([':', '$', '"', '\'']) {
             return Self::NotRead;
         }

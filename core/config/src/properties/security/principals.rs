@@ -121,7 +121,7 @@ fn check_certificate_rules(mut rest: &str) -> Result<(), InvalidRule<'_>> {
             }
             _ => return Err(InvalidRule::Syntax(rule)),
         }
-        rest = remaining.strip_prefix(',').unwrap_or(remaining);
+        rest = remaining.trim_prefix(',');
     }
     Ok(())
 }
@@ -160,9 +160,9 @@ fn kerberos_patterns(rule: &str) -> Option<[&str; 2]> {
     if let Some(inner) = rest.strip_prefix("s/") {
         (replaced, rest) = inner.split_once('/')?;
         let (_, flags) = rest.split_once('/')?;
-        rest = flags.strip_prefix('g').unwrap_or(flags);
+        rest = flags.trim_prefix('g');
     }
-    let case = rest.strip_prefix('/').unwrap_or(rest);
+    let case = rest.trim_prefix('/');
     matches!(case, "" | "L" | "U").then_some([selecting, replaced])
 }
 

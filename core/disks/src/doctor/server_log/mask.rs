@@ -341,7 +341,7 @@ fn may_have_secret(line: &str) -> bool {
 fn is_safe_name(word: &str) -> bool {
     let word = word.trim_end_matches('.');
     SAFE_WORDS.contains(&word)
-        || TOOLS.contains(&word.strip_suffix(".sh").unwrap_or(word))
+        || TOOLS.contains(&word.trim_suffix(".sh"))
         || is_known(word)
         || (VARIABLE_PREFIXES
             .iter()

@@ -120,8 +120,5 @@ fn split_quoted(text: &str) -> Option<(Zeroizing<String>, &str)> {
 /// begins and ends with a quote, these two quotes are dropped.
 fn unquoted(value: &str) -> &str {
     let value = java_text::trim(value);
-    value
-        .strip_prefix('"')
-        .and_then(|value| value.strip_suffix('"'))
-        .unwrap_or(value)
+    value.strip_circumfix('"', '"').unwrap_or(value)
 }
