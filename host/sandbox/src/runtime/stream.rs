@@ -91,14 +91,14 @@ impl GuestStream {
 /// Replaces the last byte of each control character with `?`. `follows_lead_byte` is true if the
 /// byte before `bytes` may be [`C1_LEAD_BYTE`].
 fn replace_controls(bytes: &[u8], mut follows_lead_byte: bool) -> Cow<'_, [u8]> {
-    // Fast path for text without control characters. The fold has no early exit, so it can be
-    // vectorised.
-    let may_begin = |byte: &u8| byte.is_ascii_control() && *byte != b'\n' || *byte == C1_LEAD_BYTE;
-    if !follows_lead_byte
-        && !bytes
-            .iter()
-            .fold(false, |found, byte| found | may_begin(byte))
-    {
+    // Fast path for text without control characters. It is vectorised only without any branch,
+    // which rules out an early exit, `&&` and `||`.
+    let may_begin = |byte: u8| {
+        u8::from(byte < b' ') & u8::from(byte != b'\n')
+            | u8::from(byte == 0x7f)
+            | u8::from(byte == C1_LEAD_BYTE)
+    };
+    if !follows_lead_byte && bytes.iter().fold(0, |found, byte| found | may_begin(*byte)) == 0 {
         return Cow::Borrowed(bytes);
     }
     let replace = |byte: &u8| {
