@@ -11,13 +11,15 @@ const MEMORY_RESERVATION: u64 = 4 << 30;
 /// of up to this size to an address.
 const MEMORY_GUARD: u64 = 32 << 20;
 
-/// The proposals that wasmtime enables if it has a certain cargo feature. Most of their own setters
-/// exist only with that feature.
-const ENABLED_BY_CARGO_FEATURES: WasmFeatures = WasmFeatures::GC_TYPES
-    .union(WasmFeatures::EXCEPTIONS)
-    .union(WasmFeatures::THREADS)
-    .union(WasmFeatures::COMPONENT_MODEL)
-    .union(WasmFeatures::CM_ASYNC);
+/// The proposals that the Rust compiler uses for the guest. Without SIMD, the compiled guest runs on
+/// every processor of its architecture.
+const GUEST_FEATURES: WasmFeatures = WasmFeatures::FLOATS
+    .union(WasmFeatures::MUTABLE_GLOBAL)
+    .union(WasmFeatures::BULK_MEMORY)
+    .union(WasmFeatures::MULTI_VALUE)
+    .union(WasmFeatures::REFERENCE_TYPES)
+    .union(WasmFeatures::SATURATING_FLOAT_TO_INT)
+    .union(WasmFeatures::SIGN_EXTENSION);
 
 /// Returns the configuration of the compiler and of the runtime.
 pub(crate) fn config() -> Config {
@@ -28,18 +30,12 @@ pub(crate) fn config() -> Config {
         .signals_based_traps(true)
         // The guest runs once: copying its initial memory is cheaper than sharing it.
         .memory_init_cow(false)
-        // The limit on instructions needs this.
-        .consume_fuel(true)
-        // The guest uses none of the next five features. Without SIMD, the compiled guest runs
-        // on every processor of its architecture.
-        .wasm_simd(false)
-        .wasm_relaxed_simd(false)
-        .wasm_memory64(false)
-        .wasm_multi_memory(false)
-        .wasm_tail_call(false)
+        // The time limit needs this.
+        .epoch_interruption(true)
         // A program with its own wasmtime adds cargo features either to the compiler in the build
         // script or to the runtime. So no default may depend on them.
-        .wasm_features(ENABLED_BY_CARGO_FEATURES, false)
+        .wasm_features(WasmFeatures::all(), false)
+        .wasm_features(GUEST_FEATURES, true)
         .concurrency_support(false)
         // By default, an environment variable decides this.
         .wasm_backtrace_details(WasmBacktraceDetails::Disable)

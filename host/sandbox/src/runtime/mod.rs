@@ -9,3 +9,4 @@ pub(crate) mod linker;
 mod readdir;
 pub(crate) mod scheduler;
 pub(crate) mod stream;
+pub(crate) mod watchdog;
