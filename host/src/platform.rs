@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use krabka_format_formatter::filesystem::{Fault, Filesystem, ReadFile};
-use krabka_format_formatter::format::Platform;
+use krabka_format_formatter::format::{JobRunner, Platform};
 use krabka_format_formatter::ids::{Entropy, EntropyError};
 use krabka_format_native::NativeFilesystem;
 use krabka_format_os::{InputFiles, ThisProcess};
@@ -23,6 +23,10 @@ impl Platform for LibraryPlatform {
 
     fn now_ms(&self) -> i64 {
         self.process.now_ms()
+    }
+
+    fn job_runner(&self) -> JobRunner {
+        self.process.job_runner()
     }
 }
 

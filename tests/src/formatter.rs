@@ -5,6 +5,7 @@ use std::fmt::Debug;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 
 use krabka_format_formatter::filesystem::{Filesystem as _, Identity};
+use krabka_format_formatter::format::run_in_turn;
 use krabka_format_formatter::ids::{Entropy, EntropyError};
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::format::{CheckedRequest, FormatError, Plan, plan};
@@ -106,7 +107,13 @@ impl<'a> SteppedFormat<'a> {
             )?),
             Progress::Surveyed(mut survey) => {
                 survey.claim()?;
-                let plan = plan(&self.request, &survey, &mut self.entropy, FIXED_MS)?;
+                let plan = plan(
+                    &self.request,
+                    &survey,
+                    &mut self.entropy,
+                    FIXED_MS,
+                    run_in_turn,
+                )?;
                 confirm(&survey)?;
                 let (survey, plan) = self.planned.get_or_init(|| (survey, plan));
                 Progress::Applying(Walk::new(&plan.steps, &plan.places, survey))

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use krabka_format_formatter::filesystem::{
     Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Holder, Identity, Lock, Opened,
-    Operation, Owner, ReadFile, Readers, Room,
+    Operation, Owner, PendingSync, ReadFile, Readers, Room,
 };
 use krabka_format_formatter::internal::filesystem::{FinishProgram, Repairable, in_blocks};
 
@@ -219,6 +219,25 @@ impl Directory for Handle {
     fn create_file(&self, name: &str, bytes: &[u8], _readers: Readers) -> Result<(), Fault> {
         let mut state = self.state.borrow_mut();
         state.create_file(self.inode, name, bytes, Ok(()))
+    }
+
+    fn begin_file(
+        &self,
+        name: &str,
+        bytes: &[u8],
+        _readers: Readers,
+    ) -> Result<Option<PendingSync>, Fault> {
+        let Some(inode) = self
+            .state
+            .borrow_mut()
+            .write_new_file(self.inode, name, bytes)?
+        else {
+            return Ok(None);
+        };
+        let (state, directory, name) = (Rc::clone(&self.state), self.inode, name.to_owned());
+        Ok(Some(Box::new(move || {
+            state.borrow_mut().sync_new_file(directory, &name, inode)
+        })))
     }
 
     /// Takes the steps of `create_file`. A source that fails leaves a file that is not synced.

@@ -117,13 +117,27 @@ impl State {
         bytes: &[u8],
         read: Result<(), Fault>,
     ) -> Result<(), Fault> {
+        let Some(inode) = self.write_new_file(directory, name, bytes)? else {
+            return Ok(());
+        };
+        read?;
+        self.sync_new_file(directory, name, inode)
+    }
+
+    /// Returns the file, unless its creation is skipped.
+    pub(super) fn write_new_file(
+        &mut self,
+        directory: Inode,
+        name: &str,
+        bytes: &[u8],
+    ) -> Result<Option<Inode>, Fault> {
         let path = self.path(directory, name);
         let size = bytes.len();
         self.begin(Operation::Create, format!("create_file {path} {size}"))?;
 
         self.steps.push(format!("create {path}"));
         if let StepAction::Skip = self.step_action(Operation::Create)? {
-            return Ok(());
+            return Ok(None);
         }
         let inode = self
             .add(directory, name, Body::File(Vec::new()))
@@ -138,9 +152,18 @@ impl State {
                 return Err(Fault::new(Operation::Write, kind));
             }
         }
+        Ok(Some(inode))
+    }
 
-        read?;
-        self.steps.push(format!("sync {path}"));
+    pub(super) fn sync_new_file(
+        &mut self,
+        directory: Inode,
+        name: &str,
+        inode: Inode,
+    ) -> Result<(), Fault> {
+        self.check_not_crashed(Operation::Sync)?;
+        self.steps
+            .push(format!("sync {}", self.path(directory, name)));
         if let StepAction::Proceed = self.step_action(Operation::Sync)? {
             self.persist_file(directory, inode);
         }

@@ -3,6 +3,7 @@
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt as _;
 
+use krabka_format_formatter::format::run_in_turn;
 use krabka_format_formatter::internal::format::plan;
 use krabka_format_formatter::internal::log_directories::{Nesting, Progress, apply, observe};
 use krabka_format_tests::cases;
@@ -38,7 +39,7 @@ fn syncs_a_parent_of_several_log_directories_once() {
         Nesting::default(),
     )
     .unwrap();
-    let plan = plan(&request, &survey, &mut CountingEntropy(0), 0).unwrap();
+    let plan = plan(&request, &survey, &mut CountingEntropy(0), 0, run_in_turn).unwrap();
     apply(&plan.steps, &plan.places, &survey, &mut |_: &Progress| {}).unwrap();
     let operations = disk.operations();
     let mut synced: Vec<&str> = operations

@@ -6,6 +6,8 @@
 
 mod errno;
 mod input_files;
+#[cfg(not(target_os = "wasi"))]
+mod jobs;
 mod process;
 mod read_file;
 

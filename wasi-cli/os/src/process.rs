@@ -66,6 +66,11 @@ impl<F: Filesystem> Platform for ThisProcess<F> {
     fn is_clock_set(&self) -> bool {
         self.now_ms() >= EARLIEST_TIME_MS
     }
+
+    #[cfg(not(target_os = "wasi"))]
+    fn job_runner(&self) -> krabka_format_formatter::format::JobRunner {
+        crate::jobs::run_on_all_cores
+    }
 }
 
 impl<F> Entropy for ThisProcess<F> {

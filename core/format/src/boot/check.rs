@@ -289,7 +289,7 @@ impl BootPlanner<'_> {
         self.steps.sync_dirty();
         match kind {
             ChangeKind::WriteMetaProperties => {
-                self.steps.publish(place, TEMPORARY_FILE_NAME, FILE_NAME);
+                self.steps.publish(&[place], TEMPORARY_FILE_NAME, FILE_NAME);
             }
             ChangeKind::AddDirectoryId => {
                 self.steps.replace(place, TEMPORARY_FILE_NAME, FILE_NAME);

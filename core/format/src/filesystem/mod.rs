@@ -128,6 +128,9 @@ pub struct Identity {
     pub inode: u64,
 }
 
+/// Syncs a file that [`Directory::begin_file`] has written, through the descriptor that wrote it.
+pub type PendingSync = Box<dyn FnOnce() -> Result<(), Fault>>;
+
 /// A handle on one directory. Apart from [`open_parent`](Self::open_parent) and
 /// [`sync_parent`](Self::sync_parent), its methods reach nothing outside of the directory.
 ///
@@ -209,6 +212,24 @@ pub trait Directory: core::fmt::Debug {
     /// until this directory is synced. A crash during the call can leave no file, or any prefix of
     /// the bytes, possibly followed by zeros.
     fn create_file(&self, name: &str, bytes: &[u8], readers: Readers) -> Result<(), Fault>;
+
+    /// Creates the file `name` as [`create_file`](Self::create_file) does, but may leave the sync to
+    /// the caller. The disk can then write several files at once. The default implementation syncs,
+    /// and returns `None`.
+    ///
+    /// # Errors
+    /// Those of `create_file`.
+    ///
+    /// # After a crash
+    /// Until the returned sync has succeeded, the same as during `create_file`.
+    fn begin_file(
+        &self,
+        name: &str,
+        bytes: &[u8],
+        readers: Readers,
+    ) -> Result<Option<PendingSync>, Fault> {
+        self.create_file(name, bytes, readers).map(|()| None)
+    }
 
     /// Creates the file `name` as [`create_file`](Self::create_file) does, with the next `size`
     /// bytes of `source`. The default implementation buffers the whole file in memory.

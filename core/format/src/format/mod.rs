@@ -48,7 +48,7 @@ pub use crate::log_directories::DirectoryState;
 pub(crate) use error::FormatError;
 pub use library::{Request, Settings, run};
 pub use options::RunOptions;
-pub use platform::{Event, Platform};
+pub use platform::{Event, Job, JobRunner, Platform, run_in_turn};
 pub use report::{DirectoryReport, FailedRun, Failure, Report, RunResult};
 pub use seed::Seed;
 pub use settings::QuorumSettings;

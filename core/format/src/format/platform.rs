@@ -1,5 +1,7 @@
 //! The services that a run needs from its caller, and the events that it reports back.
 
+use alloc::boxed::Box;
+
 use crate::Note;
 use crate::filesystem::Filesystem;
 use crate::ids::Entropy;
@@ -16,6 +18,25 @@ pub trait Platform: Entropy {
     /// Returns false if [`now_ms`](Self::now_ms) is known to be earlier than the real time.
     fn is_clock_set(&self) -> bool {
         true
+    }
+
+    /// Returns the function that derives the keys of several SCRAM credentials. A platform with
+    /// threads can use all its cores.
+    fn job_runner(&self) -> JobRunner {
+        run_in_turn
+    }
+}
+
+/// A computation without I/O.
+pub type Job<'a> = Box<dyn FnMut() + Send + 'a>;
+
+/// Runs each job once, in any order, and returns when all have ended.
+pub type JobRunner = fn(&mut [Job<'_>]);
+
+/// The [`JobRunner`] of a platform without threads.
+pub fn run_in_turn(jobs: &mut [Job<'_>]) {
+    for job in jobs {
+        job();
     }
 }
 

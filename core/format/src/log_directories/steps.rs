@@ -72,7 +72,8 @@ pub enum Step {
         /// The log directory.
         parent: Place,
     },
-    /// Creates a file exclusively, writes it and syncs it.
+    /// Creates a file exclusively, and writes it. It is synced before the next step that syncs,
+    /// renames or removes anything.
     WriteFile {
         /// The directory.
         directory: Place,
@@ -461,14 +462,19 @@ impl Steps {
         });
     }
 
-    /// Renames a file to its final name, which must not exist yet, and syncs the directory.
-    pub(crate) fn publish(&mut self, directory: Place, from: &str, to: &str) {
-        self.planned.push(Step::Publish {
-            directory,
-            from: from.into(),
-            to: to.into(),
-        });
-        self.sync_renamed(directory, to);
+    /// Renames a file in each directory to its final name, which must not exist yet, and then syncs
+    /// the directories. One commit of a journal can hold all the renames.
+    pub(crate) fn publish(&mut self, directories: &[Place], from: &str, to: &str) {
+        for directory in directories {
+            self.planned.push(Step::Publish {
+                directory: *directory,
+                from: from.into(),
+                to: to.into(),
+            });
+        }
+        for directory in directories {
+            self.sync_renamed(*directory, to);
+        }
     }
 
     /// Renames a file. If another file has the new name, that file is replaced.

@@ -15,7 +15,7 @@ use cap_fs_ext::{DirExt, FollowSymlinks, OpenOptionsFollowExt, OpenOptionsSyncEx
 use cap_std::fs::{Dir, DirEntry, File, FileType, OpenOptions};
 use krabka_format_formatter::filesystem::{
     Access, Directory, Durability, Entry, EntryKind, EntryPermissions, ErrorKind, Fault, Holder,
-    Identity, Lock, Operation, Owner, ReadFile, Readers, Room, TrialFile,
+    Identity, Lock, Operation, Owner, PendingSync, ReadFile, Readers, Room, TrialFile,
 };
 use krabka_format_formatter::internal::filesystem::{Repairable, in_blocks};
 use krabka_format_os::{OpenFile, fault, read_bounded};
@@ -131,6 +131,19 @@ impl Directory for NativeDirectory {
         let mut file = self.create_empty_file(name, readers)?;
         file.write_all(bytes).map_err(to_fault(Operation::Write))?;
         sync_to_disk(&file).map_err(to_fault(Operation::Sync))
+    }
+
+    fn begin_file(
+        &self,
+        name: &str,
+        bytes: &[u8],
+        readers: Readers,
+    ) -> Result<Option<PendingSync>, Fault> {
+        let mut file = self.create_empty_file(name, readers)?;
+        file.write_all(bytes).map_err(to_fault(Operation::Write))?;
+        system_calls::start_write_back(&file);
+        let sync = move || sync_to_disk(&file).map_err(to_fault(Operation::Sync));
+        Ok(Some(Box::new(sync)))
     }
 
     fn copy_file(

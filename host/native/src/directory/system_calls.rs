@@ -59,6 +59,16 @@ pub fn sync_to_disk(file: &File) -> io::Result<()> {
     }
 }
 
+/// Asks Linux to begin writing a file's dirty pages, without waiting. This is only a hint: the sync
+/// that follows reports any error.
+#[cfg(target_os = "linux")]
+pub(super) fn start_write_back(file: &File) {
+    rustix::fs::fadvise(file, 0, None, rustix::fs::Advice::DontNeed).ok();
+}
+
+#[cfg(not(target_os = "linux"))]
+pub(super) const fn start_write_back(_: &File) {}
+
 /// Syncs a directory that [`open_for_sync`] has opened.
 pub(super) fn sync_directory(directory: &File) -> io::Result<Durability> {
     match sync_to_disk(directory) {

@@ -145,12 +145,13 @@ fn writes_and_syncs_each_file_once(context: &Context) {
         "unlinkat .krabka-format-trial.tmp",
         "create bootstrap.records.bin",
         "write",
-        "fsync",
         "create bootstrap.json",
         "write",
-        "fsync",
         "create meta.properties.tmp",
         "write",
+        // The three files.
+        "fsync",
+        "fsync",
         "fsync",
         // The log directory, before and after it is published.
         "fsync",

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use krabka_format_formatter::format::run_in_turn;
 use krabka_format_formatter::ids::{Entropy, EntropyError, Uuid};
 use krabka_format_formatter::internal::format::plan;
 use krabka_format_formatter::internal::log_directories::{Nesting, observe};
@@ -289,7 +290,14 @@ fn never_generates_an_id_that_is_in_use() {
     .unwrap();
     let mut draws = vec![1, 2, 3, 0xf8, 4, 4, 5];
     draws.reverse();
-    let plan = plan(&request, &survey, &mut ScriptedEntropy(draws), 0).unwrap();
+    let plan = plan(
+        &request,
+        &survey,
+        &mut ScriptedEntropy(draws),
+        0,
+        run_in_turn,
+    )
+    .unwrap();
     let ids: Vec<(&str, String)> = plan
         .directories
         .iter()

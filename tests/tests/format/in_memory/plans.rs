@@ -64,8 +64,8 @@ fn writes_no_zero_checkpoint_for_a_static_quorum() {
          sync /d2
          sync /d3
          rename /d2/meta.properties.tmp /d2/meta.properties
-         sync /d2
          rename /d3/meta.properties.tmp /d3/meta.properties
+         sync /d2
          sync /d3
          rename /d1/meta.properties.tmp /d1/meta.properties
          sync /d1",
@@ -141,8 +141,8 @@ fn creates_missing_parents_by_level_and_syncs_each_once() {
          sync /x/y/d2
          sync /x/z/d3
          rename /x/y/d2/meta.properties.tmp /x/y/d2/meta.properties
-         sync /x/y/d2
          rename /x/z/d3/meta.properties.tmp /x/z/d3/meta.properties
+         sync /x/y/d2
          sync /x/z/d3
          rename /x/y/d1/meta.properties.tmp /x/y/d1/meta.properties
          sync /x/y/d1",

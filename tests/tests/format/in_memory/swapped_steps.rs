@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::format::run_in_turn;
 use krabka_format_formatter::internal::format::{Plan, plan};
 use krabka_format_formatter::internal::log_directories::{
     Nesting, Progress, Step, apply, confirm, observe,
@@ -87,7 +88,14 @@ fn run_swapped(
     .unwrap();
     survey.claim().unwrap();
     // Each run draws the same ids.
-    let mut plan = plan(&request, &survey, &mut CountingEntropy(0), FIXED_MS).unwrap();
+    let mut plan = plan(
+        &request,
+        &survey,
+        &mut CountingEntropy(0),
+        FIXED_MS,
+        run_in_turn,
+    )
+    .unwrap();
     if let Some((one, other)) = swapped {
         plan.steps.swap(one, other);
     }

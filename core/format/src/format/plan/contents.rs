@@ -7,8 +7,8 @@
 use alloc::borrow::ToOwned as _;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
-
 use alloc::{format, vec};
+
 use sha2::{Digest as _, Sha256};
 
 use super::ids::{Ids, requested_cluster_id};
@@ -102,7 +102,7 @@ pub(super) fn build_plan(
     steps.remove_leftovers_from_formatted(survey);
     steps.remove_obsolete_logs(survey);
     steps.sync_dirty();
-    publish(&mut steps, staged);
+    publish(&mut steps, &staged);
     (plan.steps, plan.places) = steps.into_parts();
     Ok(plan)
 }
@@ -118,13 +118,14 @@ fn cluster_id_text(id: ClusterId, request: &CheckedRequest, survey: &Survey) -> 
 
 /// Publishes the directories, the metadata log directory last, since no node starts without
 /// it.
-fn publish(steps: &mut Steps, staged: Vec<(DirectoryKind, Place)>) {
-    let (data, metadata): (Vec<_>, Vec<_>) = staged
-        .into_iter()
-        .partition(|(kind, _)| *kind == DirectoryKind::Data);
-    for (_, place) in data.into_iter().chain(metadata) {
+fn publish(steps: &mut Steps, staged: &[(DirectoryKind, Place)]) {
+    for is_data in [true, false] {
+        let group = staged
+            .iter()
+            .filter(|(kind, _)| (*kind == DirectoryKind::Data) == is_data);
+        let places: Vec<Place> = group.map(|(_, place)| *place).collect();
         steps.publish(
-            place,
+            &places,
             meta_properties::TEMPORARY_FILE_NAME,
             meta_properties::FILE_NAME,
         );

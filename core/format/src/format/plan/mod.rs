@@ -6,9 +6,9 @@
 //!
 //! 1. missing directories on the paths to the log directories are created, level
 //!    by level, and their parents are synced;
-//! 2. every directory is staged: its files are written and synced, with
+//! 2. every directory is staged: its files are written, with
 //!    `meta.properties` under its temporary name;
-//! 3. every directory with new entries is synced;
+//! 3. every file and every directory with new entries is synced;
 //! 4. every directory is published, the metadata log directory last:
 //!    `meta.properties` gets its final name, and the directory is synced again.
 //!
@@ -21,17 +21,20 @@ mod ids;
 mod planned;
 mod private_log;
 
+use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::error::FormatError;
+use super::platform::{Job, JobRunner};
 use super::request::CheckedRequest;
 use super::seed::Seed;
 use crate::diagnostics;
 use crate::ids::{ClusterId, Entropy, EntropyError, Uuid};
 use crate::layout::Layout;
 use crate::log_directories::{State, Survey, SurveyedDirectory};
-use crate::records::{AccessControlEntry, MetadataRecord};
+use crate::records::{AccessControlEntry, MetadataRecord, ScramCredential};
+use crate::seed::ScramSpecification;
 
 pub use super::planned_file::PlannedFile;
 pub use contents::voter_record;
@@ -55,11 +58,12 @@ pub fn plan(
     survey: &Survey,
     entropy: &mut dyn Entropy,
     now_ms: i64,
+    run_jobs: JobRunner,
 ) -> Result<Plan, FormatError> {
     let stored_cluster_id = check_directories(request, survey)?;
     let ids = ids::choose(request, survey, stored_cluster_id, entropy)?;
     let seed = if ids.directories.iter().any(|assigned| assigned.index == 0) {
-        seed_records(request.seed(), request.derives_keys, entropy)?
+        seed_records(request.seed(), request.derives_keys, entropy, run_jobs)?
     } else {
         Vec::new()
     };
@@ -94,11 +98,12 @@ fn seed_records(
     seed: &Seed,
     derives_keys: bool,
     entropy: &mut dyn Entropy,
+    run_jobs: JobRunner,
 ) -> Result<Vec<MetadataRecord>, EntropyError> {
     let mut records = seed.records.clone();
-    for specification in seed.credentials.iter().filter(|_| derives_keys) {
-        let credential = specification.credential(entropy)?;
-        records.push(MetadataRecord::ScramCredential(credential));
+    if derives_keys {
+        let credentials = derive_credentials(&seed.credentials, entropy, run_jobs)?;
+        records.extend(credentials.into_iter().map(MetadataRecord::ScramCredential));
     }
     for specification in &seed.acls {
         let entry = specification.entry(entropy)?;
@@ -114,6 +119,25 @@ fn seed_records(
         }
     }
     Ok(records)
+}
+
+/// Draws the salts in order, so that the records do not depend on the order of the jobs.
+fn derive_credentials(
+    specifications: &[ScramSpecification],
+    entropy: &mut dyn Entropy,
+    run_jobs: JobRunner,
+) -> Result<Vec<ScramCredential>, EntropyError> {
+    let mut credentials = Vec::new();
+    for specification in specifications {
+        credentials.push(specification.salted(entropy)?);
+    }
+    let mut jobs: Vec<Job<'_>> = Vec::new();
+    for (specification, credential) in specifications.iter().zip(&mut credentials) {
+        jobs.push(Box::new(move || specification.add_keys(credential)));
+    }
+    run_jobs(&mut jobs);
+    drop(jobs);
+    Ok(credentials)
 }
 
 /// Removes ACLs that equal an earlier one, apart from the id. Kafka's authorizer fails on
@@ -219,7 +243,13 @@ mod tests {
             acls: given.map(specification).into(),
             ..Seed::default()
         };
-        let records = seed_records(&seed, true, &mut CountingEntropy(0)).unwrap();
+        let records = seed_records(
+            &seed,
+            true,
+            &mut CountingEntropy(0),
+            crate::format::run_in_turn,
+        )
+        .unwrap();
         let entries = records.iter().map(|record| match record {
             MetadataRecord::AccessControlEntry(entry) => entry,
             other => panic!("{other:?}"),

@@ -210,7 +210,8 @@ impl<'a> Run<'a> {
             (self.emit)(Event::DerivingKeys(credentials));
         }
         let now_ms = self.now_ms(platform);
-        plan(&self.request, survey, platform, now_ms)
+        let run_jobs = platform.job_runner();
+        plan(&self.request, survey, platform, now_ms, run_jobs)
             .map_err(|error| self.handle_plan_error(error, survey))
     }
 

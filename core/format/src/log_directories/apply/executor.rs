@@ -7,7 +7,9 @@ use alloc::vec::Vec;
 
 use super::confirm::ignore_read_only;
 use super::error::{StepError, file_error, missing_handle_error};
-use crate::filesystem::{Directory, Durability, ErrorKind, Fault, FsError, Operation, join};
+use crate::filesystem::{
+    Directory, Durability, ErrorKind, Fault, FsError, Operation, PendingSync, Readers, join,
+};
 use crate::layout::METADATA_PARTITION;
 use crate::log_directories::progress::Journal;
 use crate::log_directories::steps::{HandleSource, Place, PlaceOrigin, Role, Step};
@@ -29,6 +31,17 @@ pub(super) struct CreatedDirectory<'a> {
     pub(super) name: &'a str,
 }
 
+/// The most files that wait for their sync, each with an open descriptor.
+const MAX_UNSYNCED_FILES: usize = 16;
+
+/// A file that was written, and still has to be synced.
+#[derive(derive_more::Debug)]
+struct UnsyncedFile {
+    path: String,
+    #[debug(skip)]
+    sync: PendingSync,
+}
+
 /// The execution of steps on the directories that a survey opened.
 #[derive(Debug)]
 pub(crate) struct Executor<'a> {
@@ -40,6 +53,7 @@ pub(crate) struct Executor<'a> {
     /// must not use them.
     failed: Vec<(Place, StepError)>,
     pub(super) written: Vec<WrittenFile<'a>>,
+    unsynced: Vec<UnsyncedFile>,
     /// The log directories whose metadata log this run has made private.
     pub(super) with_private_log: Vec<Place>,
     /// The directories that this run has created, in that order.
@@ -58,6 +72,7 @@ impl<'a> Executor<'a> {
             opened: places.iter().map(|_| None).collect(),
             failed: Vec::new(),
             written: Vec::new(),
+            unsynced: Vec::new(),
             with_private_log: Vec::new(),
             created: Vec::new(),
             durability: Durability::Durable,
@@ -80,7 +95,13 @@ impl<'a> Executor<'a> {
         step: &'a Step,
         journal: &mut dyn Journal,
     ) -> Result<(), StepError> {
-        let result = self.dispatch(step, journal);
+        let result = self
+            .sync_files_before(step)
+            .and_then(|()| self.dispatch(step, journal));
+        if result.is_err() {
+            // These files stay leftovers, and must not fail the steps of another log directory.
+            self.unsynced.clear();
+        }
         self.has_changed |= has_changed_disk(step, result.as_ref().err());
         if let Err(error) = &result
             && let Some(place) = self.created_or_synced_place(step)
@@ -88,6 +109,31 @@ impl<'a> Executor<'a> {
             self.failed.push((place, error.clone()));
         }
         result
+    }
+
+    /// Syncs the written files, unless the step only stages more. So no directory is synced, and
+    /// nothing is renamed or removed, before they are on stable storage.
+    fn sync_files_before(&mut self, step: &Step) -> Result<(), StepError> {
+        let can_wait = match step {
+            Step::Announce(_)
+            | Step::CreateDirectory { .. }
+            | Step::RestrictMetadataLog { .. }
+            | Step::WriteFile { .. }
+            | Step::Lock { .. } => self.unsynced.len() < MAX_UNSYNCED_FILES,
+            Step::Rename { .. }
+            | Step::Publish { .. }
+            | Step::RemoveFile { .. }
+            | Step::RemoveLeftover { .. }
+            | Step::RemoveDirectory { .. }
+            | Step::SyncDirectory { .. }
+            | Step::SyncParent { .. } => false,
+        };
+        if !can_wait {
+            for UnsyncedFile { path, sync } in core::mem::take(&mut self.unsynced) {
+                sync().map_err(|fault| file_error(fault, path))?;
+            }
+        }
+        Ok(())
     }
 
     /// Returns the directory that a step creates or syncs. For [`Step::SyncParent`], returns the
@@ -132,9 +178,7 @@ impl<'a> Executor<'a> {
                 readers,
             } => {
                 self.require_unchanged_meta_properties(*directory)?;
-                self.with_handle(*directory, name, |handle| {
-                    handle.create_file(name, bytes, *readers)
-                })?;
+                self.write_file(*directory, name, bytes, *readers)?;
                 self.written.push(WrittenFile {
                     directory: *directory,
                     name,
@@ -175,6 +219,22 @@ impl<'a> Executor<'a> {
             Step::SyncParent { directory } => self.sync_parent(*directory),
             Step::Lock { directory } => self.lock(*directory),
         }
+    }
+
+    fn write_file(
+        &mut self,
+        directory: Place,
+        name: &str,
+        bytes: &[u8],
+        readers: Readers,
+    ) -> Result<(), StepError> {
+        let path = join(&self.path(directory), name);
+        match self.handle(directory)?.begin_file(name, bytes, readers) {
+            Ok(Some(sync)) => self.unsynced.push(UnsyncedFile { path, sync }),
+            Ok(None) => {}
+            Err(fault) => return Err(file_error(fault, path)),
+        }
+        Ok(())
     }
 
     /// Creates the directory of a [`Step::CreateDirectory`].

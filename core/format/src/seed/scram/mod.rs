@@ -209,17 +209,33 @@ impl ScramSpecification {
     ///
     /// [`EntropyError`] if no salt could be generated.
     pub fn credential(&self, entropy: &mut dyn Entropy) -> Result<ScramCredential, EntropyError> {
+        let mut credential = self.salted(entropy)?;
+        self.add_keys(&mut credential);
+        Ok(credential)
+    }
+
+    /// Derives the keys of a credential from [`Self::salted`], which takes milliseconds.
+    pub(crate) fn add_keys(&self, credential: &mut ScramCredential) {
+        let keys = self.keys(&credential.salt, self.iterations);
+        credential.stored_key = keys.stored;
+        credential.server_key = keys.server;
+    }
+
+    /// Returns the credential with its salt, but without keys.
+    pub(crate) fn salted(
+        &self,
+        entropy: &mut dyn Entropy,
+    ) -> Result<ScramCredential, EntropyError> {
         let salt = match &self.secret {
             Secret::Password(_, None) => entropy.draw()?.to_vec(),
             Secret::Password(_, Some(salt)) | Secret::SaltedPassword(_, salt) => salt.clone(),
         };
-        let keys = self.keys(&salt, self.iterations);
         Ok(ScramCredential {
             user: self.user.clone(),
             mechanism: self.mechanism,
             salt,
-            stored_key: keys.stored,
-            server_key: keys.server,
+            stored_key: Vec::new(),
+            server_key: Vec::new(),
             iterations: self.iterations,
         })
     }
