@@ -51,9 +51,10 @@ fn killed_on_a_full_disk(release: Release, name: &str, fill: &str) -> Trial {
     trial
 }
 
-/// Each disk, what fills it, the verdict, and a segment that a start empties.
+/// Each disk, what fills it, the verdict, and the segments among which a start empties some. Which
+/// ones depends on the order in which the recovery frees and takes blocks.
 const FULL_DISKS: [(&str, &str, &str, &str); 2] = [
-    ("d2", "cat /dev/zero > filler", "degraded", "pay-1/*21.log"),
+    ("d2", "cat /dev/zero > filler", "degraded", "*/*.log"),
     (
         "d1",
         "seq -f filler%g 200 | xargs touch",
@@ -72,7 +73,7 @@ fn a_start_on_a_full_disk_erases_records() {
         trial.runner.wait_until_ready();
         trial.runner.host.kill();
         trial.shell(&format!(
-            "test -s old/{segment} && test ! -s {name}/{segment}; erased=$?; umount --lazy {name}; exit $erased"
+            "test $(cat {name}/{segment} | wc -c) -lt $(cat old/{segment} | wc -c); erased=$?; umount --lazy {name}; exit $erased"
         ));
     }
 }
