@@ -118,7 +118,7 @@ fn check_for_kafka(features: &FinalizedFeatures) -> Result<(), FormatError> {
     Ok(())
 }
 
-/// The checked settings of one run. [`RawSettings::check`] and [`with_seed`](Self::with_seed)
+/// The checked settings of one run. [`RawSettings::check`](super::settings::RawSettings::check) and [`with_seed`](Self::with_seed)
 /// create it.
 #[derive(Debug, Clone)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a separate setting")]

@@ -26,9 +26,9 @@ pub struct Seed {
     /// Records that the caller supplies, such as restored topics, each before its partitions.
     ///
     /// They may come from krabka's or Kafka's encoding, which omit different fields.
-    /// [`CheckedRequest::with_seed`] derives missing fields from other records, such as the name of a
-    /// partition's topic. It moves feature levels into the request, where they replace the
-    /// defaults.
+    /// [`with_seed`](super::request::CheckedRequest::with_seed) derives missing fields from
+    /// other records, such as the name of a partition's topic. It moves feature levels into the
+    /// request, where they replace the defaults.
     pub records: Vec<MetadataRecord>,
     /// The requested SCRAM credentials.
     pub credentials: Vec<ScramSpecification>,

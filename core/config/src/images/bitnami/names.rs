@@ -36,7 +36,7 @@ pub(super) const CLIENT_AUTH: &str = "KAFKA_TLS_CLIENT_AUTH";
 pub(super) const STORE_PASSWORD: &str = "KAFKA_CERTIFICATE_PASSWORD";
 pub(super) const TRUSTSTORE: &str = "KAFKA_TLS_TRUSTSTORE_FILE";
 
-/// The directory whose files the script copies to [`CONFIG`].
+/// The directory whose files the script copies to `CONFIG`.
 pub const MOUNTED_CONFIG: &str = "/bitnami/kafka/config";
 pub(super) const CONFIG: &str = "/opt/bitnami/kafka/config";
 

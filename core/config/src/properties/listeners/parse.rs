@@ -93,7 +93,7 @@ declare_rules! {
 pub(super) const PLAINTEXT: &str = "PLAINTEXT";
 pub(super) const PROTOCOLS: [&str; 4] = [PLAINTEXT, "SSL", "SASL_PLAINTEXT", "SASL_SSL"];
 
-/// A security protocol: one of [`PROTOCOLS`].
+/// A security protocol: one of `PROTOCOLS`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Protocol(&'static str);
 
