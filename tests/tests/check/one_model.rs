@@ -262,7 +262,7 @@ struct Answers {
 }
 
 fn answers(case: &Case) -> Answers {
-    let home = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
+    let home = tempfile::tempdir().unwrap();
     let root = home.path().to_str().unwrap();
     let locate = |text: &str| {
         text.replace("DATA/..", root)
