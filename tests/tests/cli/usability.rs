@@ -405,8 +405,10 @@ fn takes_paths_from_a_configuration(context: &Context) {
     ] {
         let expected = run(context, intended);
         assert!(!expected.stdout.is_empty(), "{intended}");
+        // The disks of a static quorum list no voter before its first start.
+        let is_unknown = intended.starts_with("quorum --log-dir");
         run(context, given)
-            .assert_code(0)
+            .assert_code(if is_unknown { 4 } else { 0 })
             .assert_stdout(&expected.stdout);
     }
     let missing = run(context, "dump -c missing.properties");
@@ -470,7 +472,8 @@ fn quorum_reads_a_directory_of_reports(context: &Context) {
     }
     let expected = run(context, "quorum reports/1.json reports/2.json");
     let found = run(context, "quorum reports");
-    found.assert_code(0).assert_stdout(&expected.stdout);
+    // These nodes have never started, so no report lists a voter.
+    found.assert_code(4).assert_stdout(&expected.stdout);
     // A directory with other entries may be a log directory that has lost its `meta.properties`.
     context.write("reports/orders-0/00000000000000000000.log", "");
     run(context, "quorum reports").assert_code(3);
