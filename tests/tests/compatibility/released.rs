@@ -156,8 +156,9 @@ fn assert_node_is_accepted(context: &Context, name: &str, line: &str) {
         .expect("a list")
         .iter()
         .map(|note| &note["code"]);
+    // The oldest releases wrote the SCRAM keys for all users to read.
     let notes: Vec<_> = notes
-        .filter(|code| *code != "directories-not-synced")
+        .filter(|code| *code != "directories-not-synced" && *code != "credentials-exposed")
         .collect();
     // These releases wrote no `VotersRecord` for a controller that joins in krabka's layout.
     let is_old_joiner = ["dbacac2-joiner", "7f3c32c-joiner"].contains(&name);

@@ -202,6 +202,8 @@ impl Disk {
     fn unpack(form: Form, state: &NodeState) -> Self {
         let context = Context::new(form);
         let directories = state.unpack(&context);
+        // Some disks have SCRAM keys. Who can read them depends on the umask of this run.
+        golden::shell("chmod o-rwx .", context.dir());
         Self {
             context,
             directories,

@@ -69,6 +69,8 @@ impl RestartCase {
         );
         client.succeed(&server, "produce", json!({"topic": "t", "values": VALUES}));
         node.stop();
+        // Kafka has written any SCRAM keys for all users to read, which a rerun would report.
+        home.bash("chmod o-rwx node").assert_output(0, "");
 
         let before = Tree::capture(&home.path().join("node"));
         for line in [&format, &words("info")] {
