@@ -41,7 +41,7 @@ use rustix::io::Errno;
 use wasi_common::pipe::{ReadPipe, WritePipe};
 use wasi_common::sync::clocks::clocks_ctx;
 use wasi_common::{I32Exit, StringArrayError, Table, WasiCtx, WasiFile};
-use wasmtime::{Instance, Module, Store};
+use wasmtime::{Instance, Module, Store, Trap};
 use zeroize::Zeroizing;
 
 use crate::handles::arguments;
@@ -387,7 +387,7 @@ fn add_preopens(
 /// Runs a guest to its end, and returns the number that it ended with.
 fn execute(services: Services, guest: &Module, time: TimeLimit) -> Result<u8, SandboxError> {
     let engine = guest.engine();
-    let mut store = engine::store(engine, services, time);
+    let mut store = engine::store(engine, services, time).map_err(SandboxError::Setup)?;
     let linker = linker(engine).map_err(SandboxError::Setup)?;
     let instance = linker
         .instantiate(&mut store, guest)
@@ -435,7 +435,10 @@ fn exit_code(error: wasmtime::Error) -> Result<u8, SandboxError> {
 
 /// Returns the limit that the guest exceeded, if the error is about a limit.
 fn limit(error: &wasmtime::Error) -> Option<Limit> {
-    error.downcast_ref().copied()
+    match error.downcast_ref() {
+        Some(Trap::OutOfFuel) => Some(Limit::Time),
+        _ => error.downcast_ref().copied(),
+    }
 }
 
 #[cfg(test)]

@@ -13,6 +13,11 @@ pub(crate) const MEMORY_LIMIT: usize = 256 << 20;
 /// table has a few hundred entries, and never grows.
 pub(crate) const TABLE_LIMIT: usize = 10_000;
 
+/// The maximum number of instructions that the guest may execute. They take minutes of
+/// pure computation, while a usual run takes milliseconds. A dry run over two thousand log
+/// directories executes 500 million instructions.
+pub(crate) const FUEL: u64 = 1_000_000_000_000;
+
 /// The maximum running time of the guest, including the host's work for the guest. A usual
 /// run takes milliseconds. The limit leaves time for dozens of log directories on a disk on
 /// which each sync takes seconds. Printing does not count, because somebody may read the
@@ -34,6 +39,17 @@ const MEMORY_PER_HELD_BYTE: u64 = 8;
 /// read. In a compressed batch, the shortest record takes half a byte. The printed line for
 /// this record is much longer, and may contain a path.
 const OUTPUT_PER_BYTE: u64 = 4096;
+
+/// The additional instructions for each byte that the guest has to read. The guest executes about a
+/// hundred instructions for the byte itself. If the byte is compressed, the guest executes about
+/// ten more for each decompressed byte. One byte can decompress to a thousand zeros with gzip, and
+/// to 32 thousand with Zstandard.
+const FUEL_PER_BYTE: u64 = 1_000_000;
+
+/// The additional instructions for each credential. With the maximum number of
+/// iterations, the guest executes 277 million instructions for SCRAM-SHA-512, and 198
+/// million instructions for SCRAM-SHA-256.
+pub(crate) const FUEL_PER_CREDENTIAL: u64 = 1_000_000_000;
 
 /// The additional seconds for each credential. The guest needs less than a tenth of a
 /// second.
@@ -72,6 +88,8 @@ pub(crate) struct Work {
 /// The time limit of a guest.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct TimeLimit {
+    /// The maximum number of instructions. Only the guest's own work counts.
+    pub(crate) fuel: u64,
     /// The maximum running time, including the host's work for the guest.
     pub(crate) max_duration: Duration,
 }
@@ -82,6 +100,9 @@ impl TimeLimit {
         let reading = work.bytes_to_read / BYTES_PER_SECOND;
         let salting = work.credentials.saturating_mul(SECONDS_PER_CREDENTIAL);
         Self {
+            fuel: FUEL
+                .saturating_add(work.bytes_to_read.saturating_mul(FUEL_PER_BYTE))
+                .saturating_add(work.credentials.saturating_mul(FUEL_PER_CREDENTIAL)),
             max_duration: TIME_LIMIT
                 .saturating_add(Duration::from_secs(reading.saturating_add(salting))),
         }

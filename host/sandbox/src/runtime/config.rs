@@ -30,8 +30,9 @@ pub(crate) fn config() -> Config {
         .signals_based_traps(true)
         // The guest runs once: copying its initial memory is cheaper than sharing it.
         .memory_init_cow(false)
-        // The time limit needs this.
-        .epoch_interruption(true)
+        // The limit on instructions needs this. Epochs are faster, but need a thread, and a seccomp
+        // filter may kill a process that asks for one.
+        .consume_fuel(true)
         // A program with its own wasmtime adds cargo features either to the compiler in the build
         // script or to the runtime. So no default may depend on them.
         .wasm_features(WasmFeatures::all(), false)

@@ -1,6 +1,7 @@
 //! The engine and the store that run the guest, with their limits.
 
 use std::sync::Arc;
+use std::time::Instant;
 
 use wasi_common::WasiCtx;
 use wasmtime::{Caller, CustomCodeMemory, Engine, Extern, ResourceLimiter, Store};
@@ -8,7 +9,6 @@ use wiggle::GuestMemory;
 
 use crate::limits::{Allowances, Limit, TABLE_LIMIT, TimeLimit};
 use crate::runtime::config::config;
-use crate::runtime::watchdog;
 
 /// The services that the guest gets, and its allowances.
 pub(crate) struct Services {
@@ -41,7 +41,15 @@ pub(crate) fn engine() -> wasmtime::Result<Engine> {
 }
 
 /// Creates a store with its limits.
-pub(crate) fn store(engine: &Engine, services: Services, time: TimeLimit) -> Store<State> {
+///
+/// The clock is checked whenever the guest calls the host, and when the call returns.
+/// Between two calls, the limit on instructions bounds the time. So the time limit needs no
+/// extra thread, which a system may refuse to start.
+pub(crate) fn store(
+    engine: &Engine,
+    services: Services,
+    time: TimeLimit,
+) -> wasmtime::Result<Store<State>> {
     let Services { wasi, allowances } = services;
     let growth = GrowthLimiter {
         max_bytes: allowances.memory,
@@ -49,8 +57,16 @@ pub(crate) fn store(engine: &Engine, services: Services, time: TimeLimit) -> Sto
     };
     let mut store = Store::new(engine, State { wasi, growth });
     store.limiter(|state| &mut state.growth);
-    watchdog::limit_time(&mut store, time, allowances);
-    store
+    store.set_fuel(time.fuel)?;
+    let start = Instant::now();
+    store.call_hook(move |_, _| {
+        let running = start.elapsed().saturating_sub(allowances.printing());
+        if running >= time.max_duration {
+            return Err(Limit::Time.into());
+        }
+        Ok(())
+    });
+    Ok(store)
 }
 
 /// Limits the guest's memory and tables, and stops the guest with an error that names the limit.

@@ -9,4 +9,3 @@ pub(crate) mod linker;
 mod readdir;
 pub(crate) mod scheduler;
 pub(crate) mod stream;
-pub(crate) mod watchdog;

@@ -45,7 +45,7 @@ impl Puppet {
         let inputs = Inputs::default();
         let services = services(&["puppet"], &inputs, opened, streams).expect("they are given");
         let engine = guest.engine();
-        let mut store = engine::store(engine, services, TimeLimit::default());
+        let mut store = engine::store(engine, services, TimeLimit::default()).expect("a store");
         let linker = linker(engine).expect("it is linked");
         let instance = linker.instantiate(&mut store, guest).expect("it starts");
         let memory = instance.get_memory(&mut store, "memory");

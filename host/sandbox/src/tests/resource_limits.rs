@@ -79,33 +79,79 @@ fn the_bytes_of_one_print_are_bounded() {
     assert_eq!(printed.len(), 64 << 10);
 }
 
-/// `endless` never calls the host, and `dawdler` makes the host do all the work.
 #[test]
-fn time_is_bounded() {
+fn instructions_are_bounded() {
     let time = TimeLimit {
-        max_duration: Duration::from_millis(50),
+        fuel: 100_000,
+        ..TimeLimit::default()
     };
     for name in ["endless", "dawdler"] {
-        let start = Instant::now();
         let (line, _) = run_until_stopped(&[name], time);
         assert_eq!(
             line, "stopped in the sandbox: it ran for too long",
             "{name}"
         );
-        assert!(start.elapsed() >= time.max_duration, "{name}");
     }
 }
 
-/// A container may allow no further process or thread.
+/// The limit for one credential must be enough for the most expensive credential, and for
+/// the rest of the run.
 #[test]
-fn an_endless_loop_is_stopped_without_a_second_thread() {
+fn instructions_for_a_credential_are_enough() {
+    let time = TimeLimit {
+        fuel: limits::FUEL_PER_CREDENTIAL,
+        ..TimeLimit::default()
+    };
+    let fixture = Fixture::new();
+    let absent = fixture.path("absent/d");
+    let credential = "SCRAM-SHA-512=[name=alice,password=secret,iterations=16384]";
+    let arguments = [
+        "krabka-format",
+        "--dry-run",
+        "--node-id",
+        "1",
+        "--log-dir",
+        &absent,
+        "--add-scram",
+        credential,
+    ];
+    let opened = handles::open(std::slice::from_ref(&absent), true);
+    let (ended, printed) = run_embedded(&arguments, opened, time);
+    assert_eq!(ended.expect(&printed), 0, "{printed}");
+}
+
+/// The work of a run grows with the number of log directories, not with the square of
+/// this number. A run that compared each pair of directories would exceed this limit.
+#[test]
+fn instructions_for_thousands_of_log_directories_are_few() {
+    let time = TimeLimit {
+        fuel: 1_000_000_000,
+        ..TimeLimit::default()
+    };
+    let fixture = Fixture::new();
+    let absent: Vec<String> = (0..2000)
+        .map(|number| fixture.path(&format!("absent/d{number}")))
+        .collect();
+    let mut arguments = vec!["krabka-format", "--dry-run", "--node-id", "1"];
+    for path in &absent {
+        arguments.extend(["--log-dir", path]);
+    }
+    let (ended, printed) = run_embedded(&arguments, handles::open(&absent, true), time);
+    assert_eq!(ended.expect("it ends"), 0, "{printed}");
+}
+
+/// Without this limit, a guest could make the host work until the guest's instructions
+/// are used up. That can take hours.
+#[test]
+fn time_is_bounded() {
     let time = TimeLimit {
         max_duration: Duration::from_millis(50),
+        ..TimeLimit::default()
     };
-    runtime::watchdog::REFUSES_THREADS.set(true);
-    let (line, _) = run_until_stopped(&["endless"], time);
-    runtime::watchdog::REFUSES_THREADS.set(false);
+    let start = Instant::now();
+    let (line, _) = run_until_stopped(&["dawdler"], time);
     assert_eq!(line, "stopped in the sandbox: it ran for too long");
+    assert!(start.elapsed() >= time.max_duration);
 }
 
 /// A stream whose reader takes this long for each piece.
@@ -133,6 +179,7 @@ impl WasiFile for SlowStream {
 fn time_does_not_count_while_the_output_is_read() {
     let time = TimeLimit {
         max_duration: Duration::from_secs(1),
+        ..TimeLimit::default()
     };
     let streams = Streams {
         stdout: Box::new(SlowStream(time.max_duration)),
