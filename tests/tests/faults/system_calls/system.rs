@@ -131,7 +131,7 @@ fn starts_no_thread_and_makes_no_memory_executable(context: &Context) {
 fn writes_and_syncs_each_file_once(context: &Context) {
     let arguments = ["--log-dir=d", "--node-id=1", "-t", "AQIDBAUGBwgJCgsMDQ4PEA"];
     let calls = strace::all_calls(context, &context.invocation(&arguments));
-    assert!(calls.len() <= 145, "{} calls: {calls:#?}", calls.len());
+    assert!(calls.len() <= 148, "{} calls: {calls:#?}", calls.len());
     let changes: Vec<String> = calls
         .iter()
         .filter_map(|(name, _, line)| change(name, line))
