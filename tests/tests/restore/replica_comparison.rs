@@ -24,8 +24,9 @@ fn a_torn_replica_is_a_loss_only_if_a_checkpoint_shows_it() {
             [0, 0, 6]
         );
     }
-    let text =
-        cluster.shell("rm n?/replication-offset-checkpoint; krabka-format quorum n?; test $? = 4");
+    let text = cluster.shell(
+        "rm n?/replication-offset-checkpoint; krabka-format quorum n? && exit 1; test $? = 4",
+    );
     for words in [
         "t-0, t-1, t-2, u-0, u-1, u-2",
         "may never have been acknowledged",
