@@ -156,9 +156,11 @@ fn assert_node_is_accepted(context: &Context, name: &str, line: &str) {
         .expect("a list")
         .iter()
         .map(|note| &note["code"]);
-    // The oldest releases wrote the SCRAM keys for all users to read.
+    // Only the oldest release wrote the SCRAM keys for all users to read.
+    let may_expose_keys = name.starts_with("dbacac2-");
     let notes: Vec<_> = notes
-        .filter(|code| *code != "directories-not-synced" && *code != "credentials-exposed")
+        .filter(|code| *code != "directories-not-synced")
+        .filter(|code| !may_expose_keys || *code != "credentials-exposed")
         .collect();
     // These releases wrote no `VotersRecord` for a controller that joins in krabka's layout.
     let is_old_joiner = ["dbacac2-joiner", "7f3c32c-joiner"].contains(&name);
