@@ -18,6 +18,7 @@ mod moved_disks;
 mod next_steps;
 mod offers;
 mod old_records;
+mod secrets;
 mod stale_state;
 mod tables;
 mod used_disks;
@@ -49,6 +50,7 @@ fn main() -> ExitCode {
         .group("next_steps", &Form::THIRD_PARTY, next_steps::cases)
         .group("offers", &[], offers::cases)
         .group("old_records", &Form::THIRD_PARTY, old_records::cases)
+        .group("secrets", &Form::THIRD_PARTY, secrets::cases)
         .group("used_disks", &Form::THIRD_PARTY, used_disks::cases)
         .group("verdicts", &Form::THIRD_PARTY, verdicts::cases)
         .run()

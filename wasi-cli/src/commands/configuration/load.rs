@@ -115,9 +115,7 @@ pub(crate) fn reviewed_config(
     match ParsedConfig::of(&loaded.file).config {
         Ok(config) => {
             let mut review = Review::from_borrowed(&mut loaded.file, &surroundings(context));
-            if has_environment(context) {
-                config.judge_secrets(&loaded.file, &mut review.findings);
-            }
+            config.judge_secrets(&loaded.file, &mut review.findings);
             review.findings.extend(loaded.notes);
             Ok((config, review))
         }
@@ -127,12 +125,6 @@ pub(crate) fn reviewed_config(
             Err(refusal)
         }
     }
-}
-
-/// Returns whether a variable that looks unset is unset. An external WASI runtime, the only platform
-/// without modes, passes the environment only on request.
-fn has_environment(context: &CommandContext<'_>) -> bool {
-    context.form.filesystem().sets_modes() || context.variable("PATH").is_some()
 }
 
 /// Describes the node's environment for the rules. The command runs on the node's machine, so the
