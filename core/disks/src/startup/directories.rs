@@ -53,7 +53,7 @@ problems! {
         logs "No space left on device";
     nearly_full() => NoSpace,
         "is on a file system with little or no free space. Kafka takes the directory offline at \
-         the first write that does not fit";
+         the first write that does not fit, or stops";
     access_denied() => NoAccess, "cannot be read or written by the user that runs the node";
     denied_to_the_owner(owner: u32) => OwnedByRoot,
         "cannot be read or written by user {owner}, who owns the node's disk";
@@ -209,9 +209,8 @@ pub(super) fn check_free_space(
     };
     let (consequence, problem) = match free.blocks.min(free.entries) {
         0 if log_dir.number == 0 => (Fails, full()),
-        0 if segments_at_risk > 0 => (Degraded, nearly_full()),
-        // A broker frees a little space by removing `.kafka_cleanshutdown`, which may be enough to
-        // start.
+        // A broker frees a little space by removing `.kafka_cleanshutdown` or by emptying segments,
+        // which may be enough to start.
         room if room < LOW_SPACE.saturating_add(segments_at_risk) => (Unknown, nearly_full()),
         _ => return None,
     };

@@ -38,7 +38,7 @@ fn only_a_full_metadata_disk_is_sure_to_stop_a_node() {
     }
 }
 
-const PARTITIONS: [&str; 5] = ["big-0", "orders-0", "orders-1", "pay-0", "pay-1"];
+pub(crate) const PARTITIONS: [&str; 5] = ["big-0", "orders-0", "orders-1", "pay-0", "pay-1"];
 
 /// A killed node whose disk `name` is filled by `fill`. A segment that was written in the last run has
 /// no producer snapshot yet, so that the recovery needs room for one.
@@ -54,7 +54,7 @@ fn killed_on_a_full_disk(release: Release, name: &str, fill: &str) -> Trial {
 /// Each disk, what fills it, the verdict, and the segments among which a start empties some. Which
 /// ones depends on the order in which the recovery frees and takes blocks.
 const FULL_DISKS: [(&str, &str, &str, &str); 2] = [
-    ("d2", "cat /dev/zero > filler", "degraded", "*/*.log"),
+    ("d2", "cat /dev/zero > filler", "unknown", "*/*.log"),
     (
         "d1",
         "seq -f filler%g 200 | xargs touch",
