@@ -10,10 +10,12 @@ use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::golden::shell;
 
 use crate::disk::Disk;
+use crate::killed_nodes::{ledger, served};
 use crate::node_runner::{NodeRunner, USER};
 use crate::report::Report;
 use crate::table::Verdict;
-use crate::{log, remedy};
+use crate::trial::Trial;
+use crate::{full, log, remedy};
 
 fn with_a_partition_of_root(partition: &str) -> Disk {
     let disk = Disk::unpacked("base");
@@ -64,4 +66,33 @@ fn a_partition_of_root_stops_the_node_of_another_user() {
         let node = runner.trial(&disk);
         assert_eq!(node.verdict, Verdict::Starts, "{node}");
     }
+}
+
+/// A killed node that can write the segments of `orders-1`, but no new producer snapshot beside them.
+fn killed_with_a_directory_of_root() -> Trial {
+    let mut trial = Trial::new(Release::V4_3_1, "safe-defaults/healthy-killed.tar.gz");
+    trial.runner.become_user();
+    trial.runner.chown_to_node_user(&trial.disk);
+    trial.shell("cp -a d2/orders-1 old && rm d2/orders-1/*.snapshot && chown 0:0 d2/orders-1");
+    assert!(trial.assert_verdict("degraded").mentions("erase records"));
+    trial
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=doctor runs it"]
+fn a_start_with_a_directory_of_root_erases_records() {
+    let mut trial = killed_with_a_directory_of_root();
+    trial.runner.start(&trial.disk);
+    trial.runner.assert_ready();
+    trial.runner.host.kill();
+    trial.shell("test $(cat d2/orders-1/*.log | wc -c) -lt $(cat old/*.log | wc -c)");
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=doctor runs it"]
+fn no_record_is_lost_if_the_owner_is_changed_before_the_start() {
+    let mut trial = killed_with_a_directory_of_root();
+    trial.run_repairs();
+    trial.assert_verdict("starts");
+    assert_eq!(served(&mut trial, &full::PARTITIONS), ledger(&trial));
 }
