@@ -150,12 +150,12 @@ public final class Load {
     private void move(Producer<String, String> producer, int round) throws Exception {
         var replica = new TopicPartitionReplica("moves", 0, 1);
         String target = directories.get(round % directories.size()).textValue();
-        write(producer, "moves");
-        admin.alterReplicaLogDirs(Map.of(replica, target)).all().get();
-        while (!target.equals(admin.describeReplicaLogDirs(List.of(replica)).all().get()
-                .get(replica).getCurrentReplicaLogDir())) {
+        do {
             write(producer, "moves");
+            // The request is repeated, because a repair after a kill may have cancelled the move.
+            admin.alterReplicaLogDirs(Map.of(replica, target)).all().get();
             Thread.sleep(100);
-        }
+        } while (!target.equals(admin.describeReplicaLogDirs(List.of(replica)).all().get()
+                .get(replica).getCurrentReplicaLogDir()));
     }
 }

@@ -27,14 +27,15 @@ impl Load {
     /// Waits until each kind of work was done `min_rounds` more times.
     #[track_caller]
     pub fn wait_for(&mut self, min_rounds: u32) {
-        self.rounds(&json!({}));
         let mut sums: BTreeMap<String, u32> = BTreeMap::new();
-        until("each kind of work", || {
-            for (kind, rounds) in self.rounds(&json!({})) {
-                *sums.entry(kind).or_default() += rounds;
-            }
-            sums.values().all(|sum| *sum >= min_rounds).then_some(())
-        });
+        for awaited in self.rounds(&json!({})).into_keys() {
+            until(&format!("the work `{awaited}`"), || {
+                for (kind, rounds) in self.rounds(&json!({})) {
+                    *sums.entry(kind).or_default() += rounds;
+                }
+                (sums[&awaited] >= min_rounds).then_some(())
+            });
+        }
     }
 
     /// Sends a call, and returns the rounds of each kind of work since the previous call.
