@@ -64,6 +64,11 @@ pub(super) fn has_reference(text: &str, field: Field) -> bool {
 }
 
 fn name_has_reference(text: &str) -> bool {
+    // Most names have none of the characters that begin a reference, and each search below is slow to start.
+    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-.:*/".contains(&byte);
+    if text.bytes().all(is_plain) {
+        return false;
+    }
     let mut after_dollars = text.split('$').skip(1);
     let has_expression = |pair: &Delimiters| pair.contents(text).any(is_expression);
     // A shorter name may be a percent-encoded character, or an abbreviation.
@@ -146,7 +151,7 @@ impl Delimiters {
 
     /// Returns the text between the delimiters, if they enclose all of `text`.
     fn enclosed(self, text: &str) -> Option<&str> {
-        text.strip_prefix(self.open)?.strip_suffix(self.close)
+        text.strip_circumfix(self.open, self.close)
     }
 }
 

@@ -41,3 +41,7 @@ pub use metadata_record::{
     Topic, TopicConfig,
 };
 pub(crate) use topic_config::keep_last_configs;
+
+/// The capacity with which the encoding of a record begins. Most records fit, and growing a vector
+/// takes longer than encoding one.
+const USUAL_RECORD_BYTES: usize = 128;

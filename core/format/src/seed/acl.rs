@@ -2,7 +2,7 @@
 
 use alloc::format;
 use alloc::string::String;
-use core::fmt;
+use core::fmt::{self, Write as _};
 use core::str::FromStr;
 
 use super::repeated::RepeatedKey;
@@ -308,22 +308,21 @@ fn parse_variant<T: Copy + fmt::Debug>(
     text: &str,
     error: fn(String) -> AclError,
 ) -> Result<T, AclError> {
-    let found = all
-        .iter()
-        .find(|variant| is_spelling_of(&format!("{variant:?}"), text));
+    let mut name = String::new();
+    let found = all.iter().find(|variant| {
+        name.clear();
+        write!(name, "{variant:?}").is_ok() && (text == name || is_constant_of(&name, text))
+    });
     found.copied().ok_or_else(|| error(text.into()))
 }
 
-/// Returns whether `text` is a name such as `DescribeConfigs`, or its constant `DESCRIBE_CONFIGS`.
-fn is_spelling_of(name: &str, text: &str) -> bool {
-    let mut constant = String::new();
-    for letter in name.chars() {
-        if letter.is_ascii_uppercase() && !constant.is_empty() {
-            constant.push('_');
-        }
-        constant.push(letter.to_ascii_uppercase());
-    }
-    text == name || text == constant
+/// Returns whether `text` is `DESCRIBE_CONFIGS` for a name such as `DescribeConfigs`.
+fn is_constant_of(name: &str, text: &str) -> bool {
+    let constant = name.bytes().enumerate().flat_map(|(at, letter)| {
+        let separator = (at > 0 && letter.is_ascii_uppercase()).then_some(b'_');
+        separator.into_iter().chain([letter.to_ascii_uppercase()])
+    });
+    constant.eq(text.bytes())
 }
 
 /// Returns an entry as a value of `--add-acl`.

@@ -219,11 +219,13 @@ fn check_acls(request: &CheckedRequest) -> Vec<Note> {
             let in_part = || pasted::find(part?, Field::Name);
             let artifact = pasted::find(value, Field::Name).or_else(in_part);
             // `list-as-one-value` reports the spaces around a name.
-            let is_reported = specification
-                .names_with_stray_text()
-                .any(|name| name == value);
+            let is_reported = || {
+                specification
+                    .names_with_stray_text()
+                    .any(|name| name == value)
+            };
             if let Some(artifact) =
-                artifact.filter(|artifact| *artifact != Artifact::Space || !is_reported)
+                artifact.filter(|artifact| *artifact != Artifact::Space || !is_reported())
             {
                 warnings.push(artifact_warning("the --add-acl value", value, artifact));
             }

@@ -12,6 +12,7 @@ use alloc::vec::Vec;
 use super::error::DecodeError;
 use super::error::EncodeError;
 use crate::ids::Uuid;
+use crate::records::USUAL_RECORD_BYTES;
 
 /// The maximum size of a sequence in the reader's memory, in bytes (wincode's preallocation
 /// limit).
@@ -25,9 +26,15 @@ const UUID_LENGTH: usize = 16;
 const NO_NODE: u64 = u64::MAX;
 
 /// A writer of the fields of a payload.
-#[derive(Default)]
 pub(crate) struct Writer {
     out: Vec<u8>,
+}
+
+impl Default for Writer {
+    fn default() -> Self {
+        let out = Vec::with_capacity(USUAL_RECORD_BYTES);
+        Self { out }
+    }
 }
 
 impl Writer {

@@ -38,6 +38,7 @@ pub use payload::{METADATA_TYPE_NAMES, PayloadError, decode_control, decode_meta
 pub use value::{Struct, Value};
 
 use crate::mask::is_harmless_stored_key;
+use crate::records::USUAL_RECORD_BYTES;
 
 /// The text in place of a secret.
 pub const REDACTED: &str = "***";
@@ -178,7 +179,7 @@ impl Message {
     /// three bytes, as in Kafka. [`EncodeError::ValueType`] if [`redact`](Self::redact) has
     /// replaced key material.
     pub fn encode(&self) -> Result<Vec<u8>, EncodeError> {
-        let mut out = Vec::new();
+        let mut out = Vec::with_capacity(USUAL_RECORD_BYTES);
         let Self {
             schema, version, ..
         } = *self;
