@@ -148,6 +148,8 @@ pub fn first_wide_line(bytes: &[u8]) -> Option<usize> {
 
 #[cfg(test)]
 mod tests {
+    use core::assert_matches;
+
     use super::*;
 
     #[test]
@@ -158,17 +160,11 @@ mod tests {
             *"a\n\u{fffd}".as_bytes()
         );
         bytes.resize(MAX_REPLACED_BYTES + 1, 0xff);
-        assert!(matches!(
-            &TextFile::lossy(&bytes).0,
-            Cow::Borrowed([b'a', ..])
-        ));
+        assert_matches!(&TextFile::lossy(&bytes).0, Cow::Borrowed([b'a', ..]));
         let error = TextFile::decode(&bytes).unwrap_err();
         assert_eq!((error.line, error.fault), (2, EncodingFault::MalformedUtf8));
         bytes.fill(b'a');
-        assert!(matches!(
-            &TextFile::decode(&bytes).unwrap().0,
-            Cow::Borrowed(_)
-        ));
+        assert_matches!(&TextFile::decode(&bytes).unwrap().0, Cow::Borrowed(_));
     }
 
     /// The bytes are those of `iconv`.

@@ -1,5 +1,6 @@
 //! Fuzzes the parsers and writers of Java properties files and of `meta.properties`.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 
 use krabka_format_formatter::internal::java::properties::{load, store};
@@ -40,10 +41,7 @@ pub(super) fn meta_properties(bytes: &[u8]) {
         Ok(properties) => properties,
         Err(error) => return assert_printable(&error.to_string()),
     };
-    assert!(
-        matches!(kafka_result, Ok(KafkaMetaProperties::V1 { .. })),
-        "{kafka_result:?}"
-    );
+    assert_matches!(kafka_result, Ok(KafkaMetaProperties::V1 { .. }));
     let written = properties.write(0);
     let reparsed = MetaProperties::parse(&written).expect("our own file");
     assert_eq!(reparsed.cluster_id(), properties.cluster_id());

@@ -1,5 +1,6 @@
 //! Tests a broker's boot while another process uses the same log directories.
 
+use std::assert_matches;
 use std::error::Error as _;
 
 use krabka_format_formatter::filesystem::{Filesystem as _, Readers};
@@ -122,7 +123,7 @@ fn stops_if_another_boot_has_changed_a_data_directory() {
             let before = disk.snapshot();
             let error =
                 boot::apply(&stale_plan.unwrap(), &findings, &mut |_: &Progress| {}).unwrap_err();
-            assert!(matches!(error, BootError::ConcurrentChange(_)), "{error:?}");
+            assert_matches!(error, BootError::ConcurrentChange(_));
             assert_eq!(disk.snapshot(), before);
             drop(findings);
             assert_eq!(broker::boot(&disk).unwrap().0, node);

@@ -11,6 +11,7 @@ mod memory;
 mod same_bytes;
 mod typed_values;
 
+use std::assert_matches;
 use std::{env, fs};
 
 use krabka_format::meta_properties::{Comparison, StoreError};
@@ -74,10 +75,7 @@ fn stores_a_directory_id_and_changes_no_other_id() {
         assert_eq!(fs::read_to_string(&file).unwrap(), stored);
     }
     fs::write(&file, "node.id=").unwrap();
-    assert!(matches!(
-        properties.store(temp_dir.path()),
-        Err(StoreError::Read(_))
-    ));
+    assert_matches!(properties.store(temp_dir.path()), Err(StoreError::Read(_)));
 
     // An earlier call has crashed.
     fs::write(&file, old).unwrap();
@@ -98,20 +96,14 @@ fn stores_a_directory_id_and_changes_no_other_id() {
     fs::remove_file(&file).unwrap();
     let lock = fs::File::open(temp_dir.path()).unwrap();
     lock.lock().unwrap();
-    assert!(matches!(
-        properties.store(temp_dir.path()),
-        Err(StoreError::File(_))
-    ));
+    assert_matches!(properties.store(temp_dir.path()), Err(StoreError::File(_)));
     lock.unlock().unwrap();
     properties.store(temp_dir.path()).unwrap();
     assert_eq!(properties.compare(temp_dir.path()), Ok(Comparison::Same));
 
     let absent = temp_dir.path().join("absent");
     assert_eq!(MetaProperties::load(&absent), Ok(None));
-    assert!(matches!(
-        properties.store(&absent),
-        Err(StoreError::File(_))
-    ));
+    assert_matches!(properties.store(&absent), Err(StoreError::File(_)));
 }
 
 #[test]

@@ -190,6 +190,8 @@ fn migrate() -> Remedy {
 
 #[cfg(test)]
 mod tests {
+    use core::assert_matches;
+
     use super::*;
     use crate::ids::Uuid;
     use crate::records::Topic;
@@ -204,7 +206,7 @@ mod tests {
         });
         let source =
             |seed: &[MetadataRecord]| TopicSource::EmptyCluster.given_bootstrap_records(seed);
-        assert!(matches!(source(&[]), TopicSource::EmptyCluster));
-        assert!(matches!(source(&[topic]), TopicSource::Supplied));
+        assert_matches!(source(&[]), TopicSource::EmptyCluster);
+        assert_matches!(source(&[topic]), TopicSource::Supplied);
     }
 }

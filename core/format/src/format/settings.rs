@@ -336,6 +336,8 @@ impl RawSettings {
 
 #[cfg(test)]
 mod tests {
+    use core::assert_matches;
+
     use super::*;
 
     use alloc::string::ToString as _;
@@ -383,7 +385,7 @@ mod tests {
         let mut krabka = settings(&["/d"]);
         krabka.cluster_id = Some(free_form);
         let error = krabka.check();
-        assert!(matches!(error, Err(FormatError::InvalidClusterId(_))));
+        assert_matches!(error, Err(FormatError::InvalidClusterId(_)));
 
         let mut kafka = settings(&["/d"]);
         kafka.kafka_version = "4.3.1".parse().ok();

@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
@@ -166,7 +167,7 @@ fn reads_the_files_of_a_formatted_node() {
     let disks = Disks::formatted();
     let read = |name| fs::read(disks.0.path().join("m").join(name)).unwrap();
     let records = read_records_file(&read(BOOTSTRAP_RECORDS)).unwrap();
-    assert!(matches!(records[0], MetadataRecord::FeatureLevel(_)));
+    assert_matches!(records[0], MetadataRecord::FeatureLevel(_));
     let keys = java_properties::load(&read(FILE_NAME)).unwrap();
     assert!(format!("{keys:?}").contains(CLUSTER_ID));
     assert_eq!(properties(&disks.0.path().join("m")).version(), 1);

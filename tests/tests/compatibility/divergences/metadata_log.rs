@@ -2,6 +2,8 @@
 //! metadata log. The cases check the files of each quorum mode, and compare the zero checkpoint
 //! with that of Kafka 4.4.
 
+use std::assert_matches;
+
 use krabka_format_formatter::internal::records::ControlRecord;
 use krabka_format_formatter::internal::records::kafka::snapshot::{Snapshot, SnapshotRecords};
 use krabka_format_tests::golden;
@@ -240,10 +242,7 @@ fn without_voters(mut snapshot: Snapshot) -> Snapshot {
         panic!("the first batch has no control records")
     };
     let voters = control.pop();
-    assert!(
-        matches!(voters, Some(ControlRecord::KRaftVoters { .. })),
-        "{voters:?}"
-    );
+    assert_matches!(voters, Some(ControlRecord::KRaftVoters { .. }));
     for batch in snapshot.batches.iter_mut().skip(1) {
         batch.base_offset -= 1;
     }

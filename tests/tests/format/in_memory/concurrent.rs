@@ -3,6 +3,7 @@
 //! A state consists of the disk and of the progress of each run. If several orders lead to the same
 //! state, the test follows only one of these orders further, because the results would be the same.
 
+use std::assert_matches;
 use std::collections::{BTreeMap, BTreeSet};
 
 use krabka_format_formatter::filesystem::{ErrorKind, Filesystem as _, Operation};
@@ -476,9 +477,6 @@ fn judges_a_leftover_by_what_is_there_when_it_is_opened() {
             observe_unmarked(&disk, &["/d1".into()], Layout::Krabka, Nesting::default()).unwrap();
         survey.directories.remove(0).state
     };
-    assert!(matches!(state_after(remove), State::Interrupted(_)));
-    assert!(matches!(
-        state_after(replace_by_a_pipe),
-        State::Foreign { .. }
-    ));
+    assert_matches!(state_after(remove), State::Interrupted(_));
+    assert_matches!(state_after(replace_by_a_pipe), State::Foreign { .. });
 }

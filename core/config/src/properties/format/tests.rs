@@ -1,5 +1,7 @@
 //! Tests of deriving format settings, and of reruns on formatted nodes.
 
+use core::assert_matches;
+
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::QuorumSettings;
 use krabka_format_formatter::internal::format::RawSettings;
@@ -55,7 +57,7 @@ fn requires_a_flag_on_a_controller_without_voters() {
          the following: --standalone, --initial-controllers, or --no-initial-controllers."
     );
     let settings = choose("4.3.1", &DYNAMIC, QuorumFlag::Standalone).unwrap();
-    assert!(matches!(settings.quorum, QuorumSettings::Standalone(_)));
+    assert_matches!(settings.quorum, QuorumSettings::Standalone(_));
 }
 
 /// KIP-853 came with Kafka 3.9.

@@ -179,6 +179,8 @@ fn write_list(out: &mut Vec<u8>, ids: &[i32]) -> Result<(), EncodeError> {
 
 #[cfg(test)]
 mod tests {
+    use core::assert_matches;
+
     use krabka_format_formatter::internal::records::kafka::metadata::encode;
     use krabka_format_formatter::records::{LeaderRecoveryState, MetadataRecord, Partition};
 
@@ -261,10 +263,10 @@ mod tests {
             eligible: &[1],
             last_known: &[],
         };
-        assert!(matches!(
+        assert_matches!(
             state.encode(22, Vec::new()),
             Err(EncodeError::FieldNotInVersion { version: 1, .. })
-        ));
+        );
         assert!(state.encode(23, Vec::new()).is_ok());
     }
 }

@@ -4,6 +4,7 @@
     reason = "a test creates the files that the guest then finds"
 )]
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::{IoSlice, IoSliceMut};
@@ -586,9 +587,9 @@ fn a_directory_that_became_a_link_is_not_entered() {
     fs::rename(scratch.at("directory"), scratch.at("new")).expect("it is moved away");
     symlink("new", scratch.at("directory")).expect("a link in its place");
     let opened = scratch.open("directory", OFlags::DIRECTORY, false);
-    assert!(matches!(opened.err(), Some(Errno::Notdir | Errno::Loop)));
+    assert_matches!(opened.err(), Some(Errno::Notdir | Errno::Loop));
     let status = poll_once(scratch.handle.get_path_filestat("directory/inner", true));
-    assert!(matches!(status.err(), Some(Errno::Notdir | Errno::Loop)));
+    assert_matches!(status.err(), Some(Errno::Notdir | Errno::Loop));
 }
 
 /// The directory may be moved and replaced while the handle is open.

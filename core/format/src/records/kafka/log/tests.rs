@@ -3,6 +3,7 @@
 
 use alloc::vec;
 use alloc::vec::Vec;
+use core::assert_matches;
 
 use super::*;
 use crate::filesystem::{Fault, ReadFile};
@@ -219,7 +220,7 @@ fn names_the_fault_of_a_record() {
     // A record of 64 MiB is valid, but exceeds the limit for memory.
     let findings = read_log(&in_lz4("80808040"));
     assert_eq!(findings.damage, []);
-    assert!(matches!(findings.unread[..], [Unread::TooLarge(_)]));
+    assert_matches!(findings.unread[..], [Unread::TooLarge(_)]);
 }
 
 /// A topic's `max.message.bytes` may exceed the limit for memory.

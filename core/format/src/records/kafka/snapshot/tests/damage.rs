@@ -1,6 +1,8 @@
 //! Snapshots that are truncated, have flipped bits, or consist of the wrong
 //! batches.
 
+use core::assert_matches;
+
 use super::*;
 use crate::records::kafka::batch::Batch;
 
@@ -192,10 +194,7 @@ fn refuses_batches_that_no_snapshot_has() {
     let mut batch = data_batch();
     batch.records.push(batch.records[0].clone());
     let error = Snapshot::decode(&with(&batch));
-    assert!(matches!(
-        error,
-        Err(SnapshotError::Log { position: 83, .. })
-    ));
+    assert_matches!(error, Err(SnapshotError::Log { position: 83, .. }));
 }
 
 /// The decoder keeps all records, and a compressed batch of a few KB can have records of many GB.
