@@ -27,6 +27,9 @@ def counts(binary: str, folder: Path) -> dict[str, int]:
     scram = "--add-scram=SCRAM-SHA-256=[name=a,password=p,salt=c2FsdA==]"
     found["format, one credential"] = count_instructions([*ours, scram])
     found["dump of 1 MB"] = count_instructions([binary, "dump", str(log)])
+    found["dump --sandbox of 1 MB"] = count_instructions(
+        [binary, "dump", "--sandbox", str(log)]
+    )
     found["dump --verify of 1 MB"] = count_instructions(
         [binary, "dump", "--verify", str(log)]
     )
