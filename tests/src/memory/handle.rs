@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use krabka_format_formatter::filesystem::{
     Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Holder, Identity, Lock, Opened,
-    Operation, Owner, PendingSync, ReadFile, Readers, Room,
+    Operation, Owner, PendingSync, ReadFile, Readers, Room, SyncStart,
 };
 use krabka_format_formatter::internal::filesystem::{FinishProgram, Repairable, in_blocks};
 
@@ -226,6 +226,7 @@ impl Directory for Handle {
         name: &str,
         bytes: &[u8],
         _readers: Readers,
+        _start: SyncStart,
     ) -> Result<Option<PendingSync>, Fault> {
         let Some(inode) = self
             .state

@@ -17,7 +17,9 @@ fn main() -> ExitCode {
     let mounts = disks::mount::enter_mount_namespace();
     Suite::new()
         .group("disks", &[], |suite| disks::cases(suite, &mounts))
-        .group("system_calls", &[], system_calls::cases)
+        .group("system_calls", &[], |suite| {
+            system_calls::cases(suite, &mounts)
+        })
         .group("concurrent", &[], concurrent::cases)
         .run()
 }

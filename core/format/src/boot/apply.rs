@@ -125,7 +125,7 @@ fn make_ready<'a>(
     if let Some(change) = &directory.change {
         for step in &change.steps {
             executor
-                .execute(step, journal)
+                .execute(step, &[], journal)
                 .map_err(classify_concurrent_change)?;
         }
         return Ok(executor.durability());

@@ -128,8 +128,18 @@ pub struct Identity {
     pub inode: u64,
 }
 
-/// Syncs a file that [`Directory::begin_file`] has written, through the descriptor that wrote it.
-pub type PendingSync = Box<dyn FnOnce() -> Result<(), Fault>>;
+/// Completes the sync of [`Directory::begin_file`] or [`Directory::begin_sync`], and returns its result.
+/// A file is synced through the descriptor that wrote it.
+pub type PendingSync<T = ()> = Box<dyn FnOnce() -> Result<T, Fault>>;
+
+/// The moment at which the sync of [`Directory::begin_file`] starts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum SyncStart {
+    /// When the [`PendingSync`] is called.
+    Deferred,
+    /// At once and in the background, if the platform can. Other disks then need not wait for this one.
+    Background,
+}
 
 /// A handle on one directory. Apart from [`open_parent`](Self::open_parent) and
 /// [`sync_parent`](Self::sync_parent), its methods reach nothing outside of the directory.
@@ -227,6 +237,7 @@ pub trait Directory: core::fmt::Debug {
         name: &str,
         bytes: &[u8],
         readers: Readers,
+        _start: SyncStart,
     ) -> Result<Option<PendingSync>, Fault> {
         self.create_file(name, bytes, readers).map(|()| None)
     }
@@ -320,6 +331,12 @@ pub trait Directory: core::fmt::Debug {
     /// After this method has returned [`Durability::Durable`], all earlier creations,
     /// renames and removals in this directory are on stable storage.
     fn sync(&self) -> Result<Durability, Fault>;
+
+    /// Starts [`sync`](Self::sync) in the background. Returns `None` if that is not possible, as the
+    /// default implementation does. The caller then calls `sync`.
+    fn begin_sync(&self) -> Option<PendingSync<Durability>> {
+        None
+    }
 
     /// Syncs the parent directory as [`sync`](Self::sync) does. After this method has returned
     /// [`Durability::Durable`], the entry of this directory is on stable storage.

@@ -10,12 +10,13 @@ use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::sync::Arc;
+use std::{panic, thread};
 
 use cap_fs_ext::{DirExt, FollowSymlinks, OpenOptionsFollowExt, OpenOptionsSyncExt};
 use cap_std::fs::{Dir, DirEntry, File, FileType, OpenOptions};
 use krabka_format_formatter::filesystem::{
     Access, Directory, Durability, Entry, EntryKind, EntryPermissions, ErrorKind, Fault, Holder,
-    Identity, Lock, Operation, Owner, PendingSync, ReadFile, Readers, Room, TrialFile,
+    Identity, Lock, Operation, Owner, PendingSync, ReadFile, Readers, Room, SyncStart, TrialFile,
 };
 use krabka_format_formatter::internal::filesystem::{Repairable, in_blocks};
 use krabka_format_os::{OpenFile, fault, read_bounded};
@@ -138,12 +139,17 @@ impl Directory for NativeDirectory {
         name: &str,
         bytes: &[u8],
         readers: Readers,
+        start: SyncStart,
     ) -> Result<Option<PendingSync>, Fault> {
         let mut file = self.create_empty_file(name, readers)?;
         file.write_all(bytes).map_err(to_fault(Operation::Write))?;
-        system_calls::start_write_back(&file);
-        let sync = move || sync_to_disk(&file).map_err(to_fault(Operation::Sync));
-        Ok(Some(Box::new(sync)))
+        Ok(Some(match start {
+            SyncStart::Background => sync_in_background(file, sync_to_disk),
+            SyncStart::Deferred => {
+                system_calls::start_write_back(&file);
+                Box::new(move || sync_to_disk(&file).map_err(to_fault(Operation::Sync)))
+            }
+        }))
     }
 
     fn copy_file(
@@ -189,6 +195,11 @@ impl Directory for NativeDirectory {
     fn sync(&self) -> Result<Durability, Fault> {
         let synced = open_for_sync(&self.directory).and_then(|opened| sync_directory(&opened));
         synced.map_err(to_fault(Operation::Sync))
+    }
+
+    fn begin_sync(&self) -> Option<PendingSync<Durability>> {
+        let opened = open_for_sync(&self.directory).ok()?;
+        Some(sync_in_background(opened, sync_directory))
     }
 
     fn sync_parent(&self) -> Result<Durability, Fault> {
@@ -339,6 +350,25 @@ fn stat_file_type(entry: &DirEntry) -> io::Result<Option<FileType>> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
         Err(error) => Err(error),
     }
+}
+
+/// Starts `sync` in a thread. If the system refuses one, the sync runs when its result is needed.
+fn sync_in_background<T: Send + 'static>(
+    file: File,
+    sync: fn(&File) -> io::Result<T>,
+) -> PendingSync<T> {
+    let file = Arc::new(file);
+    let for_thread = Arc::clone(&file);
+    let spawned = thread::Builder::new().spawn(move || sync(&for_thread));
+    Box::new(move || {
+        let result = match spawned {
+            Ok(thread) => thread
+                .join()
+                .unwrap_or_else(|cause| panic::resume_unwind(cause)),
+            Err(_) => sync(&file),
+        };
+        result.map_err(to_fault(Operation::Sync))
+    })
 }
 
 fn entry_kind(file_type: FileType) -> EntryKind {

@@ -16,13 +16,15 @@ mod modes;
 mod owners;
 mod read;
 mod repair;
+mod several_disks;
 mod signals;
 mod strace;
 mod system;
 
+use krabka_format_tests::forms::Unavailable;
 use krabka_format_tests::suite::Suite;
 
-pub(crate) fn cases(suite: Suite) -> Suite {
+pub(crate) fn cases(suite: Suite, mounts: &Result<(), Unavailable>) -> Suite {
     let traced = strace::available();
     let suite = kill::add(suite, &traced);
     let suite = fail::add(suite, &traced);
@@ -30,6 +32,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     let suite = owners::add(suite, &traced);
     let suite = read::add(suite, &traced);
     let suite = repair::add(suite, &traced);
+    let suite = several_disks::add(suite, &traced.clone().and(mounts.clone()));
     let suite = system::add(suite, &traced);
     signals::add(suite, &traced)
 }

@@ -2,13 +2,15 @@
 #![deny(clippy::wildcard_enum_match_arm)]
 
 use alloc::boxed::Box;
+use alloc::collections::VecDeque;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::confirm::ignore_read_only;
 use super::error::{StepError, file_error, missing_handle_error};
+use super::syncs::{UnsyncedFile, sync_start};
 use crate::filesystem::{
-    Directory, Durability, ErrorKind, Fault, FsError, Operation, PendingSync, Readers, join,
+    Directory, Durability, ErrorKind, Fault, FsError, Operation, PendingSync, Readers, SyncStart,
+    join,
 };
 use crate::layout::METADATA_PARTITION;
 use crate::log_directories::progress::Journal;
@@ -31,19 +33,8 @@ pub(super) struct CreatedDirectory<'a> {
     pub(super) name: &'a str,
 }
 
-/// The most files that wait for their sync, each with an open descriptor.
-const MAX_UNSYNCED_FILES: usize = 16;
-
-/// A file that was written, and still has to be synced.
-#[derive(derive_more::Debug)]
-struct UnsyncedFile {
-    path: String,
-    #[debug(skip)]
-    sync: PendingSync,
-}
-
 /// The execution of steps on the directories that a survey opened.
-#[derive(Debug)]
+#[derive(derive_more::Debug)]
 pub(crate) struct Executor<'a> {
     survey: &'a Survey,
     pub(super) places: &'a [PlaceOrigin],
@@ -53,12 +44,16 @@ pub(crate) struct Executor<'a> {
     /// must not use them.
     failed: Vec<(Place, StepError)>,
     pub(super) written: Vec<WrittenFile<'a>>,
-    unsynced: Vec<UnsyncedFile>,
+    pub(super) unsynced: Vec<UnsyncedFile>,
+    pub(super) sync_start: SyncStart,
+    /// The syncs that have started for the next steps, which are all [`Step::SyncDirectory`].
+    #[debug(skip)]
+    pub(super) started_syncs: VecDeque<PendingSync<Durability>>,
     /// The log directories whose metadata log this run has made private.
     pub(super) with_private_log: Vec<Place>,
     /// The directories that this run has created, in that order.
     pub(super) created: Vec<CreatedDirectory<'a>>,
-    durability: Durability,
+    pub(super) durability: Durability,
     /// True if any step so far has changed anything on disk.
     pub(super) has_changed: bool,
 }
@@ -73,6 +68,8 @@ impl<'a> Executor<'a> {
             failed: Vec::new(),
             written: Vec::new(),
             unsynced: Vec::new(),
+            sync_start: sync_start(survey),
+            started_syncs: VecDeque::new(),
             with_private_log: Vec::new(),
             created: Vec::new(),
             durability: Durability::Durable,
@@ -88,19 +85,23 @@ impl<'a> Executor<'a> {
     /// Executes one step. After an error, the caller may continue with the steps of another log
     /// directory. A step that needs a failed directory returns that directory's error.
     ///
+    /// `next_steps` are those that the caller executes directly after this one, unless it fails.
+    ///
     /// # Errors
     /// [`StepError`].
     pub(crate) fn execute(
         &mut self,
         step: &'a Step,
+        next_steps: &[Step],
         journal: &mut dyn Journal,
     ) -> Result<(), StepError> {
         let result = self
             .sync_files_before(step)
-            .and_then(|()| self.dispatch(step, journal));
+            .and_then(|()| self.dispatch(step, next_steps, journal));
         if result.is_err() {
             // These files stay leftovers, and must not fail the steps of another log directory.
             self.unsynced.clear();
+            self.started_syncs.clear();
         }
         self.has_changed |= has_changed_disk(step, result.as_ref().err());
         if let Err(error) = &result
@@ -109,31 +110,6 @@ impl<'a> Executor<'a> {
             self.failed.push((place, error.clone()));
         }
         result
-    }
-
-    /// Syncs the written files, unless the step only stages more. So no directory is synced, and
-    /// nothing is renamed or removed, before they are on stable storage.
-    fn sync_files_before(&mut self, step: &Step) -> Result<(), StepError> {
-        let can_wait = match step {
-            Step::Announce(_)
-            | Step::CreateDirectory { .. }
-            | Step::RestrictMetadataLog { .. }
-            | Step::WriteFile { .. }
-            | Step::Lock { .. } => self.unsynced.len() < MAX_UNSYNCED_FILES,
-            Step::Rename { .. }
-            | Step::Publish { .. }
-            | Step::RemoveFile { .. }
-            | Step::RemoveLeftover { .. }
-            | Step::RemoveDirectory { .. }
-            | Step::SyncDirectory { .. }
-            | Step::SyncParent { .. } => false,
-        };
-        if !can_wait {
-            for UnsyncedFile { path, sync } in core::mem::take(&mut self.unsynced) {
-                sync().map_err(|fault| file_error(fault, path))?;
-            }
-        }
-        Ok(())
     }
 
     /// Returns the directory that a step creates or syncs. For [`Step::SyncParent`], returns the
@@ -163,7 +139,12 @@ impl<'a> Executor<'a> {
         }
     }
 
-    fn dispatch(&mut self, step: &'a Step, journal: &mut dyn Journal) -> Result<(), StepError> {
+    fn dispatch(
+        &mut self,
+        step: &'a Step,
+        next_steps: &[Step],
+        journal: &mut dyn Journal,
+    ) -> Result<(), StepError> {
         match step {
             Step::Announce(progress) => {
                 journal.begins(progress);
@@ -215,7 +196,13 @@ impl<'a> Executor<'a> {
                 self.close(*parent, name);
                 self.with_handle(*parent, name, |directory| directory.remove_directory(name))
             }
-            Step::SyncDirectory { directory, witness } => self.sync(*directory, witness.as_deref()),
+            Step::SyncDirectory { directory, witness } => {
+                let started = self.started_syncs.pop_front();
+                if started.is_none() {
+                    self.start_directory_syncs(next_steps);
+                }
+                self.complete_sync(*directory, witness.as_deref(), started)
+            }
             Step::SyncParent { directory } => self.sync_parent(*directory),
             Step::Lock { directory } => self.lock(*directory),
         }
@@ -229,7 +216,11 @@ impl<'a> Executor<'a> {
         readers: Readers,
     ) -> Result<(), StepError> {
         let path = join(&self.path(directory), name);
-        match self.handle(directory)?.begin_file(name, bytes, readers) {
+        let start = self.sync_start;
+        match self
+            .handle(directory)?
+            .begin_file(name, bytes, readers, start)
+        {
             Ok(Some(sync)) => self.unsynced.push(UnsyncedFile { path, sync }),
             Ok(None) => {}
             Err(fault) => return Err(file_error(fault, path)),
@@ -285,7 +276,7 @@ impl<'a> Executor<'a> {
         }
     }
 
-    fn is_ancestor(&self, place: Place) -> bool {
+    pub(super) fn is_ancestor(&self, place: Place) -> bool {
         matches!(self.places.get(place.0), Some(origin) if origin.role == Role::Ancestor)
     }
 
@@ -319,7 +310,7 @@ impl<'a> Executor<'a> {
     /// Removes a harmless file of an interrupted run, if this user may change its directory.
     fn remove_leftover(&mut self, place: Place, name: &str) -> Result<(), StepError> {
         let removed = self.with_handle(place, name, |handle| handle.remove_file(name));
-        match removed.and_then(|()| self.sync(place, None)) {
+        match removed.and_then(|()| self.sync(place)) {
             Err(StepError::File(FsError { fault, .. }))
                 if matches!(
                     fault.kind,
@@ -330,42 +321,6 @@ impl<'a> Executor<'a> {
             }
             result => result,
         }
-    }
-
-    /// Syncs the parent of a place. Two errors are ignored. A read-only file system has no changes
-    /// that a sync could write. A user who may not open the parent is unlikely to have created an
-    /// entry in it.
-    fn sync_parent(&mut self, place: Place) -> Result<(), StepError> {
-        let path = join(&self.path(place), "..");
-        match ignore_read_only(self.handle(place)?.sync_parent()) {
-            Ok(Some(Durability::BestEffort)) => self.durability = Durability::BestEffort,
-            Ok(Some(Durability::Durable) | None)
-            | Err(Fault {
-                kind: ErrorKind::PermissionDenied,
-                ..
-            }) => {}
-            Err(fault) => return Err(file_error(fault, path)),
-        }
-        Ok(())
-    }
-
-    /// Syncs a directory or, if the platform cannot, the file `witness` in it.
-    pub(super) fn sync(&mut self, place: Place, witness: Option<&str>) -> Result<(), StepError> {
-        let durability = match self.handle(place)?.sync() {
-            // A user may create entries in a directory that they may not open. An error would not
-            // help: the next run would find the new entry and continue.
-            Err(fault) if fault.kind == ErrorKind::PermissionDenied && self.is_ancestor(place) => {
-                Durability::BestEffort
-            }
-            synced => synced.map_err(|fault| file_error(fault, self.path(place)))?,
-        };
-        if durability == Durability::BestEffort {
-            self.durability = durability;
-            if let Some(name) = witness {
-                self.with_handle(place, name, |handle| handle.sync_file(name))?;
-            }
-        }
-        Ok(())
     }
 
     /// Carries out an operation on an entry of a place, and adds the path to its error.

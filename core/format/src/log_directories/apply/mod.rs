@@ -3,6 +3,7 @@
 //! | module | owns |
 //! |---|---|
 //! | `executor` | the execution of each step |
+//! | `syncs` | the syncs of what the steps have written |
 //! | `concurrent_changes` | the checks for another process in the same directories |
 //! | `confirm` | the syncs of directories that are formatted already |
 //! | `dry_run` | the check of the steps in a dry run |
@@ -21,6 +22,7 @@ mod confirm;
 mod dry_run;
 mod error;
 mod executor;
+mod syncs;
 mod take_back;
 
 pub use confirm::confirm;
@@ -99,7 +101,7 @@ impl<'a> Walk<'a> {
             return Ok(false);
         };
         self.executor
-            .execute(step, journal)
+            .execute(step, self.steps.as_slice(), journal)
             .map_err(classify_concurrent_change)?;
         Ok(true)
     }

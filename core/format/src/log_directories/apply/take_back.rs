@@ -17,7 +17,7 @@ impl Executor<'_> {
                     if fault.kind == ErrorKind::DirectoryNotEmpty => {}
                 removed => removed?,
             }
-            self.sync(parent, None)?;
+            self.sync(parent)?;
         }
         Ok(())
     }
