@@ -3,7 +3,6 @@
 //! | module | owns |
 //! |---|---|
 //! | `executor` | the execution of each step |
-//! | `syncs` | the syncs of what the steps have written |
 //! | `concurrent_changes` | the checks for another process in the same directories |
 //! | `confirm` | the syncs of directories that are formatted already |
 //! | `dry_run` | the check of the steps in a dry run |
@@ -22,7 +21,6 @@ mod confirm;
 mod dry_run;
 mod error;
 mod executor;
-mod syncs;
 mod take_back;
 
 pub use confirm::confirm;

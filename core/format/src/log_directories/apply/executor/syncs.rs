@@ -1,12 +1,11 @@
 //! Syncs the files and directories of a plan, and lets syncs overlap where their order does not matter.
-#![deny(clippy::wildcard_enum_match_arm)]
 
 use alloc::string::String;
 
-use super::confirm::ignore_read_only;
-use super::error::{StepError, file_error};
-use super::executor::Executor;
+use super::Executor;
 use crate::filesystem::{Durability, ErrorKind, Fault, PendingSync, SyncStart, join};
+use crate::log_directories::apply::confirm::ignore_read_only;
+use crate::log_directories::apply::error::{StepError, file_error};
 use crate::log_directories::steps::{Place, Step};
 use crate::log_directories::survey::Survey;
 
@@ -99,7 +98,10 @@ impl Executor<'_> {
         }
     }
 
-    pub(super) fn sync(&mut self, place: Place) -> Result<(), StepError> {
+    pub(in crate::log_directories::apply) fn sync(
+        &mut self,
+        place: Place,
+    ) -> Result<(), StepError> {
         self.complete_sync(place, None, None)
     }
 

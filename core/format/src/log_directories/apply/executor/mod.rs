@@ -1,13 +1,14 @@
 //! Executes the steps of a plan one by one, and opens each directory ([`Place`]) at its first use.
 #![deny(clippy::wildcard_enum_match_arm)]
 
+mod syncs;
+
 use alloc::boxed::Box;
 use alloc::collections::VecDeque;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::error::{StepError, file_error, missing_handle_error};
-use super::syncs::{UnsyncedFile, sync_start};
 use crate::filesystem::{
     Directory, Durability, ErrorKind, Fault, FsError, Operation, PendingSync, Readers, SyncStart,
     join,
@@ -17,6 +18,7 @@ use crate::log_directories::progress::Journal;
 use crate::log_directories::steps::{HandleSource, Place, PlaceOrigin, Role, Step};
 use crate::log_directories::survey::{KeptContent, State, Survey};
 use crate::meta_properties::MetaProperties;
+use syncs::{UnsyncedFile, sync_start};
 
 /// A file that this run wrote. It is read back before its log directory is published.
 #[derive(Debug, Clone, Copy)]
@@ -44,16 +46,16 @@ pub(crate) struct Executor<'a> {
     /// must not use them.
     failed: Vec<(Place, StepError)>,
     pub(super) written: Vec<WrittenFile<'a>>,
-    pub(super) unsynced: Vec<UnsyncedFile>,
-    pub(super) sync_start: SyncStart,
+    unsynced: Vec<UnsyncedFile>,
+    sync_start: SyncStart,
     /// The syncs that have started for the next steps, which are all [`Step::SyncDirectory`].
     #[debug(skip)]
-    pub(super) started_syncs: VecDeque<PendingSync<Durability>>,
+    started_syncs: VecDeque<PendingSync<Durability>>,
     /// The log directories whose metadata log this run has made private.
     pub(super) with_private_log: Vec<Place>,
     /// The directories that this run has created, in that order.
     pub(super) created: Vec<CreatedDirectory<'a>>,
-    pub(super) durability: Durability,
+    durability: Durability,
     /// True if any step so far has changed anything on disk.
     pub(super) has_changed: bool,
 }
@@ -276,7 +278,7 @@ impl<'a> Executor<'a> {
         }
     }
 
-    pub(super) fn is_ancestor(&self, place: Place) -> bool {
+    fn is_ancestor(&self, place: Place) -> bool {
         matches!(self.places.get(place.0), Some(origin) if origin.role == Role::Ancestor)
     }
 
