@@ -5,6 +5,8 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::iter;
 
+use litemap::LiteMap;
+
 use super::feature::Feature;
 use super::metadata_version::MetadataVersion;
 
@@ -15,7 +17,7 @@ pub struct FinalizedFeatures {
     metadata_version: MetadataVersion,
     /// The levels that were set for other features. A feature that is not in this map has
     /// its default level.
-    overrides: BTreeMap<Feature, i16>,
+    overrides: LiteMap<Feature, i16>,
 }
 
 impl FinalizedFeatures {
@@ -23,12 +25,9 @@ impl FinalizedFeatures {
     /// level of metadata.version in `overrides`.
     pub(super) fn new(
         metadata_version: MetadataVersion,
-        overrides: BTreeMap<Feature, i16>,
+        mut overrides: LiteMap<Feature, i16>,
     ) -> Self {
-        let others = overrides.into_iter();
-        let overrides = crate::btree::collect(
-            others.filter(|(feature, _)| *feature != Feature::MetadataVersion),
-        );
+        overrides.remove(&Feature::MetadataVersion);
         Self {
             metadata_version,
             overrides,
@@ -47,7 +46,7 @@ impl FinalizedFeatures {
 
     /// Returns the level of a feature; 0 is "off".
     pub fn level(&self, feature: Feature) -> i16 {
-        level(feature, self.metadata_version, &self.overrides)
+        level(feature, self.metadata_version, self.overrides.get(&feature))
     }
 
     /// Lists every feature with its level, including features that are off, in krabka's
@@ -97,18 +96,20 @@ pub fn bootstrap_levels(
     Feature::ALL
         .iter()
         .copied()
-        .map(|feature| (feature, level(feature, metadata_version, overrides)))
+        .map(|feature| {
+            (
+                feature,
+                level(feature, metadata_version, overrides.get(&feature)),
+            )
+        })
         .filter(|(feature, level)| is_recorded(*feature, *level))
         .collect()
 }
 
-fn level(
-    feature: Feature,
-    metadata_version: MetadataVersion,
-    overrides: &BTreeMap<Feature, i16>,
-) -> i16 {
-    let overridden = overrides.get(&feature).copied();
-    overridden.unwrap_or_else(|| feature.default_level(metadata_version))
+fn level(feature: Feature, metadata_version: MetadataVersion, overridden: Option<&i16>) -> i16 {
+    overridden
+        .copied()
+        .unwrap_or_else(|| feature.default_level(metadata_version))
 }
 
 fn is_recorded(feature: Feature, level: i16) -> bool {
@@ -147,7 +148,7 @@ mod tests {
             let changed = version.did_metadata_change();
             assert_eq!(format!("{level}\t{version}\t{changed}\t{levels}"), row);
             assert_eq!(
-                text(FinalizedFeatures::new(version, BTreeMap::new()).krabka_order()),
+                text(FinalizedFeatures::new(version, LiteMap::new()).krabka_order()),
                 levels
             );
             rows += 1;
@@ -199,7 +200,7 @@ mod tests {
             (Feature::KRaftVersion, 1),
             (Feature::StreamsVersion, 0),
         ]);
-        let finalized = FinalizedFeatures::new(mv(30), overrides);
+        let finalized = FinalizedFeatures::new(mv(30), overrides.into_iter().collect());
         assert_eq!(
             text(finalized.krabka_order()),
             "metadata.version=30 group.version=1 transaction.version=2 share.version=1 \

@@ -6,6 +6,7 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::fmt;
 
+use litemap::LiteMap;
 use serde::{Deserialize, Serialize};
 
 use super::error::FormatError;
@@ -324,9 +325,10 @@ impl Report {
         self.voters = plan.voters.iter().flatten().cloned().collect();
         self.seeded = Seeded::from_plan(plan);
         // There may be thousands of directories, so they are looked up in a map.
-        let directories = self.directories.iter_mut();
-        let mut by_path: BTreeMap<String, &mut DirectoryReport> =
-            btree::collect(directories.map(|directory| (directory.path.clone(), directory)));
+        let mut by_path = LiteMap::new_vec();
+        for directory in &mut self.directories {
+            by_path.insert(directory.path.clone(), directory);
+        }
         for planned in &plan.directories {
             if let Some(directory) = by_path.get_mut(&planned.path) {
                 directory.directory_id = Some(planned.directory_id);
@@ -355,9 +357,10 @@ impl Report {
 
     /// Adds the state of the log directories after a failed run.
     pub(super) fn add_state_after_failure(&mut self, survey: &Survey) {
-        let found = survey.directories.iter();
-        let by_path: BTreeMap<&str, &State> =
-            btree::collect(found.map(|directory| (directory.path.as_str(), &directory.state)));
+        let mut by_path = LiteMap::new_vec();
+        for directory in &survey.directories {
+            by_path.insert(directory.path.as_str(), &directory.state);
+        }
         for directory in &mut self.directories {
             directory.after = match by_path.get(directory.path.as_str()) {
                 Some(state) => DirectoryState::of(state),

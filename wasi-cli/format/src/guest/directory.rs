@@ -45,8 +45,9 @@ const HOST_READ_ONLY: Errno = Errno::ALREADY;
 /// The host's reply that an entry is not readable.
 const HOST_UNREADABLE: Errno = Errno::CANCELED;
 
-/// An open directory.
-#[derive(Debug)]
+/// An open directory. A derived `Debug` would be linked through the vtable, with that of every field.
+#[derive(derive_more::Debug)]
+#[debug("GuestDirectory {{ .. }}")]
 pub(crate) struct GuestDirectory {
     handle: OwnedFd,
     /// The preopened directory, and the path below it at which this directory was opened.

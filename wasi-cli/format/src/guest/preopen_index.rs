@@ -10,9 +10,8 @@
 //! on this, because the working directory of its host is rarely `/`. For each path, it preopens a
 //! directory with a name of the same kind.
 
-use std::collections::BTreeMap;
-
 use krabka_format_formatter::internal::filesystem::components;
+use litemap::LiteMap;
 
 /// A path below a preopened directory.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -33,7 +32,7 @@ pub(crate) struct PreopenIndex {
 }
 
 /// The names of preopened directories, keyed by their components joined with `/`.
-type Names = BTreeMap<String, Spellings>;
+type Names = LiteMap<String, Spellings>;
 
 /// The preopened directories whose names have the same components, such as `d` and `./d`.
 #[derive(Debug, Clone, Default)]
@@ -41,7 +40,7 @@ struct Spellings {
     /// The number of the last such directory.
     last: usize,
     /// The number of the last directory with each exact spelling.
-    by_spelling: BTreeMap<String, usize>,
+    by_spelling: LiteMap<String, usize>,
 }
 
 impl PreopenIndex {

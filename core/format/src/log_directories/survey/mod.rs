@@ -7,10 +7,12 @@
 
 use alloc::borrow::ToOwned;
 use alloc::boxed::Box;
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
+
+use litemap::LiteMap;
 
 use super::unfinished;
 use crate::filesystem::{
@@ -561,7 +563,7 @@ impl OpenedPath {
 /// Opens the directories, and keeps each only once, even if it was given in several
 /// spellings. The first spelling is kept as the path.
 fn open_distinct(filesystem: &dyn Filesystem, paths: &[String]) -> Vec<OpenedPath> {
-    let mut index_by_key = BTreeMap::new();
+    let mut index_by_key = LiteMap::new_vec();
     let mut distinct: Vec<OpenedPath> = Vec::new();
     for path in paths {
         let opened_path = OpenedPath::open(filesystem, path);

@@ -6,9 +6,10 @@
 //! There may be thousands of directories, so they are not compared in pairs. Instead, the ancestors
 //! of each directory are looked up among the other log directories.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
+
+use litemap::LiteMap;
 
 use super::OpenedPath;
 use super::error::SurveyError;
@@ -154,10 +155,10 @@ fn check_all(candidates: &[Candidate<'_>]) -> Result<(), SurveyError> {
 
 /// The accessible log directories. The key is the nearest existing directory, and the missing names
 /// below it.
-type IdentityIndex<'a> = BTreeMap<(Identity, &'a [String]), Position>;
+type IdentityIndex<'a> = LiteMap<(Identity, &'a [String]), Position>;
 
 fn index_by_identity<'a>(candidates: &[Candidate<'a>]) -> IdentityIndex<'a> {
-    let mut by_identity = BTreeMap::new();
+    let mut by_identity = LiteMap::new_vec();
     for (candidate, position) in candidates.iter().zip(0..) {
         if let Some((identity, opened)) = candidate.opened {
             let key = (*identity, opened.missing.as_slice());
@@ -180,7 +181,7 @@ fn outer_by_identity(inner: &Candidate<'_>, by_identity: &IdentityIndex<'_>) -> 
 }
 
 /// Maps each nested log directory to the first log directory whose path is a prefix of its path.
-fn outer_by_path(lexical_paths: &[Option<LexicalPath<'_>>]) -> BTreeMap<Position, Position> {
+fn outer_by_path(lexical_paths: &[Option<LexicalPath<'_>>]) -> LiteMap<Position, Position> {
     struct Prefix<'a> {
         path: &'a LexicalPath<'a>,
         position: Position,
@@ -192,7 +193,7 @@ fn outer_by_path(lexical_paths: &[Option<LexicalPath<'_>>]) -> BTreeMap<Position
         .zip(0..)
         .filter_map(|(path, position)| Some((path.as_ref()?, position)))
         .collect();
-    let mut found = BTreeMap::new();
+    let mut found = LiteMap::new_vec();
     // The paths with which the current path begins, the shortest first.
     let mut stack: Vec<Prefix> = Vec::new();
     for (path, position) in sorted(paths) {
@@ -207,7 +208,9 @@ fn outer_by_path(lexical_paths: &[Option<LexicalPath<'_>>]) -> BTreeMap<Position
             Some(first_outer) => Some(first_outer.min(outer.position)),
             None => Some(outer.position),
         });
-        found.extend(first_outer.map(|first_outer| (position, first_outer)));
+        if let Some(first_outer) = first_outer {
+            found.insert(position, first_outer);
+        }
         if !is_repeated {
             stack.push(Prefix {
                 path,

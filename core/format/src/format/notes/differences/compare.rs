@@ -1,6 +1,5 @@
 //! Compares a request with the content of a metadata log directory that is already formatted.
 
-use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -12,7 +11,6 @@ use super::{
     other_listener_name, other_voters, static_quorum,
 };
 use crate::Code;
-use crate::btree;
 use crate::diagnostics::other_product;
 use crate::diagnostics::{DirectoryFacts, NodeFacts};
 use crate::features::Feature;
@@ -20,6 +18,7 @@ use crate::format::notes::Note;
 use crate::format::notes::declare::declare_notes;
 use crate::format::request::{CheckedRequest, Quorum};
 use crate::format::seed::Seed;
+use crate::heap_sort::sorted;
 use crate::ids::DirectoryId;
 use crate::layout::Layout;
 use crate::records::MetadataRecord;
@@ -201,8 +200,9 @@ fn compare_bootstrap_files(
 fn compare_voters(asked: Option<&[Voter]>, found: &[Voter]) -> Option<Note> {
     let asked = asked?;
     let key = |voter: &Voter| (voter.node_id, voter.directory_id, voter.endpoint.address());
-    let found_keys: BTreeSet<_> = btree::collect(found.iter().map(key));
-    let asked_keys: BTreeSet<_> = btree::collect(asked.iter().map(key));
+    let sorted_keys = |voters: &[Voter]| sorted(voters.iter().map(key).collect());
+    let found_keys = sorted_keys(found);
+    let asked_keys = sorted_keys(asked);
     if found_keys == asked_keys {
         let name = |voters: &[Voter]| voters.first().map(|voter| voter.endpoint.listener.clone());
         let found = name(found)?;
@@ -210,10 +210,10 @@ fn compare_voters(asked: Option<&[Voter]>, found: &[Voter]) -> Option<Note> {
         return (found != asked).then(|| other_listener_name(&found, &asked));
     }
     // The note shows only the first voters of a long list, so those that differ come first.
-    let texts = |voters: &[Voter], others: &BTreeSet<_>| -> Vec<String> {
+    let texts = |voters: &[Voter], others: &[_]| -> Vec<String> {
         let (shared, differing): (Vec<_>, Vec<_>) = voters
             .iter()
-            .partition(|voter| others.contains(&key(voter)));
+            .partition(|voter| others.binary_search(&key(voter)).is_ok());
         differing
             .iter()
             .chain(&shared)
