@@ -49,7 +49,9 @@ fn format(context: &Context, settings: impl AsRef<[u8]>, flags: &[&str]) -> Invo
     );
     let config = context.path("s.properties");
     let command = ["kafka-storage", "format", "--kafka-version=4.3.1", "-g"];
-    context.invocation(&[&command[..], &["-t", CLUSTER, "-c", &config], flags].concat())
+    let arguments = [&command[..], &["-t", CLUSTER, "-c", &config], flags].concat();
+    let invocation = context.invocation(&arguments);
+    invocation.preopened(context.dir(), &context.path(""))
 }
 
 fn acls_need_an_authorizer_until_the_node_is_formatted(context: &Context) {

@@ -38,7 +38,8 @@ fn format(context: &Context, cluster_id: &str, flags: &str) -> Run {
     let config = context.path("server.properties");
     let words = format!("kafka-storage format --kafka-version 4.3.1 -g -t {cluster_id} {flags}");
     let words = words.split_whitespace().chain(["-c", &config]);
-    context.run(&words.collect::<Vec<_>>())
+    let invocation = context.invocation(&words.collect::<Vec<_>>());
+    invocation.preopened(context.dir(), &context.path("")).run()
 }
 
 fn each_directory_gets_its_registered_id_back(context: &Context) {
