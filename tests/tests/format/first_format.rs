@@ -51,7 +51,7 @@ fn format(context: &Context, settings: impl AsRef<[u8]>, flags: &[&str]) -> Invo
     let command = ["kafka-storage", "format", "--kafka-version=4.3.1", "-g"];
     let arguments = [&command[..], &["-t", CLUSTER, "-c", &config], flags].concat();
     let invocation = context.invocation(&arguments);
-    invocation.preopened(context.dir(), &context.path(""))
+    invocation.preopened(context.dir(), context.path("").trim_suffix("/"))
 }
 
 fn acls_need_an_authorizer_until_the_node_is_formatted(context: &Context) {

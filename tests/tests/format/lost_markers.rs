@@ -39,7 +39,9 @@ fn format(context: &Context, cluster_id: &str, flags: &str) -> Run {
     let words = format!("kafka-storage format --kafka-version 4.3.1 -g -t {cluster_id} {flags}");
     let words = words.split_whitespace().chain(["-c", &config]);
     let invocation = context.invocation(&words.collect::<Vec<_>>());
-    invocation.preopened(context.dir(), &context.path("")).run()
+    invocation
+        .preopened(context.dir(), context.path("").trim_suffix("/"))
+        .run()
 }
 
 fn each_directory_gets_its_registered_id_back(context: &Context) {
