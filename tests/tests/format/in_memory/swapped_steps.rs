@@ -53,6 +53,10 @@ const HARMLESS_SWAPS: &[(&str, &[&str])] = &[
         &["sync data, publish data", "sync data, publish metadata"],
     ),
     (
+        "data directories are published independently of each other, each before its own sync",
+        &["publish data, publish data", PUBLISH_AND_OTHER_SYNC],
+    ),
+    (
         "the directory is still locked before anything is written in it",
         &["lock, stage", "lock, sync above"],
     ),
@@ -69,6 +73,9 @@ const HARMFUL_SWAPS: &[&str] = &[
     "sync metadata, publish data",
     "sync metadata, publish metadata",
 ];
+
+/// The rename in one data directory, and the sync of another.
+const PUBLISH_AND_OTHER_SYNC: &str = "publish data, sync other data";
 
 const PARTITION: &str = "__cluster_metadata-0";
 
@@ -152,6 +159,23 @@ fn role(expected: &Baseline, plan: &Plan, step: &Step) -> &'static str {
     }
 }
 
+fn pair_name(expected: &Baseline, plan: &Plan, steps: [&Step; 2]) -> String {
+    let name = steps.map(|step| role(expected, plan, step)).join(", ");
+    if name == "publish data, sync data"
+        && let Step::Publish {
+            directory: published,
+            ..
+        } = steps[0]
+        && let Step::SyncDirectory {
+            directory: synced, ..
+        } = steps[1]
+        && published != synced
+    {
+        return PUBLISH_AND_OTHER_SYNC.to_owned();
+    }
+    name
+}
+
 #[test]
 #[ignore = "make check-release PART=cases runs it"]
 fn slow_notices_every_swap_of_two_dependent_steps() {
@@ -172,8 +196,7 @@ fn slow_notices_every_swap_of_two_dependent_steps() {
         };
         for (position, one) in steps.iter().enumerate() {
             for other in steps.iter().skip(position + 1).take(max_distance) {
-                let roles = [*one, *other].map(|step| role(&expected, &plan, &plan.steps[step]));
-                let pair = roles.join(", ");
+                let pair = pair_name(&expected, &plan, [&plan.steps[*one], &plan.steps[*other]]);
                 if is_detected(&expected, &baseline, (*one, *other)) {
                     *noticed.entry(pair).or_default() += 1;
                 } else {
