@@ -30,7 +30,7 @@ use crate::kafka_arguments::{Arguments, Command, required_message};
 pub(super) fn run(format: &FirstFormat<'_>, kafka: &Kafka) -> Result<Option<FirstRun>, Refusal> {
     if format.is_drop_in {
         return with_inputs(names::KAFKA_STORAGE, format, |inputs| {
-            run_drop_in(format, inputs, kafka)
+            run_drop_in(format, inputs, kafka).map_err(on_one_line)
         });
     }
     let run_with = |arguments: &[String]| {
@@ -52,6 +52,12 @@ pub(super) fn run(format: &FirstFormat<'_>, kafka: &Kafka) -> Result<Option<Firs
         note.message = hidden.mask(&note.message);
     }
     Ok(run)
+}
+
+/// The drop-in prints its notes below Kafka's message, but the message of a finding is one line.
+fn on_one_line(mut refusal: Refusal) -> Refusal {
+    refusal.text = refusal.text.replace('\n', " ");
+    refusal
 }
 
 fn with_inputs<T>(program: &str, format: &FirstFormat<'_>, run: impl FnOnce(&Inputs) -> T) -> T {
