@@ -59,9 +59,10 @@ pub(super) const NOTES: Section = Section {
                       formatted to join the existing quorum.",
             help: "Take the node off `--replaced-nodes` once it is in sync. Without \
                    `controller.quorum.auto.join.enable`, [replace a controller's old \
-                   voter](../guide/format.md#replace-a-lost-disk) with `kafka-metadata-quorum`: \
-                   `remove-controller`, then `add-controller`. If the cluster has never started, stop all \
-                   nodes, empty the directories of those that printed this note, and [start \
+                   voter](../guide/format.md#replace-a-lost-disk) with `kafka-metadata-quorum \
+                   --bootstrap-controller`: `remove-controller`, then `add-controller`. If the \
+                   cluster has never started, stop all nodes, empty the directories of those that \
+                   printed this note, and [start \
                    over](../guide/format.md#if-the-first-start-misses-the-deadline) with a later deadline.",
         },
         ExplainedCodes {
@@ -199,8 +200,8 @@ pub(super) const NOTES: Section = Section {
             codes: &[Code::VotersDiffer],
             meaning: "The directory was formatted with other voters.",
             help: "The stored voters are unchanged. Keep the directory, which may contain data. \
-                   To change the voters, use `kafka-metadata-quorum` on the running cluster, or \
-                   format new directories.",
+                   To change the voters, use `kafka-metadata-quorum --bootstrap-controller` on the \
+                   running cluster, or format new directories.",
         },
         ExplainedCodes {
             codes: &[Code::QuorumDiffers],

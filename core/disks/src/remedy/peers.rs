@@ -57,9 +57,11 @@ const DROP_LOG: &str = "Then move __cluster_metadata-0 out of the log directory.
 const FORMAT: &str = "Format the new disk with --ignore-formatted and the node's id in --replaced-nodes. \
     In a dynamic quorum, add --no-initial-controllers, or use a start script whose --found-until has passed.";
 
+/// A broker can keep forwarding a change of the voters to a former leader, so the tool needs a controller.
 const REPLACE_VOTER: &str = "If it is a new disk, wait until the node is running and the other \
                              voters have a leader. Then replace the voter with \
-                             kafka-metadata-quorum: remove-controller, then add-controller.";
+                             kafka-metadata-quorum --bootstrap-controller: remove-controller, \
+                             then add-controller.";
 
 /// For a replica with damage that Kafka does not repair.
 pub(crate) fn refetch() -> Remedy {

@@ -158,6 +158,18 @@ impl Node {
         self.log()
     }
 
+    /// Suspends the node while `meanwhile` runs, as a long garbage collection does.
+    pub fn suspend(&self, meanwhile: impl FnOnce()) {
+        let signal = |name: &str| {
+            let script = format!("kill -{name} {}", self.process.id());
+            let status = Command::new("sh").args(["-c", &script]).status();
+            assert!(status.expect("sh starts").success(), "{script}");
+        };
+        signal("STOP");
+        meanwhile();
+        signal("CONT");
+    }
+
     /// Ends the node at once, as SIGKILL does.
     pub fn kill(mut self) {
         self.end();

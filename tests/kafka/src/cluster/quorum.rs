@@ -34,7 +34,8 @@ pub fn replication_if_any(
     })
 }
 
-fn replicas(table: &str) -> Vec<Replica> {
+/// Parses the output of `describe --replication`, and sorts it by node id.
+pub fn replicas(table: &str) -> Vec<Replica> {
     let mut replicas: Vec<Replica> = table.lines().skip(1).map(replica).collect();
     replicas.sort_by_key(|replica| replica.node);
     replicas

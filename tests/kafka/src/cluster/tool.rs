@@ -47,20 +47,39 @@ pub struct Output {
 /// If the tool hangs. Kafka's clients give up by themselves, after a minute.
 #[track_caller]
 pub fn run(release: Release, directory: &Path, main: &str, arguments: &[&str]) -> Output {
+    run_with(release, directory, main, arguments, &[])
+}
+
+/// Like [`run`], with these environment variables.
+#[track_caller]
+pub fn run_with(
+    release: Release,
+    directory: &Path,
+    main: &str,
+    arguments: &[&str],
+    variables: &[(&str, &str)],
+) -> Output {
     until("a controller that has read its metadata.version", || {
-        let output = run_once(release, directory, main, arguments);
+        let output = run_once(release, directory, main, arguments, variables);
         let is_early = output.code != Some(0) && output.stderr.contains(IS_STARTING);
         (!is_early).then_some(output)
     })
 }
 
-fn run_once(release: Release, directory: &Path, main: &str, arguments: &[&str]) -> Output {
+fn run_once(
+    release: Release,
+    directory: &Path,
+    main: &str,
+    arguments: &[&str],
+    variables: &[(&str, &str)],
+) -> Output {
     let scratch = tempfile::tempdir_in(directory).expect("a directory for the output is created");
     let stdout = scratch.path().join("out");
     let stderr = scratch.path().join("err");
     let file = fs::File::create(&stdout).expect("a file is made");
     let mut command = java::main_class(release, scratch.path(), main);
     command.args(arguments).current_dir(directory).stdout(file);
+    command.envs(variables.iter().copied());
     let mut child = java::spawn(&mut command, &stderr);
     let status = wait_for_exit(&mut child, TIMEOUT);
     if status.is_none() {

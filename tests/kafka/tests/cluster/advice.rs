@@ -83,7 +83,7 @@ const SENTENCES: [(&str, Step); 24] = [
         Step::Nothing,
     ),
     (
-        "Then replace the voter with kafka-metadata-quorum: remove-controller, then add-controller",
+        "Then replace the voter with kafka-metadata-quorum --bootstrap-controller: remove-controller, then add-controller",
         Step::ReplaceVoter,
     ),
     ("Start this node last", Step::StartLast),

@@ -7,7 +7,7 @@
 use std::process::Command;
 use std::{env, fs};
 
-use krabka_format_kafka_tests::cluster::{Client, Node, ports, tool, until};
+use krabka_format_kafka_tests::cluster::{Client, Node, ports, quorum, tool, until};
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::forms::{Form, binary};
 use krabka_format_tests::golden::shell;
@@ -22,6 +22,7 @@ const LOST_DISK: &str = "Replace a lost disk";
 const LATE_START: &str = "If the first start misses the deadline";
 const REMOVED_DISK: &str = "Remove a disk";
 const TOPIC: &str = "orders";
+const QUORUM_STATE: &str = "var/lib/kafka/data/__cluster_metadata-0/quorum-state";
 
 pub(super) fn free_address() -> String {
     format!("127.0.0.1:{}", ports::free())
@@ -136,6 +137,12 @@ impl Cluster {
 
     /// Runs a command of the guide with one of Kafka's tools, on node 3.
     fn run_tool(&self, line: &str) -> String {
+        let output = self.try_tool(line, &[]);
+        assert_eq!(output.code, Some(0), "{line}\n{output}");
+        output.stdout
+    }
+
+    fn try_tool(&self, line: &str, variables: &[(&str, &str)]) -> tool::Output {
         self.context
             .write("k3/admin.properties", self.login("admin"));
         let mut words: Vec<&str> = line.split(' ').collect();
@@ -148,7 +155,8 @@ impl Cluster {
         if self.is_secured && !words.contains(&"--command-config") {
             words.splice(..0, ["--command-config", "admin.properties"]);
         }
-        tool::succeed(self.release, &self.context.dir().join("k3"), main, &words)
+        let host = self.context.dir().join("k3");
+        tool::run_with(self.release, &host, main, &words, variables)
     }
 
     /// Creates the topic, with node 3 as its leader, and writes the first record.
@@ -210,6 +218,62 @@ impl Cluster {
             .ready();
         self.wait_in_sync(3);
         third
+    }
+
+    /// Reads a node's leader from its disk. A request through a broker would refresh that broker's view.
+    fn leader_of(&self, host: &str) -> Option<u64> {
+        let state = self.read(&format!("{host}/{QUORUM_STATE}"));
+        serde_json::from_str::<Value>(&state).unwrap()["leaderId"].as_u64()
+    }
+
+    /// Suspends the leader of the two remaining voters, until the other one wins an election.
+    fn change_leader(&self, first: &Node, second: &Node) {
+        let agreed_leader = || {
+            until("a leader", || {
+                let leader = self.leader_of("k1")?;
+                (self.leader_of("k2") == Some(leader)).then_some(leader)
+            })
+        };
+        let former = agreed_leader();
+        let (leader, follower) = match former {
+            1 => (first, "k2"),
+            2 => (second, "k1"),
+            other => panic!("node {other} has no vote"),
+        };
+        until("another leader", || {
+            leader.suspend(|| {
+                until("an election", || {
+                    (self.leader_of(follower) != Some(former)).then_some(())
+                });
+            });
+            (agreed_leader() != former).then_some(())
+        });
+    }
+
+    /// Follows step 3 in the secured cluster.
+    fn replace_voter(&self) {
+        let setup = [". ./cluster.env", "printf ", "cat "].map(|start| self.line(LOST_DISK, start));
+        let script = format!("{}\nprintenv NODE_LOGIN >login", setup.join("\n"));
+        shell(&script, &self.context.dir().join("k3"));
+        let login = self.read("k3/login");
+        let variables = [("NODE_LOGIN", login.trim_end())];
+
+        let lines = guide::section(&self.page, LOST_DISK).lines().map(str::trim);
+        let mut commands = lines.filter(|line| line.starts_with("kafka-metadata-quorum.sh"));
+        let describe = commands.next().unwrap();
+        let old_id = until("an observer without lag", || {
+            let rows = quorum::replicas(&self.try_tool(describe, &variables).stdout);
+            let row = |status| {
+                rows.iter()
+                    .find(|row| row.node == 3 && row.status == status)
+            };
+            let [_, lag] = row("Observer")?.progress;
+            (lag == 0).then_some(row("Follower")?.directory_id.clone())
+        });
+        for line in commands {
+            let output = self.try_tool(&line.replace("OLD_ID", &old_id), &variables);
+            assert_eq!(output.code, Some(0), "{line}\n{output}");
+        }
     }
 
     fn wait_for_new_voter(&mut self) {
@@ -305,7 +369,6 @@ fn the_start_script_survives_a_lost_disk_and_takes_new_ones() {
 /// Only node 1 starts in time. The operator then gives node 2 a consent that it must not get.
 #[test]
 fn a_cluster_that_missed_its_first_deadline_starts_over() {
-    const QUORUM_STATE: &str = "var/lib/kafka/data/__cluster_metadata-0/quorum-state";
     let mut cluster = Cluster::prepare(Release::V4_3_1, OPEN);
     let first = cluster.start("k1");
     cluster.wait_for_file(&format!("k1/{QUORUM_STATE}"));
@@ -373,25 +436,17 @@ fn assert_acls_are_enforced(cluster: &mut Cluster) {
     assert_eq!(read_in("other"), Err("GroupAuthorizationException".into()));
 }
 
-/// Kafka 3.9 does not know `controller.quorum.auto.join.enable`.
+/// Kafka 3.9 does not know `controller.quorum.auto.join.enable`. After the election, the brokers
+/// would still forward a change of the voters to the former leader.
 #[test]
 fn the_voter_of_a_lost_disk_is_replaced_by_hand_with_a_login() {
     let mut cluster = Cluster::prepare(Release::V3_9_1, SECURED);
-    let [_first, _second, third] = cluster.start_all();
+    let [first, second, third] = cluster.start_all();
     cluster.begin();
-    let old_id = cluster.directory_id();
     let _third = cluster.replace_disk(third);
 
-    shell(
-        cluster.line(LOST_DISK, "cat "),
-        &cluster.context.dir().join("k3"),
-    );
-    let lines = guide::section(&cluster.page, LOST_DISK)
-        .lines()
-        .map(str::trim);
-    for line in lines.filter(|line| line.starts_with("kafka-metadata-quorum.sh")) {
-        cluster.run_tool(&line.replace("OLD_ID", &old_id));
-    }
+    cluster.change_leader(&first, &second);
+    cluster.replace_voter();
     cluster.wait_for_new_voter();
     cluster.check_ledger();
 }
