@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::filesystem::ErrorKind;
 use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Fails, Note, Unknown};
 use krabka_format_formatter::internal::diagnostics::bootstrap::{
-    self, bootstrap_damaged, replace_bootstrap_files,
+    self, bootstrap_damaged, replace_bootstrap_files, zero_checkpoint_missing,
 };
 use krabka_format_formatter::internal::diagnostics::partitions::{OrphanCause, Orphans};
 use krabka_format_formatter::internal::diagnostics::{
@@ -127,14 +127,19 @@ fn check_missing_bootstrap_file(startup: &Startup<'_>, facts: &DirectoryFacts) -
     let is_used = startup.log_dirs().any(|log_dir| log_dir.disk.is_used());
     let is_new = facts.bootstrap.log == Ok(MetadataLogState::Empty) && !is_used;
     let lacks_voters = is_new && startup.voters.is_empty();
-    let Some(problem) = bootstrap::missing_file_problem(&facts.bootstrap) else {
-        // An ordinary user's directory is private without SCRAM too, so its mode proves nothing.
+    // An ordinary user's directory is private without SCRAM too, so its mode proves nothing.
+    let is_credential = |record| matches!(record, &MetadataRecord::ScramCredential(_));
+    let records = facts.bootstrap.records();
+    let is_unexplained =
+        lacks_voters && records.is_ok_and(|records| !records.iter().any(is_credential));
+    let problem = match bootstrap::missing_file_problem(&facts.bootstrap) {
+        Some(problem) => problem,
+        None if !is_unexplained => return None,
+        None if startup.uses_scram == Some(false) => {
+            zero_checkpoint_missing(METADATA_PARTITION, ZERO_CHECKPOINT)
+        }
         // This is only a note, because every new broker with SCRAM looks like this (INV-17).
-        let is_credential = |record| matches!(record, &MetadataRecord::ScramCredential(_));
-        let records = facts.bootstrap.records();
-        let is_unexplained = records.is_ok_and(|records| !records.iter().any(is_credential));
-        let path = join(&facts.path, METADATA_PARTITION);
-        return (lacks_voters && is_unexplained).then(|| Note.at(&path, empty_and_private()));
+        None => return Some(Note.at(&join(&facts.path, METADATA_PARTITION), empty_and_private())),
     };
     let finding = if lacks_voters {
         Fails.within(&facts.path, problem.unless_others_lead())
