@@ -166,6 +166,10 @@ impl Cluster {
         assert_eq!(counts, [1, 2], "{quorum}");
         let topic = json!({"topic": TOPIC, "assignment": [[3, 1, 2]]});
         self.call("admin", "createTopic", topic).unwrap();
+        // A broker that does not know the topic yet would deny `app` its automatic creation.
+        for host in HOSTS {
+            self.wait_for_file(&format!("{host}/var/lib/kafka/data/{TOPIC}-0"));
+        }
         self.wait_in_sync(3);
         self.check_ledger();
     }

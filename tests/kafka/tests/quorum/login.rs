@@ -48,6 +48,17 @@ pub(super) fn client(settings: &Settings, mechanism: &str, user: &str, password:
     })
 }
 
+/// Creates a topic, and waits until the cluster's only broker knows it. Before that, a producer would
+/// try to create the topic too, and be denied if its user may not.
+pub(super) fn create_topic(session: &mut Client, admin: &Value, name: &str, partitions: u32) {
+    let topic = json!({"topic": name, "partitions": partitions});
+    session.succeed(admin, "createTopic", topic);
+    until(name, || {
+        let topic = json!({"topic": name});
+        session.call(admin, "describeTopic", topic).ok()
+    });
+}
+
 /// Starts a node of Kafka 4.3.1 as `user`, who must own `home` in `directory`. Asserts that `admin`
 /// can produce, and only with the right password.
 pub(super) fn assert_admin_logs_in(settings: &Settings, user: User, directory: &Path) {

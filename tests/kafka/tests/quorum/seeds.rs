@@ -33,8 +33,7 @@ fn assert_seed_is_enforced(release: Release) {
     let mut client = Client::start(release, context.dir());
     let admin = login::client(&settings, "SCRAM-SHA-512", "admin", "admin-secret");
     for topic in ["orders", "ledger"] {
-        let topic = json!({"topic": topic, "partitions": 1});
-        client.succeed(&admin, "createTopic", topic);
+        login::create_topic(&mut client, &admin, topic, 1);
     }
 
     // Alice may write to `orders`, but not to `ledger`.

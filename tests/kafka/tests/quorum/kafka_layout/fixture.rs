@@ -96,8 +96,7 @@ impl Fixture {
     pub(super) fn create_topics(&mut self, broker: &Settings) {
         let admin = admin(broker);
         for (topic, partitions) in [("orders", 1), ("ledger", 4)] {
-            let topic = json!({"topic": topic, "partitions": partitions});
-            self.client.succeed(&admin, "createTopic", topic);
+            login::create_topic(&mut self.client, &admin, topic, partitions);
         }
     }
 
