@@ -230,7 +230,8 @@ impl Cluster {
         serde_json::from_str::<Value>(&state).unwrap()["leaderId"].as_u64()
     }
 
-    /// Suspends the leader of the two remaining voters, until the other one wins an election.
+    /// Suspends the leader of the two remaining voters, until the other one wins an election. This needs
+    /// Kafka 3.9: a later follower starts no election without a majority of pre-votes.
     fn change_leader(&self, first: &Node, second: &Node) {
         let agreed_leader = || {
             until("a leader", || {
