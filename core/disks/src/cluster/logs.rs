@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Fails, Note};
+use krabka_format_formatter::internal::diagnostics::never_joined::format_with_shared_id;
 use krabka_format_formatter::internal::diagnostics::{Detail, Finding, Problem, problems};
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::layout::METADATA_PARTITION;
@@ -14,7 +15,6 @@ use krabka_format_formatter::internal::shown::Shown;
 
 use super::{NodeLabel, Quorum, is_same_cluster, join_ids, outdated, recorded_voters};
 use crate::node::{Replica, ReplicaKey};
-use crate::remedy::directories::format_with_shared_id;
 use crate::remedy::metadata_log::inspect_records;
 use crate::remedy::restore::plan_again;
 use crate::remedy::{krabka, peers};

@@ -91,17 +91,6 @@ pub(crate) fn find_the_copied_disk() -> Remedy {
     )
 }
 
-/// For an empty node with the wrong cluster id. A former member must not rejoin empty, because it
-/// could lead and erase the other replicas.
-pub(crate) fn format_with_shared_id(cluster_id: &str) -> Remedy {
-    Remedy::new(format!(
-        "This node holds no topic and no partition. If it has ever run in the cluster {id}, mount \
-         its original volume. Otherwise, stop it, move its log directories aside, and run its format \
-         command again with the cluster id {id}.",
-        id = Shown(cluster_id)
-    ))
-}
-
 pub(crate) fn check_the_path() -> Remedy {
     Remedy::new("Check the path and the mount of the disk.")
 }

@@ -51,6 +51,7 @@ impl<'a> Startup<'a> {
             log: node.log.as_ref(),
             bootstrap_checkpoint: node.bootstrap_checkpoint.as_ref(),
             node_id: None,
+            given_node_id: given.node_id,
             given_cluster_id: given.cluster_id,
             is_broker: true,
             is_controller: None,

@@ -14,7 +14,8 @@ use krabka_format_formatter::internal::diagnostics::Consequence::{
     Fails, NeedsFormat, Note, Unknown,
 };
 use krabka_format_formatter::internal::diagnostics::{
-    Detail, DirectoryFacts, Finding, Problem, Remedy, bootstrap, id_conflicts, problems,
+    Detail, DirectoryFacts, Finding, Problem, Remedy, bootstrap, id_conflicts, never_joined,
+    problems,
 };
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::log_directories::{EnsembleError, State, Unreadable};
@@ -360,11 +361,16 @@ impl IdentityChecker<'_> {
             }
         };
         let remedy = correction.map(|(disk, id)| self.rewrite_remedy(disk, Some(id)));
-        let shared_id = startup.given_cluster_id.filter(|_| {
-            matches!(error, EnsembleError::ClusterId { .. })
-                && holds_no_data(startup.disks, startup.log)
-        });
-        let remedy = remedy.or_else(|| shared_id.map(remedy::format_with_shared_id));
+        // An inferred id may be the wrong one.
+        let is_expected_id_given = match error {
+            EnsembleError::ClusterId { .. } => startup.given_cluster_id.is_some(),
+            EnsembleError::NodeId { .. } => startup.given_node_id.is_some(),
+            EnsembleError::ReservedDirectoryId { .. }
+            | EnsembleError::DuplicateDirectoryId { .. } => false,
+        };
+        let may_format_again = is_expected_id_given && holds_no_data(startup.disks, startup.log);
+        let remedy =
+            remedy.or_else(|| never_joined::format_again(error).filter(|_| may_format_again));
         let remedy = remedy.unwrap_or_else(|| match error {
             EnsembleError::DuplicateDirectoryId { .. } => self.shared_id_remedy(disk),
             _ => remedy::check_the_ids(),

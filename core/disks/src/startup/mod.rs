@@ -80,6 +80,8 @@ pub(crate) struct Startup<'a> {
     pub(crate) log: Option<&'a LoadedLog>,
     bootstrap_checkpoint: Option<&'a ReplayedFile>,
     pub(crate) node_id: Option<i32>,
+    /// The node id, if the user gave it.
+    given_node_id: Option<i32>,
     /// The cluster id, if the user gave it.
     given_cluster_id: Option<&'a str>,
     pub(crate) is_broker: bool,

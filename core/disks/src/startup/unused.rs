@@ -1,5 +1,5 @@
 //! Recognises a node that holds no data. Only such a node is advised to format again if its cluster
-//! id is wrong.
+//! id or its node id is wrong.
 
 use krabka_format_formatter::filesystem::EntryKind;
 use krabka_format_formatter::internal::layout::{LOST_AND_FOUND, METADATA_PARTITION};

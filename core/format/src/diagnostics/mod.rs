@@ -12,6 +12,7 @@ mod bootstrap_files;
 mod facts;
 mod finding;
 mod id_conflicts;
+pub mod never_joined;
 pub mod other_product;
 pub mod partitions;
 pub mod placement;

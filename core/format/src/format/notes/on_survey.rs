@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use super::Note;
 use super::declare::declare_notes;
 use crate::diagnostics::partitions::warn_against_removal;
-use crate::diagnostics::{Depth, NodeFacts};
+use crate::diagnostics::{Depth, NodeFacts, never_joined};
 use crate::format::request::CheckedRequest;
 use crate::log_directories::{EnsembleError, State, Survey, SurveyedDirectory};
 use crate::shown::Shown;
@@ -21,6 +21,10 @@ declare_notes! {
     fn other_cluster_id() =
         "check the mounts and --cluster-id. If this is the node's disk, pass the stored id. Do not \
          edit or delete meta.properties.";
+
+    /// The next step after the refusal of a stored id, on a node that has never joined a cluster.
+    #[note(Note, RefusedValue)]
+    fn never_joined_cluster(advice: &str) = "check the mounts and the ids. {advice}";
 
     /// The next step after the refusal of a stored node id.
     #[note(Note, RefusedValue)]
@@ -53,13 +57,29 @@ pub(crate) fn notes_on_newer_versions(request: &CheckedRequest, survey: &Survey)
 
 /// Returns the next step after a refusal of the stored ids. Kafka's message has none for a cluster
 /// id, and advises removing all data for a node id.
-pub(crate) fn note_on_id_mismatch(error: &EnsembleError, survey: &Survey) -> Option<Note> {
+pub(crate) fn note_on_id_mismatch(
+    error: &EnsembleError,
+    request: &CheckedRequest,
+    survey: &Survey,
+) -> Option<Note> {
+    let node = NodeFacts::observe(survey, Depth::Names);
+    // A directory that is not formatted may be the mount point of the disk with the node's data.
+    let is_complete = node.formatted().count() == node.directories.len();
+    let has_no_data = is_complete && (node.is_unused() || node.has_started_without_data());
+    let format_again = never_joined::format_again(error)
+        .filter(|_| has_no_data)
+        .map(|remedy| never_joined_cluster(remedy.advice()));
     match error {
-        EnsembleError::ClusterId { .. } => Some(other_cluster_id()),
-        EnsembleError::NodeId { .. } => {
-            let data_warning = warn_against_removal(&NodeFacts::observe(survey, Depth::Names));
-            Some(data_warning.map_or_else(other_node_id, Note::from))
+        // Without `--cluster-id`, two directories disagree, and either may be right.
+        EnsembleError::ClusterId { .. } => {
+            let format_again = format_again.filter(|_| request.cluster_id.is_some());
+            Some(format_again.unwrap_or_else(other_cluster_id))
         }
-        _ => None,
+        EnsembleError::NodeId { .. } => format_again
+            .or_else(|| warn_against_removal(&node).map(Note::from))
+            .or_else(|| Some(other_node_id())),
+        EnsembleError::ReservedDirectoryId { .. } | EnsembleError::DuplicateDirectoryId { .. } => {
+            None
+        }
     }
 }

@@ -362,7 +362,7 @@ impl<'a> Run<'a> {
     fn handle_plan_error(&mut self, error: FormatError, survey: &Survey) -> FormatError {
         match &error {
             FormatError::Ensemble(mismatch) => {
-                self.emit_notes(note_on_id_mismatch(mismatch, survey));
+                self.emit_notes(note_on_id_mismatch(mismatch, &self.request, survey));
             }
             FormatError::MetadataLogDirectory { .. } => {
                 let unreadable = survey.unreadable_metadata();
