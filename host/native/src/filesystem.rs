@@ -1,6 +1,8 @@
 //! Implements [`Filesystem`] and [`InputFiles`] on the operating system's file system.
 
-use krabka_format_formatter::filesystem::{Fault, Filesystem, Opened, ReadFile, Volume};
+use krabka_format_formatter::filesystem::{
+    Fault, Filesystem, Opened, ReadFile, UnmountedVolume, Volume,
+};
 use krabka_format_os::{InputFiles, OpenFile, OpenStream};
 
 use crate::ambient::path_owners::PathOwners;
@@ -26,6 +28,10 @@ impl Filesystem for NativeFilesystem {
 
     fn volume(&self, _path: &str, found: &str) -> Option<Volume> {
         permissions::volume(&ambient::open_directory(found).ok()?, found)
+    }
+
+    fn unmounted_volumes(&self, log_directories: &[String]) -> Vec<UnmountedVolume> {
+        ambient::mounts::unmounted_volumes(log_directories)
     }
 
     fn could_be_planted(&self, path: &str) -> bool {

@@ -21,6 +21,7 @@ mod ambient;
 mod directory;
 mod filesystem;
 mod lock;
+mod mount_files;
 mod permissions;
 mod room;
 #[cfg(test)]
@@ -40,6 +41,9 @@ pub mod internal {
     }
     pub mod lock {
         pub use crate::lock::*;
+    }
+    pub mod mount_files {
+        pub use crate::mount_files::*;
     }
     pub mod room {
         pub use crate::room::*;

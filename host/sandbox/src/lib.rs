@@ -243,11 +243,17 @@ impl GuestResources {
             Job::Look(paths) => Self::new(handles::open_for_info(paths)),
             Job::Answer => Self::new(handles::Preopens::default()),
             Job::Compare(paths) => Self::new(handles::open_for_quorum(paths)),
-            Job::Read(shared) => Self {
-                stdin: shared.stdin.clone(),
-                variables: shared.variables.clone(),
-                ..Self::new(handles::configurations::open(shared))
-            },
+            Job::Read(shared) => {
+                let mut variables = shared.variables.clone();
+                if shared.has_doctor_access {
+                    variables.extend(handles::mounts::variable(&shared.log_directories));
+                }
+                Self {
+                    stdin: shared.stdin.clone(),
+                    variables,
+                    ..Self::new(handles::configurations::open(shared))
+                }
+            }
             Job::ReadLogs(paths) => Self {
                 inherits_stdin: paths.iter().any(|path| path == "-"),
                 ..Self::new(handles::open_server_logs(paths))
@@ -271,10 +277,11 @@ impl GuestResources {
         if seed.holds_credentials() && !prepared.options.is_past_deadline(&platform) {
             opened.restrict_credential_files();
         }
-        Self {
-            credentials: seed.credentials.len(),
-            ..Self::new(opened).with_owners(prepared)
-        }
+        let mut resources = Self::new(opened).with_owners(prepared);
+        resources.credentials = seed.credentials.len();
+        let unmounted = handles::mounts::variable(request.log_directories());
+        resources.variables.extend(unmounted);
+        resources
     }
 
     fn with_owners(mut self, prepared: &Prepared) -> Self {

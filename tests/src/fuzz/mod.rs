@@ -17,6 +17,7 @@ mod jaas;
 mod manifests;
 mod mask;
 mod messages;
+mod mounts;
 mod nodes;
 mod plans;
 mod properties;
@@ -44,7 +45,7 @@ pub struct Target {
 }
 
 /// Every target.
-pub const TARGETS: [Target; 29] = [
+pub const TARGETS: [Target; 30] = [
     Target::new("at_once", concurrent::check),
     Target::new("boots", boot::check),
     Target::new("command_line", command_line::check),
@@ -62,6 +63,7 @@ pub const TARGETS: [Target; 29] = [
     Target::new("mask", mask::check),
     Target::new("messages", messages::check),
     Target::new("meta_properties", properties::meta_properties),
+    Target::new("mounts", mounts::check),
     Target::new("nodes", nodes::check),
     Target::new("plans", plans::check),
     Target::new("properties", properties::properties),

@@ -21,6 +21,7 @@ mod nearest;
 pub(crate) mod path;
 pub(crate) mod read_file;
 pub(crate) mod repairable;
+mod unmounted_volume;
 pub(crate) mod volume;
 
 use alloc::boxed::Box;
@@ -43,6 +44,7 @@ pub(crate) use read_file::fill;
 pub(crate) use read_file::in_blocks;
 pub use repairable::Owner;
 pub(crate) use repairable::Repairable;
+pub use unmounted_volume::UnmountedVolume;
 pub use volume::Volume;
 pub(crate) use volume::{Users, VolumeOwner};
 
@@ -77,6 +79,12 @@ pub trait Filesystem {
     /// `None` if the platform hides them. `found` is the path of that directory.
     fn volume(&self, _path: &str, _found: &str) -> Option<Volume> {
         None
+    }
+
+    /// Lists the `log_directories` that belong on a volume that the machine declares, but has not
+    /// mounted. The list is empty if the platform does not show its mounts.
+    fn unmounted_volumes(&self, _log_directories: &[String]) -> Vec<UnmountedVolume> {
+        Vec::new()
     }
 
     /// Returns whether a user other than root owns an entry on `path` that any user could have

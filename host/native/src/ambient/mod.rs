@@ -7,6 +7,7 @@
     reason = "this is the module that may open what a path names"
 )]
 
+pub(crate) mod mounts;
 pub(crate) mod path_owners;
 pub(crate) mod process;
 

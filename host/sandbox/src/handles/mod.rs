@@ -4,6 +4,7 @@
 pub(crate) mod arguments;
 mod bytes_to_dump;
 pub(crate) mod configurations;
+pub(crate) mod mounts;
 pub(crate) mod owners;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -4,7 +4,8 @@ use std::fs::File;
 use std::os::fd::OwnedFd;
 
 use krabka_format_formatter::filesystem::{
-    ErrorKind, Fault, Filesystem, Identity, Opened, Operation, Owner, ReadFile, Volume, nearest,
+    ErrorKind, Fault, Filesystem, Identity, Opened, Operation, Owner, ReadFile, UnmountedVolume,
+    Volume, nearest,
 };
 use krabka_format_formatter::internal::filesystem::{clean, join_all};
 use krabka_format_os::{
@@ -137,6 +138,10 @@ impl Filesystem for PreopenedFilesystem {
 
     fn volume(&self, path: &str, _found: &str) -> Option<Volume> {
         owners::volume(path)
+    }
+
+    fn unmounted_volumes(&self, log_directories: &[String]) -> Vec<UnmountedVolume> {
+        owners::unmounted_volumes(log_directories)
     }
 
     fn sets_modes(&self) -> bool {

@@ -1,9 +1,9 @@
-//! Reads the owners that the sandbox's host lists in environment variables. WASI has no owners.
+//! Reads the owners and mounts that the sandbox's host lists in environment variables. WASI has neither.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use krabka_format_formatter::filesystem::{Owner, Volume};
+use krabka_format_formatter::filesystem::{Owner, UnmountedVolume, Volume};
 
 type ByPath = BTreeMap<String, String>;
 
@@ -24,6 +24,13 @@ pub(super) fn volume(path: &str) -> Option<Volume> {
 pub(super) fn new_owner(path: &str) -> Option<Owner> {
     let (user, group) = NEW_OWNERS.get(path)?.split_once(' ')?;
     Some(Owner::new(user.parse().ok()?, group.parse().ok()?))
+}
+
+/// Lists the log directories whose declared volume is not mounted.
+pub(super) fn unmounted_volumes(paths: &[String]) -> Vec<UnmountedVolume> {
+    let by_path = listed("KRABKA_FORMAT_HOST_UNMOUNTED");
+    let volume = |path: &String| UnmountedVolume::decode(path, by_path.get(path)?);
+    paths.iter().filter_map(volume).collect()
 }
 
 /// Reads a variable that has lines of `VALUE:PATH`.
