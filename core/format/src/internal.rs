@@ -154,6 +154,9 @@ pub mod voters {
     pub use crate::voters::listener::ControllerListenerError;
     pub use crate::voters::listener_name::ListenerNameError;
     pub use crate::voters::voter_set::{Endpoint, Voter, VoterSet, VoterSetError};
+    pub mod krabka_syntax {
+        pub use crate::voters::krabka_syntax::{accepts_address, accepts_listener_name};
+    }
     pub mod reachability {
         pub use crate::voters::reachability::*;
     }

@@ -17,7 +17,9 @@ use crate::ids::{DirectoryId, GivenClusterId, NodeId};
 use crate::layout::Layout;
 use crate::log_directories::{AllowedParents, Nesting, distinct_paths};
 use crate::voters::reachability::{Destination, expand_short_ipv4};
-use crate::voters::{self, ControllerListener, InitialController, ListenerName, Voter, VoterSet};
+use crate::voters::{
+    self, ControllerListener, InitialController, ListenerName, Voter, VoterSet, krabka_syntax,
+};
 
 /// The settings of one run. The values are not yet checked against each other. The release, the
 /// feature names and the initial controllers are still text.
@@ -254,8 +256,19 @@ impl RawSettings {
                 VoterSet::new(voters.collect::<Vec<Voter>>()).map_err(Into::into)
             }
         };
-        let voters = deferred.check(voters.map_err(FormatError::from))?;
+        let voters = match voters {
+            Err(error) if self.ignore_formatted && self.are_voters_valid_for_krabka() => {
+                deferred.add_for_rerun(error.into());
+                None
+            }
+            voters => deferred.check(voters.map_err(FormatError::from))?,
+        };
         Ok(voters.map_or(Quorum::NoInitialControllers, Quorum::InitialControllers))
+    }
+
+    fn are_voters_valid_for_krabka(&self) -> bool {
+        matches!(&self.quorum, QuorumSettings::InitialControllers(list)
+            if krabka_syntax::accepts_voters(list, self.node_id))
     }
 
     /// Checks the settings, in the order of docs/reference/format.md: the release and the features,

@@ -3,6 +3,7 @@
 pub(crate) mod addresses;
 pub(crate) mod host;
 pub(crate) mod initial_controllers;
+pub(crate) mod krabka_syntax;
 pub(crate) mod listener;
 pub(crate) mod listener_name;
 #[expect(missing_docs, reason = "the module is internal")]

@@ -16,6 +16,7 @@ use krabka_format_formatter::ids::GivenClusterId;
 use krabka_format_formatter::internal::features::{InvalidKafkaVersion, parse_feature_argument};
 use krabka_format_formatter::internal::flags::Flag;
 use krabka_format_formatter::internal::format::{FormatError, NeededFor};
+use krabka_format_formatter::internal::voters::krabka_syntax;
 use krabka_format_formatter::voters::{ControllerListener, ListenerName};
 
 use super::flags;
@@ -151,7 +152,7 @@ impl<'a> Values<'a> {
             .get_arguments()
             .find(|arg| arg.get_id() == flag.id());
         let usage = || Usage::from_clap(clap_error(&command, arg, text, cause), self.inputs);
-        let Some(needed_for) = self.needed_for(flag).filter(|_| self.is_rerun) else {
+        let Some(needed_for) = self.needed_for(flag, text).filter(|_| self.is_rerun) else {
             return Err(describe_slip(self.inputs).map_or_else(usage, Usage::new));
         };
         let invalid = match KnownFlags::FORMAT.check_value(flag, text) {
@@ -177,16 +178,21 @@ impl<'a> Values<'a> {
     }
 
     /// Returns the kind of run that needs the flag's value, or `None` if every run needs it.
-    fn needed_for(&self, flag: Flag) -> Option<NeededFor> {
-        match flag {
-            Flag::FoundUntil | Flag::ReplacedNodes => Some(NeededFor::AnyDirectory),
-            Flag::KafkaVersion | Flag::KrabkaVersion => Some(NeededFor::Bootstrap),
-            // krabka's specification refuses these values on every run.
-            Flag::Feature | Flag::ControllerListener | Flag::ControllerListenerName => {
-                self.text(Flag::KafkaVersion).map(|_| NeededFor::Bootstrap)
+    fn needed_for(&self, flag: Flag, text: &str) -> Option<NeededFor> {
+        // What krabka's own formatter refuses, its specification refuses on every run.
+        let is_valid_for_krabka = match flag {
+            Flag::FoundUntil | Flag::ReplacedNodes => return Some(NeededFor::AnyDirectory),
+            Flag::KafkaVersion | Flag::KrabkaVersion => return Some(NeededFor::Bootstrap),
+            Flag::Feature => false,
+            // Without `--standalone`, krabka does not read the address.
+            Flag::ControllerListener => {
+                !self.is_set(Flag::Standalone) || krabka_syntax::accepts_address(text)
             }
-            _ => None,
-        }
+            Flag::ControllerListenerName => krabka_syntax::accepts_listener_name(text),
+            _ => return None,
+        };
+        let is_for_kafka = self.text(Flag::KafkaVersion).is_some();
+        (is_for_kafka || is_valid_for_krabka).then_some(NeededFor::Bootstrap)
     }
 }
 
