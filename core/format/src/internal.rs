@@ -57,7 +57,10 @@ pub mod flags {
 }
 
 pub mod format {
-    pub use crate::format::consent::{IGNORE_VARIABLE, how_to_accept, parse_ignore_variable};
+    pub use crate::format::consent::{
+        FOUND_UNTIL_VARIABLE, IGNORE_VARIABLE, REPLACED_NODES_VARIABLE, how_to_accept,
+        parse_ignore_variable,
+    };
     pub use crate::format::deferred::NeededFor;
     pub use crate::format::disk_proof::{DiskEvidence, Inventory, NoDiskMissing, Unproven};
     pub use crate::format::error::FormatError;
@@ -70,7 +73,7 @@ pub mod format {
     pub use crate::format::plan::{IdSource, Plan, PlannedFile, plan, voter_record};
     pub use crate::format::report::{QuorumMode, RefusedRun, SCHEMA, Seeded, SeededCredential};
     pub use crate::format::request::{
-        CheckedRequest, ConfiguredRole, KafkaSupport, Quorum, ScramUse,
+        BootstrapServers, CheckedRequest, ConfiguredRole, KafkaSupport, Quorum, ScramUse,
     };
     pub use crate::format::run::{Run, plan_and_review, run_checked};
     pub use crate::format::settings::RawSettings;

@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::Code;
 
-/// The effect of a note on a run that formats a directory. Nothing refuses a run that has nothing to
-/// format (INV-14).
+/// The effect of a note on a run that formats a directory. A run that has nothing to format is
+/// refused only if its node could not start anyway (INV-14).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Severity {
     /// The run continues.

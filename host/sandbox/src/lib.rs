@@ -32,7 +32,9 @@ use krabka_format_cli::{ConfiguredDirectories, DumpInvocation, SandboxInputs};
 use krabka_format_command::form::Inputs;
 use krabka_format_command::form::KRABKA_VERSION;
 use krabka_format_command::format::Prepared;
-use krabka_format_formatter::internal::format::IGNORE_VARIABLE;
+use krabka_format_formatter::internal::format::{
+    FOUND_UNTIL_VARIABLE, IGNORE_VARIABLE, REPLACED_NODES_VARIABLE,
+};
 use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
 use krabka_format_native::NativeFilesystem;
@@ -272,9 +274,10 @@ impl GuestResources {
         let dry_run = prepared.options.dry_run;
         let request = &prepared.request;
         let mut opened = handles::open(request.log_directories(), dry_run);
-        // After the deadline, the guest stores no credentials. Its clock is never behind this one.
+        // For a node that joins, the guest stores no credentials. Its clock is never behind this one.
         let platform = ThisProcess::new(NativeFilesystem);
-        if seed.holds_credentials() && !prepared.options.is_past_deadline(&platform) {
+        let joins = request.can_join() && prepared.options.is_past_deadline(&platform);
+        if seed.holds_credentials() && !joins {
             opened.restrict_credential_files();
         }
         let mut resources = Self::new(opened).with_owners(prepared);
@@ -358,10 +361,12 @@ fn services(
         ("SOURCE_DATE_EPOCH", &inputs.source_date_epoch),
         ("KRABKA_FORMAT_FAIL_AFTER", &inputs.fail_after),
         (IGNORE_VARIABLE, &inputs.ignore),
+        (FOUND_UNTIL_VARIABLE, &inputs.found_until),
+        (REPLACED_NODES_VARIABLE, &inputs.replaced_nodes),
         (KRABKA_VERSION, &inputs.krabka_version),
     ] {
         if let Some(value) = value {
-            // A valid value is a number, a version, a code or one of our file names, so it is always UTF-8.
+            // A valid value is a number, a time, a version, a code or one of our file names, so it is always UTF-8.
             wasi.push_env(name, &value.to_string_lossy())?;
         }
     }

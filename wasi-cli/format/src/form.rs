@@ -8,7 +8,9 @@ use std::ffi::OsString;
 
 use krabka_format_formatter::features::KrabkaRelease;
 use krabka_format_formatter::format::Platform;
-use krabka_format_formatter::internal::format::IGNORE_VARIABLE;
+use krabka_format_formatter::internal::format::{
+    FOUND_UNTIL_VARIABLE, IGNORE_VARIABLE, REPLACED_NODES_VARIABLE,
+};
 use krabka_format_os::InputFiles;
 use zeroize::Zeroize as _;
 
@@ -31,6 +33,10 @@ pub struct Inputs {
     pub fail_after: Option<OsString>,
     /// `KRABKA_FORMAT_IGNORE` of the environment, if it is set. It adds to `--ignore` of a format.
     pub ignore: Option<OsString>,
+    /// `KRABKA_FORMAT_FOUND_UNTIL`, the default of `--found-until`.
+    pub found_until: Option<OsString>,
+    /// `KRABKA_FORMAT_REPLACED_NODES`, the default of `--replaced-nodes`.
+    pub replaced_nodes: Option<OsString>,
     /// `KRABKA_VERSION`, the default of `--krabka-version`. Only the programs read it: the library
     /// must not.
     pub krabka_version: Option<OsString>,
@@ -50,6 +56,8 @@ impl Inputs {
             source_date_epoch: std::env::var_os("SOURCE_DATE_EPOCH"),
             fail_after: std::env::var_os("KRABKA_FORMAT_FAIL_AFTER"),
             ignore: std::env::var_os(IGNORE_VARIABLE),
+            found_until: std::env::var_os(FOUND_UNTIL_VARIABLE),
+            replaced_nodes: std::env::var_os(REPLACED_NODES_VARIABLE),
             krabka_version: None,
         }
     }
@@ -102,6 +110,8 @@ impl Inputs {
             source_date_epoch: self.source_date_epoch.clone(),
             fail_after: self.fail_after.clone(),
             ignore: self.ignore.clone(),
+            found_until: self.found_until.clone(),
+            replaced_nodes: self.replaced_nodes.clone(),
             krabka_version: self.krabka_version.clone(),
         }
     }

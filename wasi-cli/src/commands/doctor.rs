@@ -279,6 +279,18 @@ pub(crate) fn compare_disks(
     doctor::compare_disks(question, survey, form.filesystem(), &open, progress)
 }
 
+/// Returns whether a metadata log in a data directory has the node as its only voter.
+pub(crate) fn is_only_voter_of_misplaced_log(
+    question: &Question,
+    survey: &Survey,
+    form: &dyn Form,
+    console: &mut dyn Console,
+) -> Option<bool> {
+    let open = |path: &str| form.open_input_file(path);
+    let progress = &mut Printer::new(form, console);
+    doctor::is_only_voter_of_misplaced_log(question, survey, form.filesystem(), &open, progress)
+}
+
 /// Completes the notes on a plan with what `doctor` predicts for its result.
 pub(crate) fn review_format(
     question: &Question,

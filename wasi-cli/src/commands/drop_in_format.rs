@@ -116,6 +116,12 @@ impl DropInFormat<'_> {
         } = self;
         let mut survey = run.survey(form)?;
         let config = configuration.parsed.config.ok();
+        if let Some(config) = config.as_ref().filter(|it| it.roles.is_controller) {
+            let question = question::for_metadata_log(config);
+            run.add_vote_in_log(doctor::is_only_voter_of_misplaced_log(
+                &question, &survey, form, console,
+            ));
+        }
         let review = config.zip(configuration.review).map(|(config, review)| {
             let question = question::for_node(&config, review, self.kafka);
             (config, question)

@@ -44,23 +44,21 @@ pub(crate) fn may_omit_cluster_id(
 /// Returns the invocation with these settings, and with the credentials, ACLs and options of the
 /// arguments.
 pub(crate) fn invocation(
-    settings: RawSettings,
+    mut settings: RawSettings,
     arguments: &Arguments,
     inputs: &Inputs,
 ) -> Result<ParsedFormat, Refusal> {
-    let deadline_check = found_until::check(&settings);
+    settings.earlier_voter_lists = arguments
+        .all(Flag::InitialControllers)
+        .map(Into::into)
+        .collect();
+    settings.earlier_voter_lists.pop();
     let mut invocation = without_bootstrap(settings, arguments, inputs)?;
     invocation.set_credentials(
         arguments.all(Flag::AddScram),
         arguments.get(Flag::AddScramFile),
     );
     invocation.acls = arguments.all(Flag::AddAcl).map(Into::into).collect();
-    if arguments.has(Flag::FoundUntil) {
-        let checked = deadline_check.map_err(Usage::bare);
-        invocation
-            .defer(checked, NeededFor::AnyDirectory)
-            .map_err(refusal)?;
-    }
     Ok(invocation)
 }
 
@@ -89,6 +87,9 @@ pub(crate) fn without_bootstrap(
             .defer(set, NeededFor::AnyDirectory)
             .map_err(refusal)?;
     }
+    invocation
+        .apply_deadline_variables(inputs, &|flag| arguments.has(flag))
+        .map_err(refusal)?;
     Ok(invocation)
 }
 

@@ -13,6 +13,7 @@ use crate::cluster::Cluster;
 use crate::deployment::cross_node::into_result;
 use crate::discovery::input::{Input, InputResult};
 use crate::discovery::request::Inputs;
+use crate::format_command::FormatVariables;
 use crate::format_command::script::Script;
 
 /// Returns `None` if there is nothing to report.
@@ -27,7 +28,7 @@ pub(crate) fn check(input: &Input, inputs: &dyn Inputs) -> Option<InputResult> {
     let script = Script {
         text: &text,
         kafka: None,
-        may_ignore: false,
+        variables: &FormatVariables::NONE,
         files: &NearbyFiles { path, inputs },
     };
     let problems = script.check(inputs);

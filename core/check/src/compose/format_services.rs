@@ -19,8 +19,8 @@ use crate::deployment::format::{
     self, ContainerProcess, FORMATTER_UID, FormatContainer, FormatterImage, image_name,
     runtime_unknown,
 };
-use crate::deployment::{first_format, krabka};
-use crate::format_command::{Formatter, program_name};
+use crate::deployment::krabka;
+use crate::format_command::{FormatVariables, Formatter, program_name};
 
 declare_rules! {
     fn not_awaited(name: &str) {
@@ -110,7 +110,7 @@ fn read_process(
         place: command.place,
         mounts,
         user: format::effective_uid(&security, image_uid),
-        ignored: None,
+        variables: FormatVariables::NONE,
         image: service_image(service, files).unwrap_or_default(),
     })
 }
@@ -132,7 +132,7 @@ fn read_format(
     findings: &mut Vec<ConfigFinding>,
 ) -> Result<Option<FormatContainer>, ConfigFinding> {
     let mut process = read_process(service, Some(FORMATTER_UID), files, findings)?;
-    process.ignored = first_format::ignored_codes(&Environment::readable_variables(service, files));
+    process.variables = FormatVariables::of(&Environment::readable_variables(service, files));
     let at_service = |problem| ConfigFinding::new(&service.place, problem);
     let image = formatter_image(service, files);
     if image.is_some_and(|image| image != FormatterImage::Native) {

@@ -37,7 +37,7 @@ use super::command::{
     self, Argument, Launch, Purpose, StartMethod, command_unsupported, guard_not_known,
 };
 use super::env_references::EnvReferences;
-use super::first_format::{MountedFiles, OtherFormats, ignored_codes};
+use super::first_format::{MountedFiles, OtherFormats};
 use super::influence::Influence;
 use super::member::InitialVoters;
 use super::rules;
@@ -51,7 +51,7 @@ use crate::container::programs::{is_below, is_bitnami};
 use crate::container::reference::{ImageVersion, KafkaImage};
 use crate::container::runtime::Runtime;
 use crate::container::text::{Assignment, PartialText, Variables, is_set};
-use crate::format_command::{FormatCall, Formatter};
+use crate::format_command::{FormatCall, FormatVariables, Formatter};
 use crate::shell::{HostNames, ShellContext};
 
 declare_rules! {
@@ -351,10 +351,9 @@ impl ContainerSpec {
         }
         let no_files = MountedFiles(&Mounts::default());
         launch.trace.storage_calls.iter().try_for_each(|call| {
-            let ignored = ignored_codes(&call.variables);
             let tool = formats.storage_tool(call.is_mounted);
             let format = FormatCall {
-                ignored: ignored.as_ref(),
+                variables: &FormatVariables::of(&call.variables),
                 ..FormatCall::new(tool, &call.arguments, &no_files)
             };
             formats.check_call(format, &call.place, formatter)

@@ -7,7 +7,7 @@ use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_config::properties::NoSources;
 use krabka_format_config::properties::{Dialect, Refusal, Review, ServerProperties};
 use krabka_format_config::rule::declare_rules;
-use krabka_format_formatter::internal::format::{IGNORE_VARIABLE, Quorum};
+use krabka_format_formatter::internal::format::Quorum;
 use krabka_format_formatter::internal::seed::parse_scram_file;
 
 use super::command::Argument;
@@ -20,7 +20,9 @@ use crate::container::programs::file_name;
 use crate::container::reference::KafkaImage;
 use crate::container::text::{PartialText, Variables};
 use crate::format_command::script::{Script, mentions_formatter};
-use crate::format_command::{CheckedNode, CommandFiles, FormatCall, Formatter, Tool};
+use crate::format_command::{
+    CheckedNode, CommandFiles, FormatCall, FormatVariables, Formatter, Tool,
+};
 
 declare_rules! {
     fn writes_nothing() {
@@ -39,11 +41,6 @@ declare_rules! {
                   their volumes bootstrap a new, empty cluster.",
         help: "Add --found-until and --replaced-nodes.",
     }
-}
-
-/// Returns the value of `KRABKA_FORMAT_IGNORE`, if it is set.
-pub(crate) fn ignored_codes(variables: &Variables) -> Option<PartialText> {
-    Some(variables.get(IGNORE_VARIABLE)?.value.clone())
 }
 
 /// Checks a valid command. `is_ours` is false for a program that lacks `--found-until`.
@@ -151,15 +148,15 @@ impl OtherFormats<'_> {
         files: &mut FileCache<'_>,
     ) -> Result<(), ConfigFinding> {
         let mounted_files = MountedFiles(self.mounts);
+        let variables = &FormatVariables::of(self.variables);
         let words: Vec<PartialText> = self.command.iter().map(|it| it.value.clone()).collect();
         if let Some((mut tool, arguments)) = Tool::of_command(&words) {
             if tool == Tool::AnyKafkaStorage {
                 tool =
                     self.storage_tool(words.first().is_some_and(|it| self.mounts.covers(&it.text)));
             }
-            let ignored = ignored_codes(self.variables);
             let call = FormatCall {
-                ignored: ignored.as_ref(),
+                variables,
                 ..FormatCall::new(tool, arguments, &mounted_files)
             };
             return self.check_call(call, self.place, formatter);
@@ -183,7 +180,7 @@ impl OtherFormats<'_> {
             let script = Script {
                 text,
                 kafka: Some(self.kafka()),
-                may_ignore: self.variables.contains_key(IGNORE_VARIABLE),
+                variables,
                 files: &mounted_files,
             };
             let mut problems = script.check(formatter).into_iter();

@@ -26,7 +26,7 @@ use crate::cluster::flags::compare_formats;
 use crate::container::mounts::Mounts;
 use crate::container::runtime::{Security, User};
 use crate::container::text::PartialText;
-use crate::format_command::{CheckedNode, FormatCall, Formatter, Tool, Words};
+use crate::format_command::{CheckedNode, FormatCall, FormatVariables, Formatter, Tool, Words};
 use crate::report::finding::Finding;
 use crate::source_mask::HiddenWords;
 
@@ -275,8 +275,7 @@ pub(crate) struct ContainerProcess {
     pub(crate) place: Place,
     pub(crate) mounts: Mounts,
     pub(crate) user: Option<u32>,
-    /// The value of `KRABKA_FORMAT_IGNORE`.
-    pub(crate) ignored: Option<PartialText>,
+    pub(crate) variables: FormatVariables,
     /// The image, as it is written.
     pub(crate) image: String,
 }
@@ -350,7 +349,7 @@ impl FormatContainer {
         let at_command = |problem| ConfigFinding::new(&process.place, problem);
         let files = MountedFiles(&process.mounts);
         let call = FormatCall {
-            ignored: process.ignored.as_ref(),
+            variables: &process.variables,
             krabka: process
                 .image
                 .rsplit(':')

@@ -18,12 +18,14 @@ use krabka_format_formatter::internal::format::{CheckedRequest, Quorum};
 use zeroize::Zeroizing;
 
 use super::command::{Launch, StartMethod};
-use super::first_format::{self, MountedFiles, ignored_codes};
+use super::first_format::{self, MountedFiles};
 use crate::container::files::resolve;
 use crate::container::mounts::Mounts;
 use crate::container::programs::is_below;
 use crate::container::text::{PartialText, Variables, kafka_variables};
-use crate::format_command::{CheckedNode, CommandFiles, FormatCall, Formatter, Tool, Words};
+use crate::format_command::{
+    CheckedNode, CommandFiles, FormatCall, FormatVariables, Formatter, Tool, Words,
+};
 use crate::shell::Invocation;
 
 declare_rules! {
@@ -330,9 +332,8 @@ impl NodeFormat<'_> {
             word.append(id.unwrap_or_else(|| PartialText::unset(&variable.name)));
             words.push(word);
         }
-        let ignored = ignored_codes(&self.call.variables);
         let call = FormatCall {
-            ignored: ignored.as_ref(),
+            variables: &FormatVariables::of(&self.call.variables),
             kafka: Some(dialect),
             ..FormatCall::new(node.tool, &words, node)
         };

@@ -28,8 +28,7 @@ pub struct FirstFormat<'a> {
     pub is_drop_in: bool,
     /// The words after the program.
     pub arguments: &'a [String],
-    /// The value of `KRABKA_FORMAT_IGNORE`.
-    pub ignored: Option<&'a str>,
+    pub variables: KnownVariables<'a>,
     /// The Kafka that is installed beside the command. `None` stands for that of the check.
     pub kafka: Option<Dialect>,
     /// The value of `KRABKA_VERSION`.
@@ -37,6 +36,17 @@ pub struct FirstFormat<'a> {
     /// True if the command has more credentials than `arguments` shows.
     pub has_unknown_credentials: bool,
     pub files: &'a dyn CommandFiles,
+}
+
+/// The environment variables of a command.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct KnownVariables<'a> {
+    /// `KRABKA_FORMAT_IGNORE`.
+    pub ignored: Option<&'a str>,
+    /// `KRABKA_FORMAT_FOUND_UNTIL`.
+    pub found_until: Option<&'a str>,
+    /// `KRABKA_FORMAT_REPLACED_NODES`.
+    pub replaced_nodes: Option<&'a str>,
 }
 
 /// The files that a command names. A file is `None` if the inputs of the check do not show it.

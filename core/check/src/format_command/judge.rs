@@ -15,8 +15,11 @@ use krabka_format_formatter::internal::format::{IGNORE_VARIABLE, how_to_accept};
 use krabka_format_formatter::internal::pasted::invisible_character;
 use krabka_format_formatter::{Code, ExitCode, Note};
 
-use super::formatter::{CheckedNode, CommandFiles, FirstFormat, FirstRun, Formatter};
+use super::formatter::{
+    CheckedNode, CommandFiles, FirstFormat, FirstRun, Formatter, KnownVariables,
+};
 use super::tool::Tool;
+use super::variables::FormatVariables;
 use super::words::Words;
 use crate::container::text::PartialText;
 
@@ -78,8 +81,7 @@ pub(crate) struct FormatCall<'a> {
     pub(crate) tool: Tool,
     /// The words after the program.
     pub(crate) words: &'a [PartialText],
-    /// The value of `KRABKA_FORMAT_IGNORE`.
-    pub(crate) ignored: Option<&'a PartialText>,
+    pub(crate) variables: &'a FormatVariables,
     /// The Kafka of the command's image.
     pub(crate) kafka: Option<Dialect>,
     /// The tag of krabka's image.
@@ -169,7 +171,7 @@ impl<'a> FormatCall<'a> {
         Self {
             tool,
             words,
-            ignored: None,
+            variables: &FormatVariables::NONE,
             kafka: None,
             krabka: None,
             files,
@@ -211,7 +213,10 @@ impl<'a> FormatCall<'a> {
         let run = formatter.first_format(&FirstFormat {
             is_drop_in: self.tool.is_kafka_storage(),
             arguments: &words.arguments,
-            ignored: self.ignored.and_then(PartialText::known),
+            variables: match self.tool {
+                Tool::KrabkaFormat | Tool::DropIn | Tool::AnyKafkaStorage => self.variables.known(),
+                Tool::KafkaOwn | Tool::KrabkaOwn => KnownVariables::default(),
+            },
             kafka: self.kafka,
             krabka: self.krabka_version(),
             has_unknown_credentials: words.unknown_values().any(|(flag, _)| is_credential(flag)),
@@ -299,7 +304,11 @@ impl<'a> FormatCall<'a> {
             .rest
             .iter()
             .map(|word| Unknown::new(doubt, word, "the command"));
-        let ignored = self.ignored.filter(|list| list.known().is_none());
+        let ignored = self
+            .variables
+            .ignored
+            .as_ref()
+            .filter(|list| list.known().is_none());
         let ignored = ignored.map(|list| Unknown::new(Doubt::Warnings, list, IGNORE_VARIABLE));
         let all = values.chain(rest).chain(ignored);
         all.filter(|unknown| unknown.doubt > Doubt::Nothing)
@@ -421,7 +430,7 @@ fn warnings(run: &FirstRun) -> Vec<ConfigProblem> {
         if !run.refused_for.contains(&code) || !options.refuses(code, note.severity()) {
             return note_problem(note, true);
         }
-        let consent = how_to_accept(&[code], run.node.request.node_id());
+        let consent = how_to_accept(&[code], None);
         let text = format!("the format command {cause} the warning {code}: {note}{consent}");
         ConfigProblem::from_error(refusal, &text)
     };

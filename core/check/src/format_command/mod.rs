@@ -11,9 +11,11 @@ mod formatter;
 pub(crate) mod judge;
 pub(crate) mod script;
 mod tool;
+mod variables;
 mod words;
 
-pub use formatter::{CheckedNode, CommandFiles, FirstFormat, FirstRun, Formatter};
+pub use formatter::{CheckedNode, CommandFiles, FirstFormat, FirstRun, Formatter, KnownVariables};
 pub(crate) use judge::{FormatCall, Judged};
 pub(crate) use tool::{Tool, program_name};
+pub(crate) use variables::FormatVariables;
 pub(crate) use words::Words;

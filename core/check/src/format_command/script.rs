@@ -5,11 +5,11 @@ use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigProblem;
 use krabka_format_config::properties::{Dialect, Refusal, ServerProperties};
-use krabka_format_formatter::internal::format::IGNORE_VARIABLE;
 
 use super::formatter::{CommandFiles, Formatter};
 use super::judge::{FormatCall, format_needs};
 use super::tool::{Tool, program_name};
+use super::variables::FormatVariables;
 use crate::container::text::{PartialText, UNKNOWN};
 use crate::shell::{SplitCommand, SplitScript};
 
@@ -30,8 +30,8 @@ pub(crate) struct Script<'a> {
     pub(crate) text: &'a str,
     /// The Kafka of the script's image.
     pub(crate) kafka: Option<Dialect>,
-    /// True if the script's environment has `KRABKA_FORMAT_IGNORE`.
-    pub(crate) may_ignore: bool,
+    /// The environment in which the script begins.
+    pub(crate) variables: &'a FormatVariables,
     /// The files as they are when the script begins.
     pub(crate) files: &'a dyn CommandFiles,
 }
@@ -44,9 +44,7 @@ impl Script<'_> {
             files: self.files,
             commands: &script.commands,
         };
-        let unknown_list = PartialText::unset(IGNORE_VARIABLE);
-        let ignored =
-            (self.may_ignore || self.text.contains(IGNORE_VARIABLE)).then_some(&unknown_list);
+        let variables = &self.variables.in_script(self.text);
         let mut found = Vec::new();
         for command in &script.commands {
             let words = arguments(command);
@@ -54,7 +52,7 @@ impl Script<'_> {
                 continue;
             };
             let call = FormatCall {
-                ignored,
+                variables,
                 kafka: self.kafka,
                 ..FormatCall::new(tool, words, &files)
             };

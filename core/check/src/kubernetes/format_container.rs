@@ -15,11 +15,11 @@ use super::security;
 use super::variables::PodContext;
 use super::workload::Pod;
 use crate::container::yaml::Yaml;
-use crate::deployment::first_format::ignored_codes;
 use crate::deployment::format::{
     self, ContainerProcess, FormatContainer, FormatterImage, runtime_unknown,
 };
 use crate::deployment::reachability::host_not_given;
+use crate::format_command::FormatVariables;
 
 declare_rules! {
     fn root_refused() {
@@ -91,7 +91,7 @@ pub(super) fn read_process(
         place: container.command_place.clone(),
         mounts: container.mounts.clone(),
         user: format::effective_uid(&security, image_uid),
-        ignored: ignored_codes(&container.environment.variables),
+        variables: FormatVariables::of(&container.environment.variables),
         image: container
             .yaml
             .text_at(&["image"])

@@ -6,7 +6,9 @@ use alloc::vec::Vec;
 use krabka_format_formatter::format::QuorumSettings;
 use krabka_format_formatter::ids::NodeId;
 use krabka_format_formatter::internal::features::KafkaVersion;
-use krabka_format_formatter::internal::format::{ConfiguredRole, RawSettings, ScramUse};
+use krabka_format_formatter::internal::format::{
+    BootstrapServers, ConfiguredRole, RawSettings, ScramUse,
+};
 use krabka_format_formatter::internal::voters::reachability::Destination;
 
 use super::dialect::Dialect;
@@ -159,6 +161,10 @@ impl NodeConfig {
             settings.role = ConfiguredRole::SoleStaticVoter;
         } else if self.quorum.is_static() {
             settings.role = ConfiguredRole::StaticVoter;
+        } else if self.configured_quorum().lists_only_own_address() {
+            settings.bootstrap_servers = BootstrapServers::OnlyItself;
+        } else if self.quorum.lists_several_controllers() {
+            settings.bootstrap_servers = BootstrapServers::OtherControllers;
         }
         settings
     }

@@ -15,7 +15,7 @@ use super::examination::{Effect, Entry};
 use super::preview::Preview;
 use super::{OpenLinked, Question, assumptions, examine};
 use crate::metadata_log::Output;
-use crate::node::{NodeFiles, OpenNode, ReplayScope};
+use crate::node::{NodeFiles, NodeOnDisk, OpenNode, ReplayScope};
 use crate::startup::{Startup, disk_evidence};
 
 /// The plan of a format, and what the format has reported about its input.
@@ -36,22 +36,14 @@ pub fn compare_disks(
     open_linked: OpenLinked<'_>,
     output: &mut dyn Output,
 ) -> DiskEvidence {
-    let mut facts = NodeFacts::observe(survey, Depth::Names);
+    let facts = NodeFacts::observe(survey, Depth::Names);
     // Strimzi gives a broker a new metadata log directory, and deletes the old log only after the format.
     let mut directories = facts.directories.iter();
     let old_log = directories.position(DirectoryFacts::holds_metadata_log);
     let metadata = survey.directories.first();
     let old_log = old_log.filter(|_| metadata.is_some_and(|it| it.usage == Usage::Unused));
     let log_disk = old_log.unwrap_or(0);
-    facts.directories.swap(0, log_disk);
-    let files = NodeFiles {
-        filesystem,
-        open_linked,
-        checks_access: false,
-        node_user: None,
-    };
-    let open = OpenNode::open(files, &mut facts.directories);
-    let node = open.read(facts, ReplayScope::All, output);
+    let (open, node) = read_node(facts, log_disk, filesystem, open_linked, output);
     let startup = Startup::infer(&node, assumptions::given(question));
     match disk_evidence::compare(&startup, &open) {
         Ok(mut evidence) => {
@@ -63,6 +55,42 @@ pub fn compare_disks(
             former_ids: Vec::new(),
         },
     }
+}
+
+/// Returns whether a metadata log in a data directory has the node as its only voter. Returns `None`
+/// if there is no such log, or it shows no voters.
+pub fn is_only_voter_of_misplaced_log(
+    question: &Question,
+    survey: &Survey,
+    filesystem: &dyn Filesystem,
+    open_linked: OpenLinked<'_>,
+    output: &mut dyn Output,
+) -> Option<bool> {
+    let log_disk = survey.misplaced_log_index()?;
+    let facts = NodeFacts::observe(survey, Depth::Names);
+    let (_open, node) = read_node(facts, log_disk, filesystem, open_linked, output);
+    let startup = Startup::infer(&node, assumptions::given(question));
+    (!startup.voters.is_empty()).then(|| startup.is_only_voter())
+}
+
+/// Reads a node as if the directory with the index `log_disk` were its metadata log directory.
+fn read_node<'a>(
+    mut facts: NodeFacts,
+    log_disk: usize,
+    filesystem: &'a dyn Filesystem,
+    open_linked: OpenLinked<'a>,
+    output: &mut dyn Output,
+) -> (OpenNode<'a>, NodeOnDisk) {
+    facts.directories.swap(0, log_disk);
+    let files = NodeFiles {
+        filesystem,
+        open_linked,
+        checks_access: false,
+        node_user: None,
+    };
+    let open = OpenNode::open(files, &mut facts.directories);
+    let node = open.read(facts, ReplayScope::All, output);
+    (open, node)
 }
 
 /// Examines the node as the plan would leave it, and completes the `notes` on that plan.

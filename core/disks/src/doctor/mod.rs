@@ -29,7 +29,7 @@ use alloc::vec::Vec;
 use krabka_format_config::node::Configuration;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::Filesystem;
-use krabka_format_formatter::internal::diagnostics::{Depth, Finding, NodeFacts, Problem};
+use krabka_format_formatter::internal::diagnostics::{Depth, Finding, NodeFacts, Problem, mounts};
 use krabka_format_formatter::internal::features::KafkaVersion;
 use krabka_format_formatter::internal::filesystem::NodeUser;
 use krabka_format_formatter::internal::layout::{
@@ -53,7 +53,9 @@ use repair_flags::RepairFlags;
 use repairs::StoppedNode;
 
 pub use crate::node::{OpenLinked, node_user};
-pub use before_format::{PlannedFormat, compare_disks, review_format};
+pub use before_format::{
+    PlannedFormat, compare_disks, is_only_voter_of_misplaced_log, review_format,
+};
 pub use examination::{Assumed, Effect, Entry, Examination, Source, SourceLine, Verdict};
 pub use server_log::{
     HEAD_BYTES, OpenLog, examine_log, examine_logs, is_server_log, matches_known_cause,
@@ -228,7 +230,7 @@ pub(crate) fn examine_for_repair(
         Layout::Kafka => walk::check_kafka(start, &question.ignored, &open, reader, search),
         Layout::Krabka => walk::check_krabka(start, &open, reader),
     };
-    let mut collector = collect_entries(question, start, aliases, findings);
+    let mut collector = collect_entries(question, start, aliases, findings, filesystem);
     let stopped_node =
         StoppedNode::new(question, start, RepairFlags::new(question, &node, inferred));
     let offered =
@@ -248,8 +250,12 @@ fn collect_entries(
     start: &Startup<'_>,
     aliases: Vec<Finding>,
     findings: Vec<Guarded>,
+    filesystem: &dyn Filesystem,
 ) -> Collector {
     let mut collector = Collector::default();
+    for volume in filesystem.unmounted_volumes(&question.paths) {
+        collector.add(&Guarded::without_actions(mounts::check(&volume)));
+    }
     if start.is_broker {
         for finding in aliases {
             collector.add(&Guarded::without_actions(finding));

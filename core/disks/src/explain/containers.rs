@@ -155,9 +155,10 @@ pub(super) const CONTAINERS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::FoundingUnguarded],
-            meaning: "A note: the init container sets initial controllers at each start, so a \
-                      majority of empty volumes bootstraps a new cluster.",
-            help: "Add [`--found-until` and `--replaced-nodes`](../guide/format.md#format-at-every-start).",
+            meaning: "A format sets initial controllers at each start, so a majority of empty volumes \
+                      bootstraps a new cluster. With `--standalone`, one empty volume does.",
+            help: "Add [`--found-until` and `--replaced-nodes`](../guide/format.md#format-at-every-start), or \
+                   [their variables](../guide/format.md#if-you-cannot-edit-the-command).",
         },
         ExplainedCodes {
             codes: &[Code::FormatDiffers],

@@ -61,7 +61,7 @@ pub(super) const NOTES: Section = Section {
                    `controller.quorum.auto.join.enable`, [replace a controller's old \
                    voter](../guide/format.md#replace-a-lost-disk) with `kafka-metadata-quorum \
                    --bootstrap-controller`: `remove-controller`, then `add-controller`. If the \
-                   cluster has never started, stop all nodes, empty the directories of those that \
+                   cluster has never started, or this is its only node, stop all nodes, empty the directories of those that \
                    printed this note, and [start \
                    over](../guide/format.md#if-the-first-start-misses-the-deadline) with a later deadline.",
         },

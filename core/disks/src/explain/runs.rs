@@ -191,7 +191,8 @@ pub(super) const LOG_DIRECTORIES: Section = Section {
                    disk](../guide/format.md#replace-a-lost-disk), check with `kafka-topics --describe` that \
                    the cluster has all its topics, and that other nodes lead this node's partitions. If not, \
                    keep the node down, and see `restore --help`. Otherwise start it with its id in \
-                   `--replaced-nodes`, as you would a new node. Write it as `ID@TIME`, so that it expires.",
+                   `--replaced-nodes`, as you would a new node. Write it as `ID@TIME`, so that it expires. \
+                   A [single node](../guide/format.md#replace-the-disk-of-a-single-node) takes a later deadline instead.",
         },
         ExplainedCodes {
             codes: &[Code::MisplacedMetadataLog],

@@ -13,8 +13,9 @@ pub(super) const WARNINGS: Section = Section {
             meaning: "A format would lose records, grant other access than was typed, or store a \
                       value that is plainly not the intended one. It writes nothing.",
             help: "Fix each warning. To accept one, pass `--ignore CODE`, or set \
-                   `KRABKA_FORMAT_IGNORE=CODE`. If a disk is not mounted, mount it. For a new or lost one, \
-                   pass `--replaced-nodes`.",
+                   `KRABKA_FORMAT_IGNORE=CODE`. Never set that variable for a warning about a disk. If a disk \
+                   is not mounted, mount it. For a new or lost one, pass `--replaced-nodes ID@TIME`, or set \
+                   `KRABKA_FORMAT_REPLACED_NODES`.",
         },
         ExplainedCodes {
             codes: &[Code::StrictRefusal],
@@ -73,9 +74,44 @@ pub(super) const WARNINGS: Section = Section {
         ExplainedCodes {
             codes: &[Code::NewDirectory],
             meaning: "A node that has already run gets a new log directory, and nothing proves that no \
-                      disk is missing. It may be the mount point of a disk that is not mounted.",
+                      disk is missing. Or a controller has a data directory, but an empty metadata log \
+                      directory. Either may be the mount point of a disk that is not mounted.",
             help: "Mount the disk. If it is [new](../guide/format.md#add-a-disk), or [replaces a lost \
                    one](../guide/format.md#replace-a-lost-disk), list the node in `--replaced-nodes` for one run.",
+        },
+        ExplainedCodes {
+            codes: &[Code::VolumeNotMounted],
+            meaning: "`/etc/fstab` or a systemd mount unit declares a volume at or above a log directory, \
+                      and nothing is mounted there. A node would serve none of that volume's records, and \
+                      the next mount would hide what it writes.",
+            help: "Mount the volume. If a node has run without it, keep a copy of the directory first. If \
+                   the volume is no longer used, remove its entry.",
+        },
+        ExplainedCodes {
+            codes: &[Code::SoleVoterLogElsewhere],
+            meaning: "The only voter has its metadata log in a data directory. No node starts that way, and \
+                      a start script such as Strimzi's would delete the only copy.",
+            help: "Make that directory the metadata log directory again.",
+        },
+        ExplainedCodes {
+            codes: &[Code::SoleVoterReplaced],
+            meaning: "A replaced controller would wait to join a quorum, but its configuration names no \
+                      other controller.",
+            help: "On a single node, [start an empty cluster](../guide/format.md#replace-the-disk-of-a-single-node). \
+                   Otherwise, list the other controllers in `controller.quorum.bootstrap.servers`.",
+        },
+        ExplainedCodes {
+            codes: &[Code::DiskGuardOff],
+            meaning: "A note: `KRABKA_FORMAT_IGNORE` or `--ignore` accepts a refusal about a disk, on every \
+                      node that has this setting, and at every start.",
+            help: "Remove the code. To replace a disk, pass `--replaced-nodes ID@TIME`, or set \
+                   `KRABKA_FORMAT_REPLACED_NODES`.",
+        },
+        ExplainedCodes {
+            codes: &[Code::VoterListRepeated],
+            meaning: "`kafka-storage format` has several `--initial-controllers` with different voters. As \
+                      in Kafka's tool, only the last one counts.",
+            help: "Pass all voters in one comma-separated list.",
         },
         ExplainedCodes {
             codes: &[Code::AclsNotEnforced],

@@ -110,6 +110,7 @@ impl TargetNode<'_> {
                 planned: format_nodes(plan.node_plans.into_keys()),
             });
         };
+        self.directories.require_mounted()?;
         let log = self.open_verified_source_log(&plan)?;
         let mut node = self.lock(machine)?;
         let source = &|name: &str| {

@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::{EntryKind, FsError, Identity, Opened};
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::{Depth, DirectoryFacts};
+use krabka_format_formatter::internal::diagnostics::{Depth, DirectoryFacts, mounts};
 use krabka_format_formatter::internal::filesystem::{NodeUser, join};
 use krabka_format_formatter::internal::layout::{
     BROKER_LOCK, HIGH_WATERMARKS, METADATA_PARTITION, QUORUM_STATE, ZERO_CHECKPOINT, is_aside,
@@ -105,6 +105,17 @@ impl<'a> LogDirectories<'a> {
             .iter()
             .map(|directory| directory.path.clone())
             .collect()
+    }
+
+    /// Refuses to format a directory whose declared volume is not mounted (INV-18).
+    pub(super) fn require_mounted(&self) -> Result<(), KitError> {
+        let new = self.all.iter().filter(|it| it.meta_properties.is_none());
+        let paths: Vec<String> = new.map(|it| it.path.clone()).collect();
+        let unmounted = self.files.filesystem.unmounted_volumes(&paths);
+        match unmounted.iter().find(|volume| !volume.is_manual) {
+            Some(volume) => Err(KitError::NotMounted(mounts::check(volume).into())),
+            None => Ok(()),
+        }
     }
 
     pub(super) fn metadata_dir(&self) -> Option<&Folder> {

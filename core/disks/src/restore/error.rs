@@ -1,10 +1,12 @@
 //! The errors of `restore`. Each maps to a stable [`Code`], on which scripts can rely.
 
+use alloc::boxed::Box;
 use alloc::string::String;
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::FsError;
 use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::internal::diagnostics::Finding;
 use krabka_format_formatter::internal::shown::Shown;
 
 use super::refusal::PlanRefusal;
@@ -45,6 +47,8 @@ pub(super) enum KitError {
          survivors into a new kit."
     )]
     Reused { restarted: i32, outdated: String },
+    #[error("{0}")]
+    NotMounted(Box<Finding>),
     // The order of the steps
     #[error("The kit has no survivor. Run restore collect on each surviving node.")]
     NothingCollected,
@@ -234,6 +238,7 @@ impl KitError {
             Self::Pending { .. } => Code::RestorePending,
             Self::Changed(_) | Self::AppliedBefore(_) | Self::NothingToUndo => Code::NodeChanged,
             Self::Running(_) => Code::Locked,
+            Self::NotMounted(_) => Code::VolumeNotMounted,
             Self::Overlapping(_)
             | Self::OtherNode { .. }
             | Self::NothingToCollect

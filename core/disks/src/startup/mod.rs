@@ -154,7 +154,7 @@ impl<'a> Startup<'a> {
         self.given_cluster_id.or_else(stored)
     }
 
-    fn is_only_voter(&self) -> bool {
+    pub(crate) fn is_only_voter(&self) -> bool {
         !self.is_observer() && self.node_id.is_some_and(|id| self.voters == [id])
     }
 

@@ -9,7 +9,7 @@ use core::slice;
 use super::error::{BootError, UnusableDirectory};
 use super::findings::{BootSettings, Findings};
 use crate::Code;
-use crate::diagnostics::verify;
+use crate::diagnostics::{mounts, verify};
 use crate::filesystem::join;
 use crate::ids::{ClusterId, DirectoryId, Entropy, NodeId};
 use crate::layout::METADATA_PARTITION;
@@ -86,7 +86,8 @@ impl Boot {
 ///    directory ids. They are compared in the order of their paths.
 /// 3. The metadata log directory can be read.
 /// 4. No other directory holds a metadata log.
-/// 5. The metadata log directory is formatted.
+/// 5. No directory that lacks `meta.properties` belongs on an unmounted volume. Kafka has no such check.
+/// 6. The metadata log directory is formatted.
 ///
 /// Then it decides on each directory in turn. A directory with foreign files stops the boot, and an
 /// unreadable directory is left out. A directory without `meta.properties` or `directory.id` gets
@@ -143,6 +144,11 @@ pub fn check(
             path: join(&misplaced.path, METADATA_PARTITION),
             metadata_log_directory: misplaced.metadata,
         });
+    }
+    let mut unmounted = findings.unmounted.iter();
+    if let Some(volume) = unmounted.find(|volume| mounts::forbids_format(volume, &findings.survey))
+    {
+        return Err(BootError::NotMounted(volume.clone()));
     }
     require_formatted_metadata(findings)?;
     let mut planner = BootPlanner {

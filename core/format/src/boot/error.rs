@@ -3,7 +3,8 @@
 use alloc::string::String;
 
 use crate::Code;
-use crate::filesystem::FsError;
+use crate::diagnostics::mounts;
+use crate::filesystem::{FsError, UnmountedVolume};
 use crate::ids::EntropyError;
 use crate::log_directories::{EnsembleError, ForeignDirectory, StepError, SurveyError, Unreadable};
 use crate::shown::Shown;
@@ -48,6 +49,9 @@ pub enum BootError {
         /// The metadata log directory, as it was given.
         metadata_log_directory: String,
     },
+    /// A directory without `meta.properties` belongs on a volume that is not mounted (INV-18).
+    #[error("{}", mounts::check(.0))]
+    NotMounted(UnmountedVolume),
     /// The metadata log directory is not formatted.
     #[error(
         "No `meta.properties` found in {} (have you run `kafka-storage.sh` to format the \
@@ -94,6 +98,7 @@ impl BootError {
             Self::MisplacedMetadata { .. } => Some(Code::MisplacedMetadataLog),
             Self::MetadataLogDirectory { .. } => Some(Code::MetadataLogDirectoryUnreadable),
             Self::NotFormatted { .. } | Self::NoneReadable => Some(Code::NotFormatted),
+            Self::NotMounted(_) => Some(Code::VolumeNotMounted),
             Self::Entropy(_) => Some(Code::NoEntropy),
             Self::Survey(error) => Some(error.code()),
         }

@@ -3,7 +3,9 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::filesystem::{EntryKind, ErrorKind, Fault, Filesystem, FsError, Operation, join};
+use crate::filesystem::{
+    EntryKind, ErrorKind, Fault, Filesystem, FsError, Operation, UnmountedVolume, join,
+};
 use crate::ids::NodeId;
 use crate::layout::{LOST_AND_FOUND, Layout, METADATA_PARTITION};
 use crate::log_directories::unfinished::is_leftover;
@@ -48,6 +50,8 @@ impl BootSettings {
 pub struct Findings {
     /// The log directories, each once, the metadata log directory first.
     pub survey: Survey,
+    /// The directories whose declared volume is not mounted.
+    pub unmounted: Vec<UnmountedVolume>,
 }
 
 /// Reads the state of a broker's log directories.
@@ -72,7 +76,8 @@ pub fn observe(
         }
     }
     refuse_unreachable(&survey)?;
-    Ok(Findings { survey })
+    let unmounted = filesystem.unmounted_volumes(&paths);
+    Ok(Findings { survey, unmounted })
 }
 
 /// Reclassifies a directory whose only foreign entry is `lost+found`. The krabka operator uses the

@@ -154,6 +154,11 @@ codes! {
     ReplacedVoter "replaced-voter" Note;
     ReplacedNodesUnguarded "replaced-nodes-unguarded" Note;
     NewDirectory "new-directory" Note;
+    VolumeNotMounted "volume-not-mounted" Finding;
+    SoleVoterLogElsewhere "sole-voter-log-elsewhere" Note;
+    SoleVoterReplaced "sole-voter-replaced" Note;
+    DiskGuardOff "disk-guard-off" Note;
+    VoterListRepeated "voter-list-repeated" Note;
     OwnerMismatch "owner-mismatch" Note;
     ModesUnchangeable "modes-unchangeable" Note;
     JoinedArgument "joined-argument" Note;

@@ -4,14 +4,15 @@
 //! [`Consequence`] for the node, and a [`Remedy`]. A command chooses how much it reads and which
 //! exit code a consequence gets. It never edits a finding.
 //!
-//! The rules are `id_conflicts`, `placement`, `bootstrap` and `partitions`. They need only file
-//! names and bootstrap records. The rules that no format runs are in `krabka-format-disks`.
+//! The rules are `id_conflicts`, `placement`, `bootstrap`, `partitions` and `mounts`. They read no
+//! log. The rules that no format runs are in `krabka-format-disks`.
 
 pub mod bootstrap;
 mod bootstrap_files;
 mod facts;
 mod finding;
 mod id_conflicts;
+pub mod mounts;
 pub mod never_joined;
 pub mod other_product;
 pub mod partitions;

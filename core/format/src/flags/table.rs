@@ -102,14 +102,14 @@ flags! {
         in: [Format, DropInFormat],
         heading: "Quorum",
         help: "Deadline for bootstrapping the cluster, such as 2026-01-31T12:00:00Z. After it, only a \
-               node in --replaced-nodes formats a disk, and joins the existing quorum",
+               node in --replaced-nodes formats a disk [default: `KRABKA_FORMAT_FOUND_UNTIL`]",
         placeholder: "2000-01-01T00:00:00Z",
     }
     ReplacedNodes "--replaced-nodes", Single("IDS", Plain), {
         in: [Format, DropInFormat],
         heading: "Quorum",
         help: "Nodes that may get a new disk, or replace a lost one, each as `ID` or as `ID@TIME`, \
-               which expires. May be empty",
+               which expires. May be empty [default: `KRABKA_FORMAT_REPLACED_NODES`]",
         placeholder: "",
     }
     ControllerListener "--controller-listener", Single("HOST:PORT", Plain), {

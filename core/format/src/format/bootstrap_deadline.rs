@@ -5,10 +5,11 @@
 //! can elect a leader, and the third node then drops its metadata and its topics. A replacement
 //! disk looks like a new one, so only the clock can distinguish the first start from a later one.
 
-use super::error::FormatError;
+use super::consent::Consent;
+use super::error::{FormatError, NodeHistory};
 use super::options::RunOptions;
 use super::platform::Platform;
-use super::request::{CheckedRequest, Quorum};
+use super::request::{CheckedRequest, Phase, Quorum, TypedVoters};
 use crate::log_directories::{Survey, SurveyedDirectory};
 
 impl RunOptions {
@@ -20,31 +21,51 @@ impl RunOptions {
 }
 
 impl CheckedRequest {
+    /// Returns whether the node joins the quorum as an observer after the deadline. For any other node,
+    /// the deadline only refuses.
+    ///
+    /// A static voter has its vote from the configuration. One of several initial controllers has it
+    /// from its directory id, and `--directory-id` says that the id must stay. A sole voter always
+    /// joins: its quorum may have grown, and it would then found a second cluster.
+    pub fn can_join(&self) -> bool {
+        match self.quorum {
+            Quorum::Static => self.is_known_broker(),
+            Quorum::InitialControllers(_) if self.directory_id.is_some() => {
+                self.listed_voter().is_none() || self.is_sole_voter()
+            }
+            Quorum::Standalone(_)
+            | Quorum::InitialControllers(_)
+            | Quorum::NoInitialControllers => true,
+        }
+    }
+
     /// Returns the request to use instead of this one, if the deadline has passed.
     ///
-    /// The new request records no voters and gets a new directory id, so the node starts as an
-    /// observer.
+    /// If the node [can join](Self::can_join), the new request records no voters. Without
+    /// `--directory-id`, the node thus gets a new directory id.
     pub(super) fn after_deadline(
         &self,
         options: &RunOptions,
         platform: &dyn Platform,
     ) -> Option<Self> {
-        // The library accepts a deadline for a static voter, which can bootstrap at any time.
-        let can_join = self.quorum != Quorum::Static || self.is_known_broker();
-        if !can_join || !options.is_past_deadline(platform) {
+        if !options.is_past_deadline(platform) {
             return None;
         }
-        let mut joiner = Self {
-            is_past_deadline: true,
-            ..self.clone()
+        let mut request = self.clone();
+        request.phase = if !self.can_join() {
+            Phase::KeepsVote
+        } else if self.has_initial_voters() {
+            request.quorum = Quorum::NoInitialControllers;
+            request.unrecorded_endpoint = None;
+            Phase::Joins(if self.is_sole_voter() {
+                TypedVoters::OnlyItself
+            } else {
+                TypedVoters::Others
+            })
+        } else {
+            Phase::Joins(TypedVoters::None)
         };
-        if self.has_initial_voters() {
-            joiner.quorum = Quorum::NoInitialControllers;
-            joiner.directory_id = None;
-            joiner.unrecorded_endpoint = None;
-            joiner.has_dropped_voters = true;
-        }
-        Some(joiner)
+        Some(request)
     }
 
     /// Drops the credentials and ACLs, for a new node that joins after the deadline. They would have no
@@ -55,7 +76,7 @@ impl CheckedRequest {
         self.seed.acls.clear();
     }
 
-    const fn has_initial_voters(&self) -> bool {
+    pub(super) const fn has_initial_voters(&self) -> bool {
         matches!(
             self.quorum,
             Quorum::Standalone(_) | Quorum::InitialControllers(_)
@@ -102,8 +123,14 @@ impl CheckedRequest {
         match survey.directories.iter().find(|it| it.is_new()) {
             Some(first) if is_refused => Err(FormatError::NodeNotReplaced {
                 path: first.path.clone(),
-                node_id: self.node_id,
-                has_run: survey.used_directory().is_some(),
+                consent: Consent::new(self.node_id, platform),
+                history: if survey.used_directory().is_some() {
+                    NodeHistory::HasRun
+                } else if self.seems_only_voter() {
+                    NodeHistory::MayBeSingleNode
+                } else {
+                    NodeHistory::Unknown
+                },
             }),
             _ => Ok(()),
         }

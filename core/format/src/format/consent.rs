@@ -1,18 +1,28 @@
 //! Decides which warnings refuse a run, and how the user accepts them (INV-17). A run that has nothing
-//! to format is never refused, so no restart is blocked (INV-14).
+//! to format is refused only if its node could not start anyway, so no restart is blocked (INV-14).
 
 use alloc::format;
-use alloc::string::String;
+use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
+use core::fmt;
 
 use super::options::RunOptions;
 use super::platform::Platform;
+use crate::date_time::IsoTime;
 use crate::ids::NodeId;
 use crate::shown::Refused;
 use crate::{Code, Note, Severity};
 
 /// The environment variable that the programs read as a value of `--ignore`.
 pub const IGNORE_VARIABLE: &str = "KRABKA_FORMAT_IGNORE";
+
+/// The environment variable that the programs read as the default of `--found-until`.
+pub const FOUND_UNTIL_VARIABLE: &str = "KRABKA_FORMAT_FOUND_UNTIL";
+
+/// The environment variable that the programs read as the default of `--replaced-nodes`.
+pub const REPLACED_NODES_VARIABLE: &str = "KRABKA_FORMAT_REPLACED_NODES";
+
+const HOUR_MS: i64 = 3_600_000;
 
 /// An item of `KRABKA_FORMAT_IGNORE` that is not a code.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -42,6 +52,69 @@ pub(super) const fn is_about_disk(code: Code) -> bool {
         code,
         Code::NewDirectory | Code::DiskMissing | Code::PartitionMissing
     )
+}
+
+/// Returns whether a refusal with this code protects against a missing or misplaced disk. No message
+/// advises `KRABKA_FORMAT_IGNORE` for it: platforms set variables for a whole pool, and for good.
+pub(super) const fn guards_disks(code: Code) -> bool {
+    is_about_disk(code)
+        || matches!(
+            code,
+            Code::VolumeNotMounted
+                | Code::MetadataLogElsewhere
+                | Code::MetadataLogMissing
+                | Code::NewClusterBesidePartitions
+                | Code::ReplacedVoter
+                | Code::SoleVoterLogElsewhere
+                | Code::SoleVoterReplaced
+        )
+}
+
+/// Returns whether `--replaced-nodes` is the cure for a note, or a part of it.
+pub(super) const fn asks_for_consent(note: &Note) -> bool {
+    is_about_disk(note.code)
+        || note.refusal && matches!(note.code, Code::MetadataLogElsewhere | Code::ReplacedVoter)
+}
+
+/// The entry of `--replaced-nodes` that a refusal offers: one node, for a short time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Consent {
+    pub(super) node_id: NodeId,
+    /// `None` if the clock is not set.
+    until_ms: Option<i64>,
+}
+
+impl Consent {
+    /// Ends on a full hour, one to two hours from now, so that a node that keeps restarting prints the
+    /// same text. It is a literal time: a command that computes one would never expire in a script.
+    pub(super) fn new(node_id: NodeId, platform: &dyn Platform) -> Self {
+        let hours = platform.now_ms().div_euclid(HOUR_MS).saturating_add(2);
+        let until_ms = hours.saturating_mul(HOUR_MS);
+        Self {
+            node_id,
+            until_ms: platform.is_clock_set().then_some(until_ms),
+        }
+    }
+
+    /// Says how to give the consent, and when that loses no acknowledged record (INV-8). `first` is a
+    /// step that comes before it.
+    pub(super) fn advice(self, first: &str) -> String {
+        format!(
+            "If the disk or the node is new, or the old disk is lost for good and other running nodes \
+             lead this node's partitions, {first}pass --replaced-nodes {self} for this node. A script \
+             without that flag can set {REPLACED_NODES_VARIABLE}={self} instead."
+        )
+    }
+}
+
+impl fmt::Display for Consent {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Some(until_ms) = self.until_ms else {
+            return write!(f, "{}@TIME", self.node_id);
+        };
+        let time = IsoTime(until_ms).to_string();
+        write!(f, "{}@{}Z", self.node_id, time.trim_suffix(".000Z"))
+    }
 }
 
 impl RunOptions {
@@ -96,31 +169,23 @@ impl RunOptions {
 /// The first cure for any new directory of a node that has run, since it is the only one without risk.
 pub(super) const MOUNT_THE_DISK: &str = "If a disk is not mounted, mount it, and start again.";
 
-/// The condition under which `--replaced-nodes` loses no acknowledged record (INV-8).
-pub(super) const IF_NEW_OR_LOST: &str = "If the disk or the node is new, or the old disk is lost for good and \
-    other running nodes lead this node's partitions,";
-
 /// Says how to get past a refusal. The text begins with a space or a line end.
-pub fn how_to_accept(codes: &[Code], node_id: NodeId) -> String {
-    let list = |keeps: &dyn Fn(Code) -> bool| {
-        let kept = codes.iter().filter(|code| keeps(**code));
-        kept.map(|code| code.name()).collect::<Vec<_>>().join(",")
-    };
-    let all = list(&|_| true);
-    let others = list(&|code| !is_about_disk(code));
-    if others == all {
-        return format!(
-            " Fix the warnings, or accept them with --ignore {all} or with the variable \
-             {IGNORE_VARIABLE}={all}."
-        );
+pub fn how_to_accept(codes: &[Code], consent: Option<Consent>) -> String {
+    if let Some(consent) = consent {
+        let first = if codes.iter().all(|code| guards_disks(*code)) {
+            ""
+        } else {
+            "fix the other warnings, and "
+        };
+        return format!("\n{MOUNT_THE_DISK}\n{}", consent.advice(first));
     }
-    let fix_others = if others.is_empty() {
-        ""
-    } else {
-        "fix the other warnings, and "
-    };
+    let names: Vec<&str> = codes.iter().map(|code| code.name()).collect();
+    let list = names.join(",");
+    if codes.iter().any(|code| guards_disks(*code)) {
+        return format!(" Fix the warnings, or accept them for one run with --ignore {list}.");
+    }
     format!(
-        "\n{MOUNT_THE_DISK}\n{IF_NEW_OR_LOST} {fix_others}pass --replaced-nodes {node_id} for one \
-         start. A script without flags can set {IGNORE_VARIABLE}={all} instead."
+        " Fix the warnings, or accept them with --ignore {list} or with the variable \
+         {IGNORE_VARIABLE}={list}."
     )
 }

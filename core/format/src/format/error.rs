@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::consent::{IF_NEW_OR_LOST, MOUNT_THE_DISK, how_to_accept};
+use super::consent::{Consent, MOUNT_THE_DISK, how_to_accept};
 use crate::features::{FeatureError, KafkaRelease, KafkaVersionError};
 use crate::filesystem::FsError;
 use crate::ids::{DirectoryId, EntropyError, InvalidClusterId, InvalidDirectoryId, NodeId};
@@ -17,10 +17,35 @@ use crate::shown::Shown;
 use crate::voters::VoterError;
 use crate::{Code, ExitCode};
 
-/// The cure for initial controllers that have missed the deadline. Those that were formatted in time
-/// have the same voters, so they can stay as they are.
-const START_OVER: &str = "If the cluster has never started, start all nodes with a later --found-until, \
-    and with none in --replaced-nodes.\n";
+/// What is known about a node that has an empty directory after the deadline.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum NodeHistory {
+    /// Another directory shows that the node has run.
+    HasRun,
+    /// No directory has been used, and the node seems to be the only voter.
+    MayBeSingleNode,
+    /// No directory has been used.
+    Unknown,
+}
+
+impl NodeHistory {
+    /// Returns the line about founding a cluster after all. Initial controllers that were formatted in
+    /// time have the same voters, so they can stay as they are.
+    const fn start_over(self) -> &'static str {
+        match self {
+            Self::HasRun => "",
+            Self::MayBeSingleNode => {
+                "If the cluster has never started, or this is its only node and the disk is lost for \
+                 good, start an empty cluster: set a later --found-until or KRABKA_FORMAT_FOUND_UNTIL, \
+                 and list no replaced node.\n"
+            }
+            Self::Unknown => {
+                "If the cluster has never started, start all nodes with a later --found-until or \
+                 KRABKA_FORMAT_FOUND_UNTIL, and list no replaced node.\n"
+            }
+        }
+    }
+}
 
 /// The reason why a run failed. [`ExitCode`](crate::exit_code::ExitCode) has the exit
 /// codes.
@@ -171,19 +196,20 @@ pub enum FormatError {
     /// A directory is empty after `--found-until`, and the node is not in `--replaced-nodes`.
     #[error(
         "Log directory {} is not formatted, --found-until has passed, and --replaced-nodes lacks node \
-         {node_id}, or its entry has expired.\n{MOUNT_THE_DISK}\n{}{IF_NEW_OR_LOST} pass \
-         --replaced-nodes {node_id}, or {node_id}@TIME so that it expires.\nOtherwise keep the node \
-         down, since it can erase the other replicas: see krabka-format explain node-not-replaced.",
+         {}, or its entry has expired.\n{MOUNT_THE_DISK}\n{}{}\nOtherwise keep the node down, since it \
+         can erase the other replicas: see krabka-format explain node-not-replaced.",
         Shown(path),
-        if *has_run { "" } else { START_OVER }
+        consent.node_id,
+        history.start_over(),
+        consent.advice("")
     )]
     NodeNotReplaced {
         /// The directory, as it was given.
         path: String,
-        /// The id of the node.
-        node_id: NodeId,
-        /// True if another directory shows that the node has run.
-        has_run: bool,
+        /// The consent that would let the node format it.
+        consent: Consent,
+        /// What the other directories show.
+        history: NodeHistory,
     },
     /// A deadline cannot be judged, since the clock is behind.
     #[error(
@@ -232,13 +258,13 @@ pub enum FormatError {
         "{}, and {}.{}",
         if *is_strict { "--strict refuses this format" } else { "This format is refused as unsafe" },
         if *is_staged { "has removed what it had created" } else { "nothing was written" },
-        how_to_accept(codes, *node_id)
+        how_to_accept(codes, *consent)
     )]
     Warnings {
         /// The codes of the warnings, each once.
         codes: Vec<Code>,
-        /// The id of the node.
-        node_id: NodeId,
+        /// The consent to offer, if a warning is about a new or lost disk.
+        consent: Option<Consent>,
         /// True if the run is strict.
         is_strict: bool,
         /// True if only new entries showed the cause. The run has removed them again.

@@ -22,8 +22,8 @@ pub struct RunOptions {
     /// reported first.
     pub notes: Vec<Note>,
     /// The deadline for bootstrapping the cluster, in milliseconds since the epoch. After it, by
-    /// the platform's clock, the node is formatted to join an existing quorum, with a new directory
-    /// id.
+    /// the platform's clock, only a replaced node is formatted. In a dynamic quorum, it then joins
+    /// the existing voters.
     pub found_until_ms: Option<i64>,
     /// The nodes that may format a new disk, or one that replaces a lost disk. No other node gets a
     /// directory once it has run, or after `found_until_ms`.
@@ -32,8 +32,7 @@ pub struct RunOptions {
     /// platform's clock, the entry counts as absent.
     pub replaced_nodes_until_ms: Vec<(NodeId, i64)>,
     /// True if every [warning](Note::warning) refuses the run before anything is written. Otherwise,
-    /// only those about a silently wrong result do. A run that has nothing to format is never refused
-    /// for a warning.
+    /// only those about a silently wrong result do. This refuses no run that has nothing to format.
     pub strict: bool,
     /// The warnings that do not refuse the run. They are still reported.
     pub ignored: Vec<Code>,

@@ -42,6 +42,36 @@ pub enum ConfiguredRole {
     SoleStaticVoter,
 }
 
+/// The controllers that a controller's `controller.quorum.bootstrap.servers` names.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum BootstrapServers {
+    /// There is no such list, or its one name may lead to any controller.
+    Unknown,
+    /// Every entry is an address of this node.
+    OnlyItself,
+    /// There are several entries, and not all of them are addresses of this node.
+    OtherControllers,
+}
+
+/// What `--found-until` has done to a request.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Phase {
+    /// There is no deadline, or it is still ahead.
+    Founding,
+    /// The deadline has passed, but the node cannot give up its vote. The request stays as typed.
+    KeepsVote,
+    /// The deadline has passed, and the node gets its voters and users from the cluster.
+    Joins(TypedVoters),
+}
+
+/// The initial voters that a request had before its deadline.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum TypedVoters {
+    None,
+    OnlyItself,
+    Others,
+}
+
 /// A node's Kafka version, compared with those that this program knows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum KafkaSupport {
@@ -154,11 +184,13 @@ pub struct CheckedRequest {
     pub ignore_formatted: bool,
     pub(super) layout: Layout,
     pub(super) like_kafka_storage: bool,
-    /// True if `--found-until` has passed, so that the cluster exists.
-    pub(super) is_past_deadline: bool,
-    /// True if the initial voters were dropped for that reason.
-    pub(super) has_dropped_voters: bool,
+    pub(super) phase: Phase,
     pub(super) role: ConfiguredRole,
+    pub(super) bootstrap_servers: BootstrapServers,
+    /// Whether the metadata log has this node as its only voter, if the log was read.
+    pub(super) is_only_voter_in_log: Option<bool>,
+    /// True if an earlier `--initial-controllers` had other voters than the last one.
+    pub(super) has_overridden_voters: bool,
     /// True if `--replaced-nodes` lists the node when the run begins.
     pub(super) is_replaced: bool,
     pub(super) scram: ScramUse,
@@ -245,6 +277,21 @@ impl CheckedRequest {
                 self.role == ConfiguredRole::SoleStaticVoter
             }
         }
+    }
+
+    /// Returns whether the best available evidence says that no other node has a vote. The log outranks
+    /// the command, which may be that of a quorum that has since grown or shrunk.
+    pub(super) fn seems_only_voter(&self) -> bool {
+        self.is_only_voter_in_log.unwrap_or_else(|| {
+            self.is_sole_voter()
+                || self.phase == Phase::Joins(TypedVoters::OnlyItself)
+                || self.bootstrap_servers == BootstrapServers::OnlyItself
+        })
+    }
+
+    /// Returns whether `--found-until` has passed, so that the node gets its users from the cluster.
+    pub(super) const fn joins_after_deadline(&self) -> bool {
+        matches!(self.phase, Phase::Joins(_))
     }
 
     /// Returns whether neither a version of Kafka nor one of krabka is given.

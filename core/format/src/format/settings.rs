@@ -6,7 +6,8 @@ use alloc::vec::Vec;
 use super::deferred::{Deferred, NeededFor};
 use super::error::FormatError;
 use super::request::{
-    CheckedRequest, ConfiguredRole, KafkaSupport, Quorum, ScramUse, resolve_features,
+    BootstrapServers, CheckedRequest, ConfiguredRole, KafkaSupport, Phase, Quorum, ScramUse,
+    resolve_features,
 };
 use super::seed::Seed;
 use crate::features::{
@@ -65,6 +66,10 @@ pub struct RawSettings {
     pub like_kafka_storage: bool,
     /// The role that the node's configuration gives it, regardless of the quorum flags.
     pub role: ConfiguredRole,
+    /// The controllers through which the node's configuration finds its dynamic quorum.
+    pub bootstrap_servers: BootstrapServers,
+    /// The values of `--initial-controllers` before the last one. Kafka's syntax ignores them.
+    pub earlier_voter_lists: Vec<String>,
     /// The node's Kafka version, compared with those that this program knows.
     pub kafka_support: KafkaSupport,
     /// The address at which the node's configuration has its controller listener.
@@ -145,6 +150,8 @@ impl RawSettings {
             is_only_controller: false,
             like_kafka_storage: false,
             role: ConfiguredRole::Unknown,
+            bootstrap_servers: BootstrapServers::Unknown,
+            earlier_voter_lists: Vec::new(),
             kafka_support: KafkaSupport::Unknown,
             own_address: None,
             scram: ScramUse::NotSeen,
@@ -271,6 +278,16 @@ impl RawSettings {
             if krabka_syntax::accepts_voters(list, self.node_id))
     }
 
+    /// Returns whether an earlier `--initial-controllers` differs from the one that counts.
+    fn overrides_voters(&self, quorum: &Quorum) -> bool {
+        let Quorum::InitialControllers(last) = quorum else {
+            return false;
+        };
+        let parse = |list: &String| voters::parse_initial_controllers(list, &self.listener_name());
+        let mut earlier = self.earlier_voter_lists.iter().map(parse);
+        earlier.any(|voters| voters.as_ref() != Ok(last))
+    }
+
     /// Checks the settings, in the order of docs/reference/format.md: the release and the features,
     /// the voter set, the directory id. Then checks that there is a log directory.
     ///
@@ -301,6 +318,7 @@ impl RawSettings {
         let nesting = self.nesting();
         let features = self.check_features(&mut deferred)?;
         let quorum = self.check_quorum(&mut deferred)?;
+        let has_overridden_voters = self.overrides_voters(&quorum);
         let listener_name = self.listener_name();
         let unrecorded_endpoint = self
             .unrecorded_controller_listener
@@ -331,9 +349,11 @@ impl RawSettings {
             ignore_formatted: self.ignore_formatted,
             layout: self.layout,
             like_kafka_storage: self.like_kafka_storage && self.layout == Layout::Kafka,
-            is_past_deadline: false,
-            has_dropped_voters: false,
+            phase: Phase::Founding,
             role: self.role,
+            bootstrap_servers: self.bootstrap_servers,
+            is_only_voter_in_log: None,
+            has_overridden_voters,
             is_replaced: false,
             scram: self.scram,
             seed: Seed::default(),

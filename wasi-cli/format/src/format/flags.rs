@@ -47,7 +47,6 @@ fn to_arg(flag: Flag) -> Arg {
             .group(QUORUM_GROUP)
             .requires(Flag::ControllerListener.id()),
         Flag::InitialControllers | Flag::NoInitialControllers => arg.group(QUORUM_GROUP),
-        Flag::FoundUntil => arg.conflicts_with(Flag::DirectoryId.id()),
         Flag::AddScram => arg.value_parser(value_parser!(SecretText)),
         Flag::Ignore => arg.value_delimiter(','),
         Flag::Sandbox | Flag::Codes => arg.global(true),

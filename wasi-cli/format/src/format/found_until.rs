@@ -1,10 +1,9 @@
 //! Parses `--found-until`, the deadline for bootstrapping a cluster, and `--replaced-nodes`, for
 //! both `krabka-format` and `kafka-storage`.
 
-use krabka_format_formatter::format::{QuorumSettings, RunOptions};
+use krabka_format_formatter::format::RunOptions;
 use krabka_format_formatter::ids::NodeId;
 use krabka_format_formatter::internal::date_time::parse_zoned_time;
-use krabka_format_formatter::internal::format::{ConfiguredRole, RawSettings};
 
 /// Parses the deadline. It needs a time zone, because a wrong guess would shift it by more than a
 /// first start takes.
@@ -16,22 +15,6 @@ pub fn parse(text: &str) -> Result<i64, &'static str> {
         "it must be a time with its zone, such as 2026-01-31T12:00:00Z. \
          `date -u -d '+1 hour' +%FT%TZ` prints one. Run that once, and store the time",
     )
-}
-
-/// Rejects `--found-until` for a possible voter of a static quorum, which the flag cannot protect.
-/// A broker never votes, so it may use the flag with any quorum.
-///
-/// # Errors
-/// The message for the user.
-pub fn check(settings: &RawSettings) -> Result<(), &'static str> {
-    let is_broker = settings.role == ConfiguredRole::Broker;
-    match settings.quorum {
-        QuorumSettings::Static if !is_broker => Err(
-            "--found-until needs a dynamic quorum. In a static quorum, a controller with an \
-             empty disk can always vote",
-        ),
-        _ => Ok(()),
-    }
 }
 
 /// The value of `--replaced-nodes`.
@@ -73,6 +56,13 @@ pub fn parse_replaced(text: &str) -> Result<ReplacedNodes, &'static str> {
                 nodes.until_ms.push(entry.ok_or(REQUIREMENT)?);
             }
         }
+    }
+    // `1,2,3@TIME` reads like one deadline for all, but would give two nodes consent for ever.
+    if !nodes.without_deadline.is_empty() && !nodes.until_ms.is_empty() {
+        return Err(
+            "a deadline applies only to the id before it. Give each node its own, as in \
+            2@2027-01-31T12:00:00Z,3@2027-01-31T12:00:00Z",
+        );
     }
     Ok(nodes)
 }

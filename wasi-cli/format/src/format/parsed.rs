@@ -11,7 +11,8 @@ use krabka_format_formatter::ids::{NegativeNodeId, NodeId};
 use krabka_format_formatter::internal::features::KafkaRelease;
 use krabka_format_formatter::internal::flags::Flag;
 use krabka_format_formatter::internal::format::{
-    NeededFor, RawSettings, note_on_product, parse_ignore_variable,
+    FOUND_UNTIL_VARIABLE, NeededFor, REPLACED_NODES_VARIABLE, RawSettings, note_on_product,
+    parse_ignore_variable,
 };
 use krabka_format_formatter::internal::java::properties::LAST_SECOND;
 use krabka_format_formatter::internal::layout::Layout;
@@ -69,8 +70,6 @@ impl ParsedFormat {
             acls: Vec::new(),
             invalid_arguments: Vec::new(),
         };
-        // A Dockerfile that copies an unset `ARG` into `ENV` leaves the variable empty.
-        let is_set = |value: &&OsStr| !value.is_empty();
         let fail_after = inputs.fail_after.as_deref().filter(is_set);
         parsed.options.fail_after = fail_after.map(|name| name.to_string_lossy().into_owned());
         if let Some(text) = inputs.source_date_epoch.as_deref().filter(is_set) {
@@ -84,6 +83,36 @@ impl ParsedFormat {
             parsed.options.ignored = codes.unwrap_or_default();
         }
         Ok(parsed)
+    }
+
+    /// Applies `KRABKA_FORMAT_FOUND_UNTIL` and `KRABKA_FORMAT_REPLACED_NODES`, each only if the command
+    /// lacks its flag.
+    ///
+    /// # Errors
+    /// A variable is invalid.
+    pub fn apply_deadline_variables(
+        &mut self,
+        inputs: &Inputs,
+        has_flag: &dyn Fn(Flag) -> bool,
+    ) -> Result<(), Usage> {
+        let invalid = |name: &str, why: &str| Usage::bare(format!("{name} is invalid: {why}"));
+        if let Some(text) = inputs.found_until.as_deref().filter(is_set)
+            && !has_flag(Flag::FoundUntil)
+        {
+            let deadline = found_until::parse(&text.to_string_lossy());
+            let deadline = deadline.map_err(|why| invalid(FOUND_UNTIL_VARIABLE, why));
+            self.options.found_until_ms = self.defer(deadline, NeededFor::AnyDirectory)?;
+        }
+        if let Some(text) = inputs.replaced_nodes.as_deref().filter(is_set)
+            && !has_flag(Flag::ReplacedNodes)
+        {
+            let nodes = found_until::parse_replaced(&text.to_string_lossy());
+            let nodes = nodes.map_err(|why| invalid(REPLACED_NODES_VARIABLE, why));
+            if let Some(nodes) = self.defer(nodes, NeededFor::AnyDirectory)? {
+                nodes.apply(&mut self.options);
+            }
+        }
+        Ok(())
     }
 
     /// Sets the values of `--add-scram` and `--add-scram-file`.
@@ -159,6 +188,7 @@ impl ParsedFormat {
         if let Some(nodes) = replaced_nodes {
             nodes.apply(&mut parsed.options);
         }
+        parsed.apply_deadline_variables(inputs, &|flag| values.text(flag).is_some())?;
         parsed.set_options(values)?;
         parsed.apply_kafka_version()?;
         Ok(parsed)
@@ -223,12 +253,13 @@ impl ParsedFormat {
             )?;
             self.options.ignored.extend(code);
         }
-        if self.options.found_until_ms.is_some() {
-            let checked = found_until::check(&self.settings).map_err(Usage::new);
-            self.defer(checked, NeededFor::AnyDirectory)?;
-        }
         Ok(())
     }
+}
+
+/// A Dockerfile that copies an unset `ARG` into `ENV` leaves the variable empty.
+fn is_set(value: &&OsStr) -> bool {
+    !value.is_empty()
 }
 
 fn settings(

@@ -37,7 +37,7 @@ pub struct Prepared {
 enum RunKind {
     /// The first invalid value is an error.
     FirstFormat,
-    /// A first format after `--found-until`. It needs no credentials and ACLs.
+    /// A first format after `--found-until`. A node that joins needs no credentials and ACLs.
     Join,
     /// Invalid values are deferred. The plan decides from the survey whether they matter.
     Rerun,
@@ -108,11 +108,12 @@ fn validate(
     let has_credentials = settings.scram == ScramUse::Typed;
     let mut request = settings.check()?;
     let scram_support = request.check_scram();
+    let can_join = request.can_join();
     let deferred = &mut request.deferred;
     if kind != RunKind::Rerun {
         deferred.disable()?;
     }
-    if kind == RunKind::Join {
+    if kind == RunKind::Join && can_join {
         deferred.assume_existing_cluster();
     }
     for argument in &parsed.invalid_arguments {

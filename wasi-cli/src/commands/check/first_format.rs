@@ -64,7 +64,9 @@ fn with_inputs<T>(program: &str, format: &FirstFormat<'_>, run: impl FnOnce(&Inp
     let arguments = format.arguments.iter().map(Into::into);
     let inputs = Inputs {
         arguments: [program.into()].into_iter().chain(arguments).collect(),
-        ignore: format.ignored.map(Into::into),
+        ignore: format.variables.ignored.map(Into::into),
+        found_until: format.variables.found_until.map(Into::into),
+        replaced_nodes: format.variables.replaced_nodes.map(Into::into),
         krabka_version: format.krabka.map(Into::into),
         ..Inputs::default()
     };

@@ -21,6 +21,16 @@ pub(crate) fn for_node(config: &NodeConfig, review: Review, kafka: &Kafka) -> Qu
     question
 }
 
+/// Returns the question with only what it takes to read the voters from a node's metadata log. Unlike
+/// a review, this opens none of the files that the configuration names.
+pub(crate) fn for_metadata_log(config: &NodeConfig) -> Question {
+    let mut question = Question::default();
+    question.roles = Some((config.roles.is_broker, config.roles.is_controller));
+    question.node_id = Some(config.node_id.get());
+    question.voters = config.quorum.voters.keys().copied().collect();
+    question
+}
+
 /// Sets the Kafka version. An unknown version makes the verdict `unknown`.
 pub(crate) fn name_kafka(kafka: &Kafka, question: &mut Question) {
     question.kafka = kafka.dialect.version();

@@ -11,6 +11,7 @@ const TABLES: &[&[Logged]] = &[
     crate::startup::bootstrap_agreement::LOGGED,
     krabka_format_formatter::internal::diagnostics::bootstrap::LOGGED,
     crate::diagnostics::identity::LOGGED,
+    krabka_format_formatter::internal::diagnostics::mounts::LOGGED,
     krabka_format_formatter::internal::diagnostics::other_product::LOGGED,
     krabka_format_formatter::internal::diagnostics::partitions::LOGGED,
     krabka_format_formatter::internal::diagnostics::placement::LOGGED,

@@ -12,7 +12,7 @@ use super::{Note, logins, seed};
 use crate::Severity;
 use crate::features::check_suffix;
 use crate::format::options::RunOptions;
-use crate::format::request::{CheckedRequest, Quorum};
+use crate::format::request::CheckedRequest;
 use crate::ids::{DirectoryId, Uuid, id_in_pasted_text};
 use crate::layout::Layout;
 use crate::pasted::{self, Artifact, Field};
@@ -66,26 +66,6 @@ declare_notes! {
         "this version is Confluent Server, whose own tool writes confluent.metadata.version. This \
          format writes Apache Kafka's metadata.version, and it is not known whether that server \
          starts on it.";
-
-    /// A node in `--replaced-nodes` becomes an initial controller again, so it votes with an empty
-    /// log.
-    #[note(Refusal, ReplacedVoter)]
-    fn replaced_voter(node_id: i32, flag: &str) =
-        "node {node_id} is in --replaced-nodes, but {flag} gives its empty disk a vote, so it can \
-         elect a leader that lacks the cluster's metadata. Format a replacement with \
-         --no-initial-controllers, or with a --found-until in the past.";
-
-    /// `--replaced-nodes` cannot protect a node whose disks are all empty.
-    #[note(Note, ReplacedNodesUnguarded)]
-    fn replaced_nodes_without_deadline() =
-        "without --found-until, --replaced-nodes guards only a node that still has a used disk. A \
-         node whose disks are all empty, like this one, is formatted as a new node.";
-
-    /// `--replaced-nodes` still lists a node that has nothing to format.
-    #[note(Note, ReplacedNodesUnguarded)]
-    fn still_replaced(node_id: i32) =
-        "node {node_id} is in --replaced-nodes, so a disk that fails to mount would be formatted as a \
-         new one. Remove it from that list once it is in sync.";
 }
 
 /// Returns a note if the text of a Kafka version names Confluent Server.
@@ -158,28 +138,6 @@ pub(super) fn check_bootstrap_values(
     of_seed.extend(seed::check_ignored_users(request, options));
     warnings.extend(effect.limit(of_seed));
     warnings
-}
-
-/// Checks a node in `--replaced-nodes` whose metadata log directory is formatted.
-pub(super) fn check_replaced_voter(request: &CheckedRequest) -> Option<Note> {
-    let voter_flag = match request.quorum {
-        Quorum::Standalone(_) => Some("--standalone"),
-        Quorum::InitialControllers(_) => request.listed_voter().map(|_| "--initial-controllers"),
-        Quorum::Static | Quorum::NoInitialControllers => None,
-    };
-    voter_flag.map(|flag| replaced_voter(request.node_id.get(), flag))
-}
-
-/// Checks `--replaced-nodes` for a node that it does not list, and whose disks are all empty.
-pub(super) fn check_unguarded(options: &RunOptions) -> Option<Note> {
-    let is_unguarded = options.replaced_nodes.is_some() && options.found_until_ms.is_none();
-    is_unguarded.then(replaced_nodes_without_deadline)
-}
-
-/// Checks `--replaced-nodes` in a run that has nothing to format.
-pub(super) fn check_still_replaced(request: &CheckedRequest) -> Option<Note> {
-    let node_id = request.node_id.get();
-    request.is_replaced.then(|| still_replaced(node_id))
 }
 
 /// Checks the voters' listener name. Their hosts are covered by `voter-without-host`.

@@ -4,20 +4,22 @@ use alloc::vec::Vec;
 
 use super::declare::Declaration;
 use super::{
-    arguments, cluster_id, differences, directories, lists, logins, missing_disks, on_plan,
-    on_refusal, on_request, on_survey, permissions, seed, voters,
+    arguments, cluster_id, deadline, differences, directories, lists, logins, missing_disks,
+    mounts, on_plan, on_refusal, on_request, on_survey, permissions, seed, voters,
 };
 use crate::note::Severity;
 
 const DECLARED: &[&[Declaration]] = &[
     arguments::DECLARED,
     cluster_id::DECLARED,
+    deadline::DECLARED,
     differences::DECLARED,
     differences::COMPARED,
     directories::DECLARED,
     lists::DECLARED,
     logins::DECLARED,
     missing_disks::DECLARED,
+    mounts::DECLARED,
     on_plan::DECLARED,
     on_refusal::DECLARED,
     on_request::DECLARED,

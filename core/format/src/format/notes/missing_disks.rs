@@ -2,29 +2,30 @@
 #![deny(clippy::wildcard_enum_match_arm)]
 
 use alloc::format;
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Note;
 use super::declare::declare_notes;
 use crate::Code;
-use crate::diagnostics::{Finding, NodeFacts};
+use crate::diagnostics::{DirectoryFacts, Finding, MetadataLogState, NodeFacts};
 use crate::format::disk_proof::{NoDiskMissing, Unproven};
 use crate::format::request::CheckedRequest;
 use crate::ids::{DirectoryId, NodeId};
 use crate::layout::Layout;
-use crate::log_directories::{FormerId, KeptContent, Survey, SurveyedDirectory, Usage};
+use crate::log_directories::{FormerId, KeptContent, State, Survey, SurveyedDirectory, Usage};
 use crate::shown::Shown;
 
 const MOUNT_THE_METADATA_DISK: &str =
     "Mount the disk that has the metadata log, or correct the paths.";
 
 declare_notes! {
-    /// A node that has run gets a new directory, and nothing proves that no disk is missing.
-    /// `--replaced-nodes` accepts it.
+    /// A node that has run gets a new directory, and nothing proves that no disk is missing. Or a
+    /// controller has a data directory, but its metadata log directory is empty. `--replaced-nodes`
+    /// accepts it.
     #[note(Refusal, NewDirectory)]
-    fn new_directory(path: Shown<'_>, used: Shown<'_>, reason: &str, for_krabka: &str) =
-        "{path} is not formatted, but the node has already run on {used}. Its disk may not be mounted, \
-         and {reason}.{for_krabka}";
+    fn new_directory(path: Shown<'_>, past: &str, reason: &str, for_krabka: &str) =
+        "{path} is not formatted, but {past}. Its disk may not be mounted, and {reason}.{for_krabka}";
 
     /// A node gets a new directory, and lacks one that it has registered. `--replaced-nodes` accepts it.
     #[note(Refusal, DiskMissing)]
@@ -58,17 +59,26 @@ declare_notes! {
     /// An initial controller that has already run gets a new metadata log directory, and so votes with
     /// an empty log.
     #[note(Refusal, ReplacedVoter)]
-    fn voter_without_log(node_id: NodeId, path: Shown<'_>) =
-        "node {node_id} has already run, but --initial-controllers gives its empty metadata log \
-         directory {path} a vote, so it can elect a leader that lacks the cluster's metadata. Mount its \
-         disk. If that is lost, pass --replaced-nodes {node_id}, and either --no-initial-controllers \
-         in place of that list, or a --found-until in the past.";
+    fn voter_without_log(past: &str, node_id: NodeId, path: Shown<'_>) =
+        "{past}, but --initial-controllers gives node {node_id} a vote with the empty metadata log \
+         directory {path}, so it can elect a leader that lacks the cluster's metadata. Mount its disk. \
+         If that is lost, it needs --replaced-nodes, and either --no-initial-controllers in place of \
+         that list, or a --found-until in the past.";
 
-    /// A controller gets a new metadata log, although its old one is in a data directory.
+    /// One of several controllers gets a new metadata log, although its old one is in a data directory.
+    /// With `--replaced-nodes`, this is a warning.
     #[note(Refusal, MetadataLogElsewhere)]
     fn voter_log_left_behind(path: Shown<'_>, old: Shown<'_>) =
         "this controller would start with an empty metadata log in {path}, although its log is in \
          {old}. Mount the disks as before, or set metadata.log.dir={old}.";
+
+    /// The only voter's metadata log is in a data directory, and its metadata log directory has none.
+    /// This also refuses a rerun.
+    #[note(Refusal, SoleVoterLogElsewhere)]
+    fn only_log_left_behind(old: Shown<'_>, path: Shown<'_>, advice: &str) =
+        "the only voter has its metadata log in {old}, but its metadata log directory is {path}. No \
+         node starts that way, and no other voter has a copy. Keep that log: {advice}, or mount the \
+         disks as before.";
 }
 
 /// Returns the warnings about the new directories of a node that has run. `orphans` is the finding
@@ -80,29 +90,77 @@ pub(super) fn check(
     proof: Result<&NoDiskMissing, &Unproven>,
     orphans: Option<Finding>,
 ) -> Vec<Note> {
-    let of_vote = check_vote(request, survey, orphans);
-    // `--replaced-nodes` is no cure for a voter's metadata log, so it must not be offered for it.
+    let past = describe_past(request, survey, node);
+    let of_vote = check_only_log(request, survey, node)
+        .or_else(|| check_vote(request, survey, past.as_deref(), orphans));
+    // `--replaced-nodes` alone is no cure for a voter's metadata log.
     let has_own_refusal = of_vote.as_ref().is_some_and(|note| note.refusal);
     let mut notes = Vec::new();
-    if let Some(used) = survey.used_directory() {
+    if let Some(past) = &past {
         let directories = survey.directories.iter().enumerate();
         for (index, directory) in directories.skip(has_own_refusal.into()) {
             if directory.is_new() {
                 let for_krabka = krabka_advice(request, node, index);
-                let unproven = |reason: &str| {
-                    new_directory(
-                        Shown(&directory.path),
-                        Shown(&used.path),
-                        reason,
-                        for_krabka,
-                    )
-                };
+                let unproven =
+                    |reason: &str| new_directory(Shown(&directory.path), past, reason, for_krabka);
                 notes.extend(check_directory(request, index, directory, proof, &unproven));
             }
         }
     }
     notes.extend(of_vote);
     notes
+}
+
+/// Words the evidence that the node's empty directories may once have held data.
+fn describe_past(request: &CheckedRequest, survey: &Survey, node: &NodeFacts) -> Option<String> {
+    if let Some(used) = survey.used_directory() {
+        return Some(format!("the node has already run on {}", Shown(&used.path)));
+    }
+    // A node that is only a controller leaves no trace in its data directories. A broker does, and
+    // Kafka 4.4 gives it no bootstrap files.
+    let witness = beside_lost_metadata_directory(node).filter(|_| !request.is_known_broker())?;
+    Some(format!(
+        "{} was formatted beside a metadata log directory",
+        Shown(&witness.path)
+    ))
+}
+
+/// Returns a data directory whose metadata log directory is gone: the present one is empty, and no
+/// other directory has bootstrap files.
+///
+/// An interrupted run has staged files there before it publishes any data directory (INV-2). A
+/// `ZooKeeper` broker never had such a directory.
+fn beside_lost_metadata_directory(node: &NodeFacts) -> Option<&DirectoryFacts> {
+    let (metadata, data) = node.directories.split_first()?;
+    let is_kraft = |it: &&DirectoryFacts| it.properties().is_some_and(|file| file.version() > 0);
+    let mut formatted = data.iter().filter(is_kraft);
+    let is_lost = matches!(metadata.state, State::Absent | State::Empty)
+        && formatted
+            .clone()
+            .all(DirectoryFacts::looks_like_data_directory);
+    formatted.next().filter(|_| is_lost)
+}
+
+/// Checks that the only voter keeps its metadata log. The directory need not be new: Strimzi moves the
+/// log to any volume, and deletes the old one once the format has succeeded.
+fn check_only_log(request: &CheckedRequest, survey: &Survey, node: &NodeFacts) -> Option<Note> {
+    let (metadata, data) = survey.directories.split_first()?;
+    let (metadata_facts, data_facts) = node.directories.split_first()?;
+    let old = if metadata.is_new() {
+        let old = data.iter().find(|it| it.may_hold_written_log())?;
+        (metadata.kept != Some(KeptContent::MetadataLog)).then_some(&old.path)?
+    } else {
+        let is_written = |it: &&DirectoryFacts| it.bootstrap.log == Ok(MetadataLogState::Written);
+        let old = data_facts.iter().find(is_written)?;
+        // Only a log to which no node has written still shows its first voters.
+        metadata_facts
+            .bootstrap
+            .first_voters()
+            .and(Some(&old.path))?
+    };
+    let advice = node.path_source.metadata_log_dir_advice(old);
+    (request.seems_only_voter() && !request.is_known_broker())
+        .then(|| only_log_left_behind(Shown(old), Shown(&metadata.path), &advice))
 }
 
 /// Checks one directory that the run formats. `unproven` creates the refusal for lack of evidence.
@@ -141,36 +199,40 @@ fn krabka_advice(request: &CheckedRequest, node: &NodeFacts, index: usize) -> &'
 }
 
 /// Checks a node that gets a new metadata log directory, and may have a vote.
-fn check_vote(request: &CheckedRequest, survey: &Survey, orphans: Option<Finding>) -> Option<Note> {
+fn check_vote(
+    request: &CheckedRequest,
+    survey: &Survey,
+    past: Option<&str>,
+    orphans: Option<Finding>,
+) -> Option<Note> {
     let (metadata, data) = survey.directories.split_first()?;
     if !metadata.is_new() || metadata.kept == Some(KeptContent::MetadataLog) {
         return orphans.map(Note::from);
     }
     let path = Shown(&metadata.path);
     if let Some(old) = data.iter().find(|it| it.may_hold_written_log()) {
-        return (!request.is_known_broker()).then(|| voter_log_left_behind(path, Shown(&old.path)));
+        let note = voter_log_left_behind(path, Shown(&old.path));
+        return (!request.is_known_broker()).then(|| note.refusing_only_if(!request.is_replaced));
     }
     let if_lost = match request.layout {
         Layout::Kafka => " If that disk is lost, see krabka-format restore --help.",
         Layout::Krabka => "",
     };
     // A replaced node that keeps its vote has a refusal of its own.
-    let used = survey.used_directory().filter(|_| !request.is_replaced);
+    let past = past.filter(|_| !request.is_replaced);
     let has_vote = request.listed_voter().is_some() && !request.is_known_broker();
-    match (orphans, used) {
+    match (orphans, past) {
         (Some(finding), _) if finding.code() == Code::NewClusterBesidePartitions => {
             Some(new_cluster_beside_partitions(&finding.message(), if_lost))
         }
         (Some(finding), _) if request.is_sole_voter() => {
             Some(sole_voter_without_log(&finding.message(), if_lost))
         }
-        (None, Some(SurveyedDirectory { path: used, .. })) if request.is_sole_voter() => {
-            let used = Shown(used);
-            let problem =
-                format!("the node has already run on {used}, but {path} has no metadata log");
+        (None, Some(past)) if request.is_sole_voter() => {
+            let problem = format!("{past}, but {path} has no metadata log");
             Some(sole_voter_without_log(&problem, if_lost))
         }
-        (_, Some(_)) if has_vote => Some(voter_without_log(request.node_id, path)),
+        (_, Some(past)) if has_vote => Some(voter_without_log(past, request.node_id, path)),
         (orphans, _) => orphans.map(Note::from),
     }
 }

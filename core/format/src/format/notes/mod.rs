@@ -12,6 +12,8 @@
 //! | `arguments`, `cluster_id`, `voters`, `seed`, `logins`, `lists` | the checks of these values, and their texts |
 //! | `directories` | the warnings about paths and mounts |
 //! | `missing_disks` | the refusals of a new directory on a node that has run |
+//! | `mounts` | the refusal of a directory whose volume is not mounted |
+//! | `deadline` | the notes about `--found-until` and `--replaced-nodes` |
 //! | `permissions` | who can use the new files |
 //! | `differences` | the comparison of a request with a formatted directory |
 //! | `name_list` | a list of names in a message |
@@ -21,12 +23,14 @@ use crate::Note;
 mod arguments;
 mod catalog;
 mod cluster_id;
+mod deadline;
 mod declare;
 mod differences;
 mod directories;
 mod lists;
 mod logins;
 mod missing_disks;
+mod mounts;
 mod name_list;
 mod on_plan;
 mod on_refusal;

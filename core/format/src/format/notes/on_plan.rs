@@ -8,7 +8,10 @@ use super::declare::declare_notes;
 use super::differences::Passwords;
 use super::name_list::NameList;
 use super::seed::SeedEffect;
-use super::{Note, Outcomes, arguments, cluster_id, differences, directories, missing_disks};
+use super::{
+    Note, Outcomes, arguments, cluster_id, deadline, differences, directories, missing_disks,
+    mounts,
+};
 use crate::Code;
 use crate::diagnostics::partitions::{self, TopicSource};
 use crate::diagnostics::{Consequence, Depth, MetadataLogState, NodeFacts, bootstrap, placement};
@@ -20,7 +23,7 @@ use crate::format::options::RunOptions;
 use crate::format::plan::Plan;
 use crate::format::request::{CheckedRequest, Quorum};
 use crate::log_directories::{
-    EnclosingLogDirectory, FormerId, KeptContent, MisplacedLog, Survey, SurveyedDirectory,
+    EnclosingLogDirectory, KeptContent, MisplacedLog, Survey, SurveyedDirectory,
 };
 use crate::seed::ScramFileError;
 use crate::shown::{Shown, noun};
@@ -59,14 +62,6 @@ declare_notes! {
         outer.node_id
             .map_or("a node's log directory".into(), |id| format!("a log directory of node {id}")),
         Shown(&outer.path);
-
-    /// `--found-until` has passed, so the node is formatted to join an existing quorum.
-    #[note(Note, FoundingOver)]
-    fn joins_after_deadline() =
-        "--found-until has passed, so this node joins the quorum with a new directory id and \
-         cannot vote yet. If it replaces a lost disk and the other nodes are down, run \
-         krabka-format quorum on their disks before it starts. If the cluster has never started, see \
-         krabka-format explain founding-over.";
 
     /// The run writes credentials, and the platform cannot set the mode of a file.
     #[note(Note, ModesNotSet)]
@@ -131,7 +126,9 @@ pub(crate) fn review_plan(
     } else {
         Passwords::Compare
     };
-    let mut notes = check_writes(request, options, survey, plan);
+    let mut notes = mounts::check(survey, filesystem);
+    notes.extend(check_writes(request, options, survey, plan));
+    notes.extend(deadline::check_guard(request, options, survey, plan));
     let planned_log = planned_log(request, survey, plan);
     let orphans = if plan.directories.is_empty() {
         partitions::check(&node, planned_log)
@@ -141,7 +138,12 @@ pub(crate) fn review_plan(
     let of_disks = missing_disks::check(request, survey, &node, proof, orphans);
     let mut of_node = check_resulting_node(request, survey, plan, &node, passwords);
     // A refusal of a misplaced log has said more than the warning about it.
-    let is_misplaced_log = |note: &Note| note.code == Code::MetadataLogElsewhere;
+    let is_misplaced_log = |note: &Note| {
+        matches!(
+            note.code,
+            Code::MetadataLogElsewhere | Code::SoleVoterLogElsewhere
+        )
+    };
     if of_disks.iter().any(is_misplaced_log) {
         of_node.retain(|note| !is_misplaced_log(note));
     }
@@ -181,7 +183,7 @@ fn check_writes(
 ) -> Vec<Note> {
     let mut notes = Vec::new();
     if plan.directories.is_empty() {
-        return Vec::from_iter(arguments::check_still_replaced(request));
+        return notes;
     }
     let has_formatted_directory = survey.formatted().next().is_some();
     // An added directory must get the stored cluster id, even if that id looks malformed.
@@ -191,11 +193,6 @@ fn check_writes(
     if plan.formats_metadata() {
         let effect = SeedEffect::of(request, survey.directories.first());
         notes.extend(arguments::check_bootstrap_values(request, options, effect));
-        notes.extend(if request.is_replaced {
-            arguments::check_replaced_voter(request)
-        } else {
-            arguments::check_unguarded(options).filter(|_| !has_formatted_directory)
-        });
     }
     for directory in &plan.directories {
         notes.extend(arguments::check_path(&directory.path));
@@ -226,7 +223,7 @@ fn check_values(request: &CheckedRequest, survey: &Survey, plan: &Plan) -> Vec<N
         let error = error_text(&value.error);
         let error = Shown(error.trim_end_matches('.'));
         notes.push(match value.needed_for {
-            NeededFor::NewCluster if request.is_past_deadline => invalid_user(error),
+            NeededFor::NewCluster if request.joins_after_deadline() => invalid_user(error),
             NeededFor::NewCluster | NeededFor::Bootstrap => {
                 invalid_value(error, "the metadata log directory is")
             }
@@ -237,10 +234,8 @@ fn check_values(request: &CheckedRequest, survey: &Survey, plan: &Plan) -> Vec<N
         let version = request.features.metadata_version();
         notes.push(joiner_of_newer_kafka(version.name()));
     }
-    let metadata = survey.directories.first();
-    let keeps_id = metadata.is_some_and(|it| matches!(it.former_id, FormerId::Recorded(_)));
-    if request.has_dropped_voters && plan.formats_metadata() && !keeps_id {
-        notes.push(joins_after_deadline());
+    if plan.formats_metadata() {
+        notes.extend(deadline::check_joining_node(request, survey));
     }
     notes.extend(cluster_id::check_stored_spelling(survey, plan));
     notes.extend(cluster_id::check_generated(request, plan));

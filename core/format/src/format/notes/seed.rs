@@ -193,7 +193,7 @@ fn shares_command_line(request: &CheckedRequest, options: &RunOptions) -> bool {
     let is_shared = match request.quorum {
         Quorum::InitialControllers(_) => options.found_until_ms.is_some(),
         Quorum::Static | Quorum::Standalone(_) | Quorum::NoInitialControllers => {
-            request.is_past_deadline
+            request.joins_after_deadline()
         }
     };
     is_shared && !request.is_known_broker()

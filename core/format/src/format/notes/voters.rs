@@ -36,6 +36,12 @@ declare_notes! {
          controller's own address.",
         NameList(voters);
 
+    /// `kafka-storage format` has several `--initial-controllers` with different voters.
+    #[note(Refusal, VoterListRepeated)]
+    fn lists_differ() =
+        "--initial-controllers is given several times with different voters, and only the last one \
+         counts. Pass all voters in one comma-separated list.";
+
     /// This node is not one of the voters.
     #[note(Note, VotersWithoutThisNode)]
     fn not_a_voter(node_id: NodeId) =
@@ -95,8 +101,9 @@ fn is_certain(note: &Note, request: &CheckedRequest) -> bool {
         // A format with flags for Kafka does not know whether the node is a broker.
         return request.like_kafka_storage || request.layout == Layout::Krabka;
     }
-    // A sole voter elects itself, and then records the address of its own listener.
-    !request.is_sole_voter()
+    // A sole voter elects itself, and then records the address of its own listener. But it may be alone
+    // only because the other voters were overridden.
+    note.code == Code::VoterListRepeated || !request.is_sole_voter()
 }
 
 fn check_quorum(request: &CheckedRequest) -> Vec<Note> {
@@ -117,6 +124,7 @@ fn check_quorum(request: &CheckedRequest) -> Vec<Note> {
 
 fn check_list(voters: &VoterSet, request: &CheckedRequest) -> Vec<Note> {
     let mut notes = check_initial_controllers(voters, request);
+    notes.extend(request.has_overridden_voters.then(lists_differ));
     notes.extend(check_own_address(voters, request));
     for host in &request.short_hosts {
         notes.push(short_address(Shown(host), &recorded_host(host)));

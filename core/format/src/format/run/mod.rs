@@ -9,7 +9,7 @@ use alloc::borrow::Cow;
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use super::consent::is_about_disk;
+use super::consent::{Consent, asks_for_consent, is_about_disk};
 use super::disk_proof::{DiskEvidence, NoDiskMissing, Unproven};
 use super::error::FormatError;
 use super::notes::{
@@ -78,6 +78,8 @@ pub struct Run<'a> {
     generated_id: Option<Note>,
     /// Without it, a node that has run gets a directory only with consent (INV-18).
     proof: Result<NoDiskMissing, Unproven>,
+    /// The consent that a refusal about a disk offers.
+    consent: Consent,
 }
 
 impl<'a> Run<'a> {
@@ -101,14 +103,15 @@ impl<'a> Run<'a> {
         platform: &dyn Platform,
         emit: &'a mut dyn FnMut(Event<'_>),
     ) -> Self {
-        let joiner = request.after_deadline(options, platform);
-        let mut request = joiner.map_or(Cow::Borrowed(request), Cow::Owned);
+        let late = request.after_deadline(options, platform);
+        let mut request = late.map_or(Cow::Borrowed(request), Cow::Owned);
         if options.is_replaced(request.node_id, platform) {
             request.to_mut().is_replaced = true;
         }
         let mut report = Report::new(&request, options.dry_run);
         report.add_notes_before(&options.notes);
         Self {
+            consent: Consent::new(request.node_id, platform),
             request,
             options,
             emit,
@@ -133,7 +136,7 @@ impl<'a> Run<'a> {
             Ok((survey, _)) => survey.directories.as_slice(),
             Err(_) => &[],
         };
-        if self.request.is_past_deadline
+        if self.request.joins_after_deadline()
             && directories.first().is_some_and(SurveyedDirectory::is_new)
         {
             self.request.to_mut().drop_users();
@@ -187,6 +190,14 @@ impl<'a> Run<'a> {
             && let Some(metadata) = survey.directories.first_mut()
         {
             metadata.former_id = FormerId::Unknown;
+        }
+    }
+
+    /// Adds whether a metadata log in a data directory has this node as its only voter. Only a command
+    /// that reads the log has this step.
+    pub fn add_vote_in_log(&mut self, is_only_voter: Option<bool>) {
+        if is_only_voter.is_some() {
+            self.request.to_mut().is_only_voter_in_log = is_only_voter;
         }
     }
 
@@ -247,6 +258,7 @@ impl<'a> Run<'a> {
             notes.splice(..0, self.options.argument_notes.iter().cloned());
         }
         if self.proof.is_err()
+            && !notes.iter().any(|note| self.refuses_any_consent(note))
             && let Err(refusal) =
                 (self.request).require_replaced_node(survey, self.options, platform)
         {
@@ -332,6 +344,14 @@ impl<'a> Run<'a> {
         }
     }
 
+    /// Returns whether a note refuses the run even with `--replaced-nodes`, which must then not be offered.
+    fn refuses_any_consent(&self, note: &Note) -> bool {
+        matches!(
+            note.code,
+            Code::VolumeNotMounted | Code::SoleVoterLogElsewhere
+        ) && self.options.refuses(note.code, note.severity())
+    }
+
     /// Refuses a run that would write despite a warning, among the reported ones or the `new` ones.
     fn require_consent(
         &self,
@@ -340,13 +360,22 @@ impl<'a> Run<'a> {
         is_staged: bool,
     ) -> Result<(), FormatError> {
         let notes = self.report.notes.iter().chain(new);
-        let codes = self.options.unaccepted(self.request.is_replaced, notes);
-        if codes.is_empty() || plan.directories.is_empty() {
+        // No node starts with a misplaced log, so this one refusal blocks no restart.
+        let notes = notes.filter(|note| {
+            !plan.directories.is_empty() || note.code == Code::SoleVoterLogElsewhere
+        });
+        let is_replaced = self.request.is_replaced;
+        let codes = self.options.unaccepted(is_replaced, notes.clone());
+        if codes.is_empty() {
             return Ok(());
         }
+        let mut refusing = notes.filter(|note| codes.contains(&note.code));
+        let offers_consent = !is_replaced
+            && refusing.clone().any(asks_for_consent)
+            && !refusing.any(|note| self.refuses_any_consent(note));
         Err(FormatError::Warnings {
             codes,
-            node_id: plan.node_id,
+            consent: offers_consent.then_some(self.consent),
             is_strict: self.options.strict,
             is_staged,
         })

@@ -59,13 +59,17 @@ pub enum LogRemedy {
 }
 
 impl Survey {
+    /// Returns the index of the first data directory that holds a metadata log.
+    pub fn misplaced_log_index(&self) -> Option<usize> {
+        let mut data = self.directories.iter().enumerate().skip(1);
+        data.find_map(|(index, directory)| directory.holds_metadata_log().then_some(index))
+    }
+
     /// Returns the first data directory that holds a metadata log. The remedy assumes that the
     /// metadata log directory has none.
     pub(crate) fn misplaced_log(&self) -> Option<MisplacedLog> {
-        let (metadata, data) = self.directories.split_first()?;
-        let misplaced = data
-            .iter()
-            .find(|directory| directory.holds_metadata_log())?;
+        let metadata = self.directories.first()?;
+        let misplaced = self.directories.get(self.misplaced_log_index()?)?;
         Some(MisplacedLog {
             path: misplaced.path.clone(),
             metadata: metadata.path.clone(),

@@ -188,8 +188,9 @@ fn compare_bootstrap_files(
         let is_level = |record| matches!(record, &MetadataRecord::FeatureLevel(_));
         let zero_checkpoint = directory.bootstrap.zero_checkpoint.iter();
         let mut voters = zero_checkpoint.flat_map(|file| file.voters.iter().flatten());
-        let has_joined =
-            request.is_past_deadline && records.iter().all(is_level) && voters.next().is_none();
+        let has_joined = request.joins_after_deadline()
+            && records.iter().all(is_level)
+            && voters.next().is_none();
         if !has_joined {
             differences.extend(compare_seed(requested.seed, records, passwords));
         }
