@@ -6,6 +6,8 @@
 //! instead.
 
 use std::io::{self, Write as _};
+use std::process::Command;
+use std::sync::LazyLock;
 use std::{env, thread};
 
 use crate::forms::{Unavailable, in_ci};
@@ -23,6 +25,22 @@ pub fn require_program(program: &str) -> Result<(), Unavailable> {
         return Ok(());
     }
     Err(missing_program(program))
+}
+
+/// Checks that `unshare -rm` gives this user private mounts.
+///
+/// # Errors
+/// If the system allows that only to root.
+pub fn require_mount_namespace() -> Result<(), Unavailable> {
+    static IS_ALLOWED: LazyLock<bool> = LazyLock::new(|| {
+        let probe = ["-rm", "mount", "-t", "tmpfs", "tmpfs", "/etc"];
+        let output = Command::new("unshare").args(probe).output();
+        output.is_ok_and(|output| output.status.success())
+    });
+    IS_ALLOWED.then_some(()).ok_or_else(|| Unavailable {
+        missing: "no mounts",
+        remedy: "this user may not mount a file system: run the test as root".to_owned(),
+    })
 }
 
 fn missing_program(program: &str) -> Unavailable {

@@ -6,7 +6,7 @@
 //! `check.tsv` those of `check`. `drop-in.tsv` has ACLs and the sandbox in `kafka-storage format`.
 //! `secrets.tsv` has exposed and masked secrets, and large files that are not UTF-8.
 //! `tests/data/proofs` has missing and added disks of real nodes, access that must fail closed,
-//! and the disks and logs of a real krabka.
+//! and the disks and logs of a real krabka. `tests/data/commands` has one table for each command.
 
 use std::process::{Command, Output};
 use std::{env, iter};
@@ -14,10 +14,10 @@ use std::{env, iter};
 use krabka_format_tests::forms::{Form, require_root};
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
-use krabka_format_tests::tools::require_program;
+use krabka_format_tests::tools::{require_mount_namespace, require_program};
 use krabka_format_tests::volumes::install_program;
 
-const TABLES: [(&str, &str); 14] = [
+const TABLES: [(&str, &str); 15] = [
     ("other_machines", "other-machines/cases.tsv"),
     ("defaults", "safe-defaults/format.tsv"),
     ("bugs", "safe-defaults/format-bugs.tsv"),
@@ -32,6 +32,7 @@ const TABLES: [(&str, &str); 14] = [
     ("one_model", "proofs/check.tsv"),
     ("krabka_check", "proofs/krabka-check.tsv"),
     ("tools", "proofs/tools.tsv"),
+    ("format", "commands/format.tsv"),
 ];
 
 /// A row must not count as refused because of a mistake in its command.
@@ -62,6 +63,9 @@ fn add_row(suite: Suite, prefix: &str, row: &str) -> Suite {
         if command.contains(&format!("{program} ")) {
             requirement = requirement.and(require_program(program));
         }
+    }
+    if command.contains("unshare -rm") {
+        requirement = requirement.and(require_mount_namespace());
     }
     let [command, right, why] = [command, right, why].map(str::to_owned);
     suite.case_requiring(

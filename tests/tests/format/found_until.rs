@@ -1,7 +1,8 @@
 //! Tests `--found-until`, the deadline for bootstrapping a cluster.
 //! `tests/kafka/tests/quorum/manifests.rs` starts real nodes on such directories.
 
-use krabka_format_tests::command_line::{CLUSTER, codes, run_line};
+use krabka_format_tests::command_line::{CLUSTER, codes, invocation, run_line};
+use krabka_format_tests::forms::Run;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::{cases, deadline};
 
@@ -16,7 +17,15 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             formats_as_a_joining_node_after_the_deadline,
             refuses_an_empty_volume_unless_its_node_is_replaced,
             consent_expires_at_its_deadline,
-            refuses_an_invalid_or_ineffective_deadline,
+            refuses_an_invalid_deadline,
+            only_refuses_a_voter_that_keeps_its_vote,
+            a_joining_node_keeps_its_given_directory_id,
+            variables_act_as_the_flags,
+            a_flag_wins_over_its_variable,
+            an_invalid_variable_refuses_only_a_format,
+            a_restart_reports_an_ignored_disk_refusal,
+            warns_of_standalone_among_other_controllers,
+            a_single_node_takes_a_later_deadline,
         ]
     )
 }
@@ -118,7 +127,7 @@ fn refuses_an_empty_volume_unless_its_node_is_replaced(context: &Context) {
         let line = format!("-g --node-id=1 -r4.3 -t {CLUSTER} {flags}");
         let run = run_line(context, &line);
         run.assert_code(3)
-            .assert_stderr_contains("pass --replaced-nodes 1, or 1@TIME");
+            .assert_stderr_contains("pass --replaced-nodes 1@2");
         assert_eq!(codes(&run), ["node-not-replaced"]);
     }
     assert_eq!(
@@ -153,10 +162,9 @@ fn consent_expires_at_its_deadline(context: &Context) {
     run(&format!("1@{expired},2@{expired},1@{valid}")).assert_code(0);
 }
 
-fn refuses_an_invalid_or_ineffective_deadline(context: &Context) {
+fn refuses_an_invalid_deadline(context: &Context) {
     let before = context.tree();
     for (flags, message) in [
-        (past(), "needs a dynamic quorum"),
         ("-N --found-until=2020-01-01T00:00".into(), "with its zone"),
         (
             format!("-N {} --replaced-nodes=kafka-1", past()),
@@ -164,12 +172,205 @@ fn refuses_an_invalid_or_ineffective_deadline(context: &Context) {
         ),
         ("-N --found-until=1577836800".into(), "with its zone"),
         (
-            format!("-N {} --directory-id={VOTER_ID}", past()),
-            "cannot be used with",
+            format!("--replaced-nodes=1,2,3@{}", deadline::future()),
+            "only to the id before it",
+        ),
+        (
+            format!("--replaced-nodes=3@{},1", deadline::future()),
+            "only to the id before it",
         ),
     ] {
         let run = run_line(context, &format!("--node-id=1 --log-dir=@/d {flags}"));
         run.assert_code(2).assert_stderr_contains(message);
     }
     context.assert_unchanged(&before);
+}
+
+const FOUND_UNTIL: &str = "KRABKA_FORMAT_FOUND_UNTIL";
+const REPLACED_NODES: &str = "KRABKA_FORMAT_REPLACED_NODES";
+const STATIC_QUORUM: &str = "voters=1@a:1,2@b:1,3@c:1";
+
+fn only_refuses_a_voter_that_keeps_its_vote(context: &Context) {
+    let user = "-S SCRAM-SHA-256=[name=alice,password=x7Qa9kd81m,salt=c2FsdA==]";
+    let with_id = format!("{} --directory-id={VOTER_ID}", voters_flag());
+    for (name, quorum) in [("static", ""), ("listed", &with_id)] {
+        let flags = format!("--kafka-version=4.3.1 {quorum} {user}");
+        let late = format!("{flags} {}", past());
+        let line = format!("-g --node-id=1 -t {CLUSTER} {late} --log-dir=@/{name}");
+        assert_eq!(
+            codes(run_line(context, &line).assert_code(3)),
+            ["node-not-replaced"]
+        );
+        // It may bootstrap the cluster, so it must not be formatted without its users.
+        let unreadable = format!("{line} --replaced-nodes=1 --add-scram-file=@/absent");
+        run_line(context, &unreadable).assert_code(2);
+
+        format(context, name, &format!("{late} --replaced-nodes=1"));
+        format(context, &format!("{name}-early"), &flags);
+        assert_same_records(context, name, &format!("{name}-early"));
+        assert_eq!(format(context, name, &late), [""; 0]);
+    }
+    assert_eq!(context.meta_properties("listed")["directory.id"], VOTER_ID);
+}
+
+/// A quorum may have grown from `--standalone`, so that node must not found another one.
+fn a_joining_node_keeps_its_given_directory_id(context: &Context) {
+    format(context, "joiner", "-N");
+    for (name, quorum) in [("a", "-N"), ("b", "-s --controller-listener=a:1")] {
+        let late = format!("{quorum} --directory-id={VOTER_ID} {}", past());
+        let line = format!("-g --node-id=1 -t {CLUSTER} {late} --log-dir=@/{name}");
+        assert_eq!(
+            codes(run_line(context, &line).assert_code(3)),
+            ["node-not-replaced"]
+        );
+        format(context, name, &format!("{late} --replaced-nodes=1"));
+        assert_same_records(context, name, "joiner");
+        assert_eq!(context.meta_properties(name)["directory.id"], VOTER_ID);
+        assert_eq!(format(context, name, &late), [""; 0]);
+    }
+}
+
+/// Returns the drop-in's command line for a controller with the log directory `d`.
+fn drop_in(context: &Context, quorum: &str) -> String {
+    let properties = format!(
+        "node.id=1\nprocess.roles=controller\nlisteners=CONTROLLER://a:1\n\
+         controller.listener.names=CONTROLLER\ncontroller.quorum.{quorum}\nlog.dirs={}\n",
+        context.path("d")
+    );
+    context.write("p", properties);
+    format!("kafka-storage format --kafka-version 4.3.1 -g -c @/p -t {CLUSTER}")
+}
+
+/// Returns both commands for one static voter, each with the exit code of its refusals.
+fn both_commands(context: &Context) -> [(String, i32); 2] {
+    let with_flags = format!("--kafka-version 4.3.1 -g --node-id=1 -t {CLUSTER} --log-dir=@/d");
+    [(with_flags, 3), (drop_in(context, STATIC_QUORUM), 1)]
+}
+
+fn run_with(context: &Context, line: &str, variables: &[(&str, &str)]) -> Run {
+    let directory = context.dir().to_str().expect("UTF-8");
+    let mut invocation = invocation(context, line).preopened(directory, directory);
+    for (name, value) in variables {
+        invocation = invocation.variable(name, value);
+    }
+    invocation.run()
+}
+
+fn empty_the_volume(context: &Context) {
+    std::fs::remove_dir_all(context.dir().join("d")).expect("it is formatted");
+}
+
+fn variables_act_as_the_flags(context: &Context) {
+    let [past, future] = [deadline::past(), deadline::future()];
+    for (line, refused) in both_commands(context) {
+        let run = |consent: &str| {
+            run_with(
+                context,
+                &line,
+                &[(FOUND_UNTIL, &past), (REPLACED_NODES, consent)],
+            )
+        };
+        run_with(context, &format!("{line} --dry-run"), &[(FOUND_UNTIL, "")]).assert_code(0);
+        run_with(context, &line, &[(FOUND_UNTIL, &future)]).assert_code(0);
+        assert_eq!(codes(run("").assert_code(0)), [""; 0]);
+        empty_the_volume(context);
+        for other in [format!("2@{future}"), format!("1@{past}")] {
+            assert_eq!(
+                codes(run(&other).assert_code(refused)),
+                ["node-not-replaced"]
+            );
+        }
+        let refusal = run("");
+        let (_, offer) =
+            (refusal.stderr.split_once("KRABKA_FORMAT_REPLACED_NODES=")).expect("consent");
+        let offer = offer.split(' ').next().expect("a word");
+        assert!(
+            offer.starts_with("1@") && offer.ends_with(":00:00Z"),
+            "{refusal}"
+        );
+        run(offer).assert_code(0);
+        empty_the_volume(context);
+    }
+}
+
+fn a_flag_wins_over_its_variable(context: &Context) {
+    for (line, refused) in both_commands(context) {
+        let late = format!("{line} {}", past());
+        run_with(context, &late, &[(FOUND_UNTIL, &deadline::future())]).assert_code(refused);
+        let without_consent = format!("{late} --replaced-nodes=2");
+        run_with(context, &without_consent, &[(REPLACED_NODES, "1")]).assert_code(refused);
+        let early = format!("{line} {} --replaced-nodes=2", future());
+        run_with(
+            context,
+            &early,
+            &[(FOUND_UNTIL, "soon"), (REPLACED_NODES, "x")],
+        )
+        .assert_code(0);
+        empty_the_volume(context);
+    }
+}
+
+fn an_invalid_variable_refuses_only_a_format(context: &Context) {
+    let mixed = format!("1,2@{}", deadline::future());
+    for (line, _) in both_commands(context) {
+        for variable in [(FOUND_UNTIL, "soon"), (REPLACED_NODES, &mixed)] {
+            let first = run_with(context, &line, &[variable]);
+            assert_ne!(first.assert_stderr_contains(variable.0).code, 0, "{first}");
+            assert!(!context.dir().join("d").exists());
+            run_with(context, &line, &[]).assert_code(0);
+            let rerun = run_with(context, &line, &[variable]);
+            assert_eq!(codes(rerun.assert_code(0)), ["refusal-waived"]);
+            empty_the_volume(context);
+        }
+    }
+}
+
+fn a_restart_reports_an_ignored_disk_refusal(context: &Context) {
+    for (line, _) in both_commands(context) {
+        let run = |list| run_with(context, &line, &[("KRABKA_FORMAT_IGNORE", list)]);
+        run("").assert_code(0);
+        assert_eq!(
+            codes(run("pasted-text,disk-missing").assert_code(0)),
+            ["disk-guard-off"]
+        );
+        assert_eq!(codes(run("pasted-text").assert_code(0)), [""; 0]);
+    }
+}
+
+fn warns_of_standalone_among_other_controllers(context: &Context) {
+    let warns = |servers: &str, flags: &str| {
+        let line = drop_in(context, &format!("bootstrap.servers={servers}"));
+        let run = run_with(context, &format!("{line} -s {flags}"), &[]);
+        codes(run.assert_code(0)).contains(&"founding-unguarded")
+    };
+    assert!(!warns(
+        "a:1,b:1",
+        &format!("{} --strict --dry-run", future())
+    ));
+    assert!(!warns("a:1", "--strict --dry-run"));
+    assert!(!warns("a:1,A.:1", "--dry-run"));
+    let line = drop_in(context, "bootstrap.servers=a:1,b:1");
+    run_with(context, &format!("{line} -s --strict"), &[]).assert_code(1);
+    assert!(warns("a:1,b:1", ""));
+    assert!(warns("a:1,b:1", "--strict"), "a restart");
+}
+
+fn a_single_node_takes_a_later_deadline(context: &Context) {
+    let line = format!("{} -s", drop_in(context, "bootstrap.servers=a:1"));
+    let past = deadline::past();
+    run_with(context, &line, &[(FOUND_UNTIL, &past)])
+        .assert_code(1)
+        .assert_stderr_contains("its only node");
+    let consent = [(FOUND_UNTIL, &*past), (REPLACED_NODES, "1")];
+    let run = run_with(context, &line, &consent);
+    assert!(
+        codes(run.assert_code(1)).contains(&"sole-voter-replaced"),
+        "{run}"
+    );
+    run_with(context, &line, &[(FOUND_UNTIL, &deadline::future())]).assert_code(0);
+
+    // One name may lead to any controller.
+    empty_the_volume(context);
+    drop_in(context, "bootstrap.servers=controllers:1");
+    run_with(context, &line, &consent).assert_code(0);
 }

@@ -16,7 +16,9 @@ mod kafka_layout;
 mod kafka_version;
 mod krabka_version;
 mod lost_markers;
+mod metadata_disk;
 mod missing_disks;
+mod mounts;
 mod owners;
 mod parallel;
 mod pasted_text;
@@ -52,6 +54,8 @@ fn main() -> ExitCode {
         .group("command_tables", &[], command_tables::cases)
         .group("lost_markers", &Form::THIRD_PARTY, lost_markers::cases)
         .group("missing_disks", &Form::GUESTS, missing_disks::cases)
+        .group("metadata_disk", &Form::THIRD_PARTY, metadata_disk::cases)
+        .group("mounts", &[], mounts::cases)
         .group("owners", &[], owners::cases)
         .group("parallel", &Form::THIRD_PARTY, parallel::cases)
         .group("pasted_text", &Form::THIRD_PARTY, pasted_text::cases)

@@ -3,7 +3,7 @@
 
 use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{codes, run_line};
-use krabka_format_tests::golden::shell;
+use krabka_format_tests::golden::{self, shell};
 use krabka_format_tests::suite::{Context, Suite};
 
 const FORMAT: &str = "--kafka-version v4.3.1 --strict -g --node-id 1";
@@ -15,7 +15,9 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             reruns_do_not_need_the_credentials_file,
             reruns_check_only_the_identity,
             reruns_for_krabka_refuse_invalid_releases_and_voters,
+            reruns_for_krabka_accept_what_its_formatter_accepts,
             reruns_with_other_ids_name_the_next_step,
+            a_node_that_never_joined_is_formatted_again,
             reruns_with_a_malformed_credential_get_an_example,
         ]
     )
@@ -81,23 +83,74 @@ fn reruns_for_krabka_refuse_invalid_releases_and_voters(context: &Context) {
     for (flags, exit) in [
         ("-r 9.9", 5),
         ("-I 1@c1", 4),
+        ("-I 2@fd00::1:9093:AQIDBAUGBwgJCgsMDQ4PEA", 4),
+        ("-s --controller-listener c1", 2),
+        ("-s --controller-listener c1:0", 2),
         ("--replaced-nodes 1;2 --strict", 0),
     ] {
         run_line(context, &format!("{format} {flags}")).assert_code(exit);
     }
 }
 
+/// krabka's formatter splits an address at its last colon, and takes any host and any listener name.
+fn reruns_for_krabka_accept_what_its_formatter_accepts(context: &Context) {
+    let format = "--krabka-version 1.2 -g --node-id 1";
+    run_line(context, &format!("{format} -N --log-dir @/d")).assert_code(0);
+    for flags in [
+        "-s --controller-listener fd00::1:9093",
+        "-s --controller-listener CONTROLLER://c1:9093",
+        "-s --controller-listener [c1]:9093",
+        "-s --controller-listener c1:+9093",
+        "-s --controller-listener c1:9093 --controller-listener-name A,B",
+        "-N --controller-listener c1",
+        "-I 1@fd00::1:9093:AQIDBAUGBwgJCgsMDQ4PEA",
+        "-I 1@[c1:9093:AQIDBAUGBwgJCgsMDQ4PEA",
+    ] {
+        let run = |path| run_line(context, &format!("{format} {flags} --log-dir @/{path}"));
+        let rerun = run("d");
+        assert!(
+            codes(rerun.assert_code(0)).contains(&"refusal-waived"),
+            "{rerun}"
+        );
+        assert_ne!(run("new").code, 0, "{flags}");
+    }
+}
+
 fn reruns_with_other_ids_name_the_next_step(context: &Context) {
-    run_line(context, &format!("{FORMAT} --log-dir @/d")).assert_code(0);
-    run_line(context, &format!("{FORMAT} --log-dir @/d -t other"))
+    golden::unpack("commands/files/used-node.tar.gz", context.dir());
+    let node_id = &context.meta_properties("data")["node.id"];
+    let format = "--kafka-version 4.3.1 -g --log-dir @/data";
+    run_line(context, &format!("{format} --node-id {node_id} -t other"))
         .assert_code(3)
         .assert_stderr_contains("pass the stored id");
-    run_line(
-        context,
-        "--kafka-version 4.3.1 -g --node-id 2 --log-dir @/d",
-    )
-    .assert_code(3)
-    .assert_stderr_contains("Do not remove");
+    run_line(context, &format!("{format} --node-id 77"))
+        .assert_code(3)
+        .assert_stderr_contains("Do not remove");
+}
+
+fn a_node_that_never_joined_is_formatted_again(context: &Context) {
+    golden::unpack("commands/files/never-joined.tar.gz", context.dir());
+    for (format, doctor, advice) in [
+        (
+            "--node-id 2 -t other",
+            "--cluster-id other",
+            "again with the cluster id other.",
+        ),
+        ("--node-id 7", "--node-id 7", "again with the node id 7."),
+    ] {
+        let line = format!("--kafka-version 4.3.1 -g {format} --log-dir @/data");
+        run_line(context, &line)
+            .assert_code(3)
+            .assert_stderr_contains(advice);
+        let diagnosis = run_line(context, &format!("doctor {doctor} @/data"));
+        assert!(diagnosis.stdout.contains(advice), "{diagnosis}");
+        // The node's data may be on a disk that is not mounted.
+        let partial = run_line(context, &format!("{line},@/absent"));
+        assert!(
+            !partial.assert_code(3).stderr.contains("aside"),
+            "{partial}"
+        );
+    }
 }
 
 fn reruns_with_a_malformed_credential_get_an_example(context: &Context) {

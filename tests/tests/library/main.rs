@@ -8,6 +8,7 @@ mod broken_filesystem;
 mod conformance;
 mod errors;
 mod memory;
+mod mounts;
 mod same_bytes;
 mod typed_values;
 

@@ -19,6 +19,7 @@ mod cluster;
 mod damage;
 mod ledger;
 mod live_clients;
+mod one_volume;
 mod recovery;
 mod segments;
 mod table;

@@ -490,3 +490,49 @@ fn the_single_node_serves_records() {
     let records = client.succeed(&config, "consume", json!({"topic": TOPIC, "count": 1}));
     assert_eq!(records, json!(["one"]));
 }
+
+/// The node has the guide's start script, with itself as the only voter.
+#[test]
+fn a_single_node_replaces_its_disk_with_a_later_deadline() {
+    let mut cluster = Cluster::prepare(Release::V4_3_1, OPEN);
+    let alone = "sed -i '/^controller.quorum.bootstrap/s/,.*//; /replica/d' server.properties; \
+                 sed -i 's/--initial-controllers \"$CONTROLLERS\"/--standalone/' start.sh";
+    let host = cluster.context.dir().join("k1");
+    shell(alone, &host);
+    cluster.pass_the_deadline();
+    let refusal = cluster.start("k1").failed();
+    assert!(refusal.contains("its only node"), "{refusal}");
+    let refusal = cluster.spawn("k1", "REPLACED_NODE=1 sh start.sh").failed();
+    assert!(refusal.contains("names no other controller"), "{refusal}");
+
+    shell(
+        cluster.line("Replace the disk of a single node", "echo "),
+        &host,
+    );
+    let _node = cluster.start("k1").ready();
+    let topic = json!({"topic": TOPIC, "partitions": 1});
+    cluster.call("admin", "createTopic", topic).unwrap();
+    cluster.check_ledger();
+}
+
+/// Node 3 was formatted and started with another node id, before the other nodes ran.
+#[test]
+#[ignore = "make test-nodes SUITE=releases"]
+fn a_node_that_never_joined_is_formatted_again_with_its_node_id() {
+    let mut cluster = Cluster::prepare(Release::V4_3_1, OPEN);
+    let host = cluster.context.dir().join("k3");
+    shell(
+        "sed -i.right s/node.id=3/node.id=7/ server.properties",
+        &host,
+    );
+    let misnamed = cluster.start("k3");
+    cluster.wait_for_file(&format!("k3/{QUORUM_STATE}"));
+    misnamed.kill();
+
+    shell("mv server.properties.right server.properties", &host);
+    let refusal = cluster.start("k3").failed();
+    assert!(refusal.contains("again with the node id 3"), "{refusal}");
+    shell("mv var/lib/kafka/data aside", &host);
+    let _nodes = cluster.start_all();
+    cluster.begin();
+}
