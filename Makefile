@@ -8,7 +8,7 @@
 
 CARGO ?= cargo
 # The latest release.
-RELEASED := 282a5efc
+RELEASED := fd37b789
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 # Another choice of packages would give the dependencies other features, and compile them again.
 SHARED := --locked --workspace

@@ -9,7 +9,7 @@ use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
 /// Each archive in `tests/data/released`, with the number of formats in its `runs.tsv`.
-const ARCHIVES: [(&str, usize); 11] = [
+const ARCHIVES: [(&str, usize); 12] = [
     ("directories", 13),
     ("838b5b4f", 8),
     ("e6c78285", 8),
@@ -21,6 +21,7 @@ const ARCHIVES: [(&str, usize); 11] = [
     ("7e4ab0f9", 13),
     ("be153bcb", 13),
     ("282a5efc", 13),
+    ("fd37b789", 13),
 ];
 
 pub(crate) fn cases(mut suite: Suite) -> Suite {
@@ -61,6 +62,7 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
 fn assert_partition_repairs(context: &Context, state: &str, results: &[&str]) {
     for release in [
         "e69b76dc", "bb833c8b", "37354a14", "ccbd76de", "7e4ab0f9", "be153bcb", "282a5efc",
+        "fd37b789",
     ] {
         assert_partition_repair(context, release, state, results);
         shell("rm -rf ./*", context.dir());

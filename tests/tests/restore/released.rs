@@ -5,8 +5,8 @@ use krabka_format_tests::storage::KafkaHome;
 
 use crate::Cluster;
 
-const RELEASES: [&str; 7] = [
-    "e69b76dc", "bb833c8b", "37354a14", "ccbd76de", "7e4ab0f9", "be153bcb", "282a5efc",
+const RELEASES: [&str; 8] = [
+    "e69b76dc", "bb833c8b", "37354a14", "ccbd76de", "7e4ab0f9", "be153bcb", "282a5efc", "fd37b789",
 ];
 
 /// Unpacks the kit and the nodes in the given state, and the finished restore as `expected`.

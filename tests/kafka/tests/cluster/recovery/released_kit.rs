@@ -54,6 +54,7 @@ fn released_kits_are_applied_verified_and_finished() {
     finish_kit_of("7e4ab0f9", "--release-all");
     finish_kit_of("be153bcb", "--release-all");
     finish_kit_of("282a5efc", "--release-all");
+    finish_kit_of("fd37b789", "--release-all");
 }
 
 fn finish_kit_of(release: &str, script_flags: &str) {
