@@ -37,8 +37,6 @@ pub struct Configuration {
     pub not_checked: Vec<String>,
     /// The quorum settings.
     pub quorum: ConfiguredQuorum,
-    /// True if any listener may enable SCRAM, or the node may log in with it.
-    pub uses_scram: bool,
 }
 
 /// The quorum settings in a node's configuration.

@@ -20,7 +20,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             doctor_names_the_stray_directories,
             doctor_keeps_the_log_cleaner_alive,
             a_standalone_voter_without_its_checkpoint_fails,
-            the_configuration_tells_a_lost_checkpoint_from_a_log_for_scram,
+            a_controller_without_voters_fails_only_if_it_is_alone,
             doctor_advises_a_format_with_kafka_version,
             doctor_reads_quorum_state_as_krabka_does,
             retention_interrupted_by_a_kill_is_not_a_loss,
@@ -97,31 +97,30 @@ fn a_standalone_voter_without_its_checkpoint_fails(context: &Context) {
     run_line(context, &format!("{flags} -t {CLUSTER}")).assert_code(0);
     shell("rm a/__*/*.checkpoint; chmod 755 a/__*", context.dir());
     assert_eq!(json(context, &["a"])["verdict"], "fails");
-    // A format for SCRAM leaves such a directory too. A third-party runtime shows no modes.
-    shell("chmod 700 a/__*", context.dir());
-    doctor(context, &["a"]).assert_stdout_contains("__cluster_metadata-0");
 }
 
-fn the_configuration_tells_a_lost_checkpoint_from_a_log_for_scram(context: &Context) {
-    let config = "process.roles=controller\nnode.id=1\nlog.dirs=a\nlisteners=CONTROLLER://k1:1\n\
-                  controller.listener.names=CONTROLLER\n\
-                  controller.quorum.bootstrap.servers=k1:1,k2:1,k3:1\n";
-    context.write("plain", config);
-    let with_scram = format!("{config}sasl.enabled.mechanisms=SCRAM-SHA-512\n");
-    context.write("scram", with_scram);
+/// One voter of three fetches the voters from the leader that the other two elect.
+fn a_controller_without_voters_fails_only_if_it_is_alone(context: &Context) {
+    for (file, servers) in [("alone", "k1:1"), ("three", "k1:1,k2:1,k3:1")] {
+        let config = format!(
+            "process.roles=controller\nnode.id=1\nlog.dirs=a\nlisteners=CONTROLLER://k1:1\n\
+             controller.listener.names=CONTROLLER\ncontroller.quorum.bootstrap.servers={servers}\n"
+        );
+        context.write(file, config);
+    }
     let voters = "1@k1:1:JEXY6aqzQY-32P5TStzaFg,2@k2:1:MvDxzVmcRsaTz33bUuRU6A,\
                   3@k3:1:07R5amHmR32VDA6jHkGbTA";
     let flags = format!("--kafka-version=4.3.1 --initial-controllers={voters} --node-id=1");
     run_line(context, &format!("{flags} --log-dir=@/a -t {CLUSTER}")).assert_code(0);
     let verdict = |file| json(context, &["--kafka-version=4.3.1", "-c", file])["verdict"].clone();
-    assert_eq!(verdict("plain"), "starts");
 
     shell("rm a/__*/*.checkpoint; chmod 700 a/__*", context.dir());
-    assert_eq!(verdict("plain"), "fails");
-    // A format leaves the same files for a joining controller with SCRAM. A third-party runtime
-    // shows no modes.
+    assert_eq!(verdict("alone"), "fails");
+    // A third-party runtime shows no modes, and so takes the directory for an open one.
     if !context.form().is_third_party() {
-        assert_eq!(verdict("scram"), "starts");
+        assert_eq!(verdict("three"), "starts");
+        let report = json(context, &["a"]).to_string();
+        assert!(!report.contains("zero checkpoint"), "{report}");
     }
 }
 

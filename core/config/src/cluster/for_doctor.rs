@@ -30,7 +30,6 @@ impl NodeConfig {
                 .map(|what| format!("{}", Shown(what)))
                 .collect(),
             quorum: self.configured_quorum(),
-            uses_scram: self.uses_scram,
         };
         let storage = &self.storage;
         ConfiguredNode {

@@ -23,10 +23,6 @@ pub(super) fn given(question: &Question) -> GivenConfig<'_> {
         cluster_id: question.cluster_id.as_deref(),
         voters: &question.voters,
         metadata_holds_partitions: question.metadata_holds_partitions,
-        uses_scram: question
-            .configuration
-            .as_ref()
-            .map(|config| config.uses_scram),
         kafka: question.kafka,
         owner: None,
         scope: CheckScope::OneNode,

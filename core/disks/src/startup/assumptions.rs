@@ -17,8 +17,6 @@ pub(crate) struct GivenConfig<'a> {
     pub(crate) voters: &'a [i32],
     /// False if `metadata.log.dir` is not among `log.dirs`.
     pub(crate) metadata_holds_partitions: Option<bool>,
-    /// Whether the configuration enables SCRAM, if it was read.
-    pub(crate) uses_scram: Option<bool>,
     pub(crate) kafka: Option<KafkaVersion>,
     /// The uid whose permissions are checked when `doctor` runs as root.
     pub(crate) owner: Option<u32>,
@@ -58,7 +56,6 @@ impl<'a> Startup<'a> {
             voters: Vec::new(),
             metadata_holds_partitions: true,
             is_running: node.is_running(),
-            uses_scram: given.uses_scram,
             kafka: given.kafka,
             owner: given.owner,
             scope: given.scope,

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::filesystem::ErrorKind;
 use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Fails, Note, Unknown};
 use krabka_format_formatter::internal::diagnostics::bootstrap::{
-    self, bootstrap_damaged, replace_bootstrap_files, zero_checkpoint_missing,
+    self, bootstrap_damaged, replace_bootstrap_files,
 };
 use krabka_format_formatter::internal::diagnostics::partitions::{OrphanCause, Orphans};
 use krabka_format_formatter::internal::diagnostics::{
@@ -17,7 +17,6 @@ use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::layout::{
     BOOTSTRAP_CHECKPOINT, METADATA_PARTITION, ZERO_CHECKPOINT,
 };
-use krabka_format_formatter::records::MetadataRecord;
 
 use super::{LogDir, Startup, migration, newer_format, raft, seed};
 use crate::diagnostics::Effects as _;
@@ -36,8 +35,6 @@ problems! {
     bootstrap_tolerated() => BootstrapRecords, "is damaged, but Kafka can read it";
     log_is_no_directory() => NotADirectory, "is not a directory, so the node stops";
     dangling_link() => NotADirectory, "is a dangling symlink, so the node stops";
-    empty_and_private() => MetadataLogMissing,
-        "is empty: either the configuration enables SCRAM, or the zero checkpoint is lost";
     without_records() => MetadataLogMissing,
         "has no records and no voters. Whether the node starts depends on other controllers";
 }
@@ -120,28 +117,13 @@ fn check_non_directory(log_dir: LogDir<'_>) -> Option<Finding> {
     }
 }
 
-/// Reports a missing bootstrap file. Without SCRAM, a formatter creates `__cluster_metadata-0` only to
-/// hold the zero checkpoint. Without that file, the node is not a voter (`KRaftControlRecordStateMachine`),
-/// unless its configuration lists the voters.
+/// Reports a missing bootstrap file. Without the zero checkpoint, the node is not a voter
+/// (`KRaftControlRecordStateMachine`), unless its configuration lists the voters.
 fn check_missing_bootstrap_file(startup: &Startup<'_>, facts: &DirectoryFacts) -> Option<Finding> {
+    let problem = bootstrap::missing_file_problem(&facts.bootstrap)?;
     let is_used = startup.log_dirs().any(|log_dir| log_dir.disk.is_used());
     let is_new = facts.bootstrap.log == Ok(MetadataLogState::Empty) && !is_used;
-    let lacks_voters = is_new && startup.voters.is_empty();
-    // An ordinary user's directory is private without SCRAM too, so its mode proves nothing.
-    let is_credential = |record| matches!(record, &MetadataRecord::ScramCredential(_));
-    let records = facts.bootstrap.records();
-    let is_unexplained =
-        lacks_voters && records.is_ok_and(|records| !records.iter().any(is_credential));
-    let problem = match bootstrap::missing_file_problem(&facts.bootstrap) {
-        Some(problem) => problem,
-        None if !is_unexplained => return None,
-        None if startup.uses_scram == Some(false) => {
-            zero_checkpoint_missing(METADATA_PARTITION, ZERO_CHECKPOINT)
-        }
-        // This is only a note, because every new broker with SCRAM looks like this (INV-17).
-        None => return Some(Note.at(&join(&facts.path, METADATA_PARTITION), empty_and_private())),
-    };
-    let finding = if lacks_voters {
+    let finding = if is_new && startup.voters.is_empty() {
         Fails.within(&facts.path, problem.unless_others_lead())
     } else {
         Degraded.within(&facts.path, problem)

@@ -92,8 +92,6 @@ pub(crate) struct Startup<'a> {
     /// False if `metadata.log.dir` is not among `log.dirs`.
     pub(crate) metadata_holds_partitions: bool,
     pub(crate) is_running: bool,
-    /// Whether the configuration enables SCRAM, if it was read.
-    uses_scram: Option<bool>,
     /// The Kafka version that will run, if it is known.
     kafka: Option<KafkaVersion>,
     /// The uid of the disk's owner, whose permissions are checked when `doctor` runs as root.
