@@ -15,6 +15,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             krabka_version_has_the_levels_of_that_krabka,
             krabka_version_is_named_after_a_refusal,
             krabka_version_comes_from_the_environment,
+            only_a_krabka_version_lists_its_own_feature,
         ]
     )
 }
@@ -124,4 +125,26 @@ fn krabka_version_comes_from_the_environment(context: &Context) {
     let run = misplaced.variable("KRABKA_VERSION", "1.2.0").run();
     run.assert_code(2)
         .assert_stderr_contains("'--json' after 'info'");
+}
+
+/// The list without a version is that of the specification.
+fn only_a_krabka_version_lists_its_own_feature(context: &Context) {
+    let directory = context.path("d");
+    for (flag, own) in [
+        ("--quiet", ""),
+        ("--kafka-version=4.3.1", ""),
+        ("--krabka-version=1.2", "krabka.version, "),
+    ] {
+        let flags = [flag, "--log-dir", &directory, "--node-id=1", "-ffoo=1"];
+        let invocation = context.invocation(&flags).variable("KRABKA_VERSION", "");
+        let message = format!(
+            "Unsupported feature: foo. Supported features are: eligible.leader.replicas.version, \
+             group.version, {own}kraft.version, share.version, streams.version, \
+             transaction.version\n"
+        );
+        invocation
+            .run()
+            .assert_code(5)
+            .assert_stderr_contains(&message);
+    }
 }

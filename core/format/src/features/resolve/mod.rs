@@ -138,7 +138,7 @@ fn resolve_within(
     quorum: QuorumKind,
 ) -> Result<FinalizedFeatures, FeatureError> {
     let metadata_version = metadata_version(settings, limits)?;
-    let given = look_up_sorted(&settings.features, limits)?;
+    let given = look_up_sorted(settings, limits)?;
     // If the nodes' version is unknown, assume that they may only support Kafka 4.3's levels,
     // unless the metadata.version rules that out.
     let requires_newer_than_4_3 = metadata_version > MetadataVersion::LATEST_PRODUCTION;
@@ -251,17 +251,23 @@ fn check_metadata_level(
 
 /// Finds the features, and sorts them by name. Repeated features keep their order.
 fn look_up_sorted(
-    features: &[(String, i16)],
+    settings: &FeatureSettings,
     limits: &Limits,
 ) -> Result<Vec<(Feature, i16)>, FeatureError> {
+    let features = &settings.features;
     let unknown = features.iter().map(|(name, _)| name);
     if let Some(name) = unknown
         .filter(|name| Feature::from_name(name).is_none())
         .min()
     {
+        // Unless a krabka version is given, the specification requires Kafka's list.
+        let layout = match (limits.kafka, settings.krabka) {
+            (None, Some(_)) => Layout::Krabka,
+            _ => Layout::Kafka,
+        };
         return Err(FeatureError::UnsupportedFeature {
             name: name.clone(),
-            layout: limits.kafka.map_or(Layout::Krabka, |_| Layout::Kafka),
+            layout,
         });
     }
     let levels_of = |feature: Feature| {

@@ -165,7 +165,7 @@ fn a_metadata_version_that_is_not_supported_is_refused() {
     }
 }
 
-/// The list is that of krabka's formatter.
+/// The list is that of the specification.
 #[test]
 fn the_refusal_of_an_unknown_feature_lists_the_features() {
     for (text, name) in [("foo=1", "foo"), ("=1", ""), ("a\x07b=1", "a\\u{7}b")] {
@@ -173,11 +173,24 @@ fn the_refusal_of_an_unknown_feature_lists_the_features() {
             refusal(text, Static),
             format!(
                 "Unsupported feature: {name}. Supported features are: \
-                 eligible.leader.replicas.version, group.version, krabka.version, kraft.version, \
-                 share.version, streams.version, transaction.version"
+                 eligible.leader.replicas.version, group.version, kraft.version, share.version, \
+                 streams.version, transaction.version"
             )
         );
     }
+}
+
+/// The list is that of krabka's formatter.
+#[test]
+fn a_krabka_version_adds_its_own_feature_to_the_list() {
+    let mut settings = settings("foo=1");
+    settings.krabka = Some(KrabkaRelease::V1_2);
+    assert_eq!(
+        resolve(&settings, Static).unwrap_err().to_string(),
+        "Unsupported feature: foo. Supported features are: eligible.leader.replicas.version, \
+         group.version, krabka.version, kraft.version, share.version, streams.version, \
+         transaction.version"
+    );
 }
 
 #[test]
