@@ -26,11 +26,12 @@ const NOT_FOR_BROKERS: [&str; 5] = [
 ];
 
 /// Packages that only the other commands need.
-const NOT_FOR_INIT_CONTAINERS: [&str; 4] = [
+const NOT_FOR_INIT_CONTAINERS: [&str; 5] = [
     "annotate-snippets",
     "granit-parser",
     "krabka-format-check",
     "krabka-format-disks",
+    "regex-automata",
 ];
 
 #[track_caller]

@@ -2,4 +2,5 @@
 //! [`krabka_format_formatter::internal::java`].
 
 pub mod order;
+pub(crate) mod pattern;
 pub(crate) mod properties;

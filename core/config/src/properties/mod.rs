@@ -28,6 +28,7 @@ pub(crate) mod own_addresses;
 pub(crate) mod parsed;
 pub(crate) mod partial;
 pub(crate) mod persistence;
+mod provider_limits;
 pub mod providers;
 pub(crate) mod quorum;
 mod redaction;

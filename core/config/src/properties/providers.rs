@@ -69,6 +69,11 @@ pub trait Sources {
 
     /// Returns the bytes of a file, or the reason why they cannot be read.
     fn file(&self, path: &str) -> Result<Vec<u8>, Fault>;
+
+    /// Returns the absolute path without symbolic links, or `None` if this run cannot see them.
+    fn real_path(&self, _path: &str) -> Option<Result<String, Fault>> {
+        None
+    }
 }
 
 /// A config provider that works without a JVM.

@@ -20,7 +20,7 @@ use super::entry::Entry;
 use super::keys;
 use super::providers::{Provider, Sources};
 use super::redaction::Redaction;
-use super::{edit_mistakes, hidden_keys};
+use super::{edit_mistakes, hidden_keys, provider_limits};
 use crate::finding::{ConfigFinding, ConfigProblem, Place};
 use crate::mask::Secret;
 use crate::mask::has_secret;
@@ -161,8 +161,8 @@ declare_rules! {
         name: "reading/allow-list-ignored",
         code: ValueAsTyped,
         severity: Note,
-        message: "{key} is resolved without the allow list of its provider, which the broker \
-            applies.",
+        message: "{key} is resolved without the allow list of its provider, which cannot be \
+            evaluated here. The broker applies it.",
         advice: "Verify that the provider's allowlist.pattern or allowed.paths permits this \
                  reference.",
     }
@@ -578,16 +578,32 @@ impl<'a> ServerProperties<'a> {
         let Some(class) = self.literal(&class_key) else {
             return Ok(None);
         };
-        let limits = ["allowlist.pattern", "allowed.paths"]
-            .map(|limit| self.literal(&format!("config.providers.{name}.param.{limit}")));
-        if limits.iter().flatten().any(|limit| *limit != ".*") {
-            self.note(key, allow_list_ignored);
-        }
         let Some(provider) = Provider::from_class(class) else {
             let problem = provider_needs_java(key, class);
             return Err(self.finding(key, problem).stricter_than_kafka());
         };
+        let parameter = provider_limits::parameter(provider);
+        let limit_key = format!("config.providers.{name}.param.{parameter}");
+        let admits = |limit: &Secret| {
+            provider_limits::admits(
+                provider,
+                limit.reveal(),
+                reference,
+                self.dialect,
+                self.sources,
+            )
+        };
+        let is_admitted = match self.values.get(&limit_key) {
+            Some(limit) => limit.as_ref().and_then(admits),
+            None => Some(true),
+        };
+        if is_admitted == Some(false) {
+            return Ok(None);
+        }
         let value = provider.get(key, reference, self.sources);
+        if is_admitted.is_none() && matches!(value, Ok(Some(_))) {
+            self.note(key, allow_list_ignored);
+        }
         value.map_err(|problem| self.finding(key, problem))
     }
 }

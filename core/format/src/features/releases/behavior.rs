@@ -65,6 +65,10 @@ pub struct ConfigBehavior {
     pub allows_no_url_by_default: bool,
     /// The default validator of OAuth tokens requests its keys when the node starts.
     pub requests_keys_at_startup: Patches,
+    /// The config providers for files and directories have `allowed.paths`.
+    pub has_allowed_paths: bool,
+    /// `allowed.paths` is compared after symbolic links are resolved.
+    pub resolves_allowed_paths: Patches,
 }
 
 /// The behaviour of a node at startup and at run time.

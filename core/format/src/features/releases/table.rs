@@ -45,6 +45,8 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_urls: Patches::None,
             allows_no_url_by_default: false,
             requests_keys_at_startup: Patches::All,
+            has_allowed_paths: false,
+            resolves_allowed_paths: Patches::None,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: true,
@@ -87,6 +89,8 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_urls: Patches::None,
             allows_no_url_by_default: false,
             requests_keys_at_startup: Patches::All,
+            has_allowed_paths: false,
+            resolves_allowed_paths: Patches::None,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: true,
@@ -129,6 +133,8 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_urls: Patches::None,
             allows_no_url_by_default: false,
             requests_keys_at_startup: Patches::All,
+            has_allowed_paths: false,
+            resolves_allowed_paths: Patches::None,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: true,
@@ -171,6 +177,8 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_urls: Patches::None,
             allows_no_url_by_default: false,
             requests_keys_at_startup: Patches::All,
+            has_allowed_paths: false,
+            resolves_allowed_paths: Patches::None,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: true,
@@ -213,6 +221,8 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_urls: Patches::None,
             allows_no_url_by_default: false,
             requests_keys_at_startup: Patches::All,
+            has_allowed_paths: false,
+            resolves_allowed_paths: Patches::None,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: true,
@@ -255,6 +265,8 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_urls: Patches::None,
             allows_no_url_by_default: false,
             requests_keys_at_startup: Patches::All,
+            has_allowed_paths: true,
+            resolves_allowed_paths: Patches::None,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: true,
@@ -297,6 +309,8 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_urls: Patches::From(1),
             allows_no_url_by_default: false,
             requests_keys_at_startup: Patches::All,
+            has_allowed_paths: true,
+            resolves_allowed_paths: Patches::None,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: true,
@@ -339,6 +353,8 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_urls: Patches::All,
             allows_no_url_by_default: true,
             requests_keys_at_startup: Patches::All,
+            has_allowed_paths: true,
+            resolves_allowed_paths: Patches::None,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: false,
@@ -381,6 +397,8 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_urls: Patches::All,
             allows_no_url_by_default: true,
             requests_keys_at_startup: Patches::From(2),
+            has_allowed_paths: true,
+            resolves_allowed_paths: Patches::None,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: false,
@@ -423,6 +441,8 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_urls: Patches::All,
             allows_no_url_by_default: true,
             requests_keys_at_startup: Patches::All,
+            has_allowed_paths: true,
+            resolves_allowed_paths: Patches::None,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: false,
@@ -465,6 +485,8 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_urls: Patches::All,
             allows_no_url_by_default: true,
             requests_keys_at_startup: Patches::All,
+            has_allowed_paths: true,
+            resolves_allowed_paths: Patches::From(2),
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: false,
@@ -507,6 +529,8 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_urls: Patches::All,
             allows_no_url_by_default: true,
             requests_keys_at_startup: Patches::All,
+            has_allowed_paths: true,
+            resolves_allowed_paths: Patches::All,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: false,
