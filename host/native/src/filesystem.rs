@@ -52,6 +52,10 @@ impl InputFiles for NativeFilesystem {
         ambient::is_exposed(path).unwrap_or(false)
     }
 
+    fn real_path(&self, path: &str) -> Option<Result<String, Fault>> {
+        ambient::real_path(path)
+    }
+
     fn open_stream(&self, path: &str) -> Result<Box<dyn ReadFile>, Fault> {
         Ok(Box::new(OpenStream::new(ambient::open_stream(path)?)))
     }

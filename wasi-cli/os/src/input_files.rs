@@ -28,6 +28,11 @@ pub trait InputFiles {
     /// does not show them.
     fn is_input_file_exposed(&self, path: &str) -> bool;
 
+    /// Returns the absolute path without symbolic links, or `None` if the platform cannot tell.
+    fn real_path(&self, _path: &str) -> Option<Result<String, Fault>> {
+        None
+    }
+
     /// Opens a regular file, following symbolic links, to read it in parts.
     ///
     /// # Errors

@@ -98,6 +98,10 @@ impl<F: InputFiles> InputFiles for ThisProcess<F> {
         path != "-" && self.filesystem.is_input_file_exposed(path)
     }
 
+    fn real_path(&self, path: &str) -> Option<Result<String, Fault>> {
+        self.filesystem.real_path(path)
+    }
+
     fn open_input_file(&self, path: &str) -> Result<Box<dyn ReadFile>, Fault> {
         self.filesystem.open_input_file(path)
     }

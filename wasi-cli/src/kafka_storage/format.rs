@@ -150,6 +150,10 @@ impl Sources for HostSources<'_> {
     fn file(&self, path: &str) -> Result<Vec<u8>, Fault> {
         self.form.read_input_file(path, MAX_INPUT_BYTES)
     }
+
+    fn real_path(&self, path: &str) -> Option<Result<String, Fault>> {
+        self.form.real_path(path)
+    }
 }
 
 /// Reads the configuration, and validates it with the flags. Breaks after a usage error.

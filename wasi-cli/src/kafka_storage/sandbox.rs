@@ -133,6 +133,10 @@ impl InputFiles for RecordingForm<'_> {
         self.form.is_input_file_exposed(path)
     }
 
+    fn real_path(&self, path: &str) -> Option<Result<String, Fault>> {
+        self.form.real_path(path)
+    }
+
     fn open_input_file(&self, path: &str) -> Result<Box<dyn ReadFile>, Fault> {
         self.form.open_input_file(path)
     }

@@ -114,6 +114,12 @@ pub fn read_checked_file(path: &str, max_bytes: usize) -> Result<Vec<u8>, Fault>
     Ok(bytes)
 }
 
+/// Resolves the symbolic links of a path. Returns `None` if the result is not UTF-8.
+pub(crate) fn real_path(path: &str) -> Option<Result<String, Fault>> {
+    let real = fs::canonicalize(path).map_err(|error| fault(Operation::Open, &error));
+    real.map(|real| real.to_str().map(String::from)).transpose()
+}
+
 /// Returns whether the permissions let every user of the machine read a file. The permissions
 /// of each directory above the file count too. Returns false on a read-only mount, such as the
 /// secrets of a container: nobody could change the permissions there.

@@ -141,6 +141,10 @@ impl Sources for CommandContext<'_> {
         }
         self.form.read_input_file(path, MAX_INPUT_BYTES)
     }
+
+    fn real_path(&self, path: &str) -> Option<Result<String, Fault>> {
+        self.form.real_path(path)
+    }
 }
 
 /// Returns the value of a variable in a list, if it is UTF-8.
