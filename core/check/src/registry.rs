@@ -189,6 +189,7 @@ pub fn rule_list() -> String {
     let mark = |rule: &Rule| match rule.severity {
         Severity::Defect | Severity::DeploymentDefect => " (error)",
         Severity::NeedsVersion => " (needs a version)",
+        Severity::Warning if rule.in_format == InFormat::RefusesNewNode => " (error)",
         Severity::Warning | Severity::StrictNote => " (strict)",
         Severity::FormatWarning | Severity::Note if rule.in_format == InFormat::RefusesNewPath => {
             " (error in a path)"

@@ -11,6 +11,7 @@ mod environment;
 mod format_lines;
 mod golden;
 mod newer_version;
+mod plain_passwords;
 mod properties_syntax;
 mod provisioning;
 mod releases;

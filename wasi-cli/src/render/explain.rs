@@ -42,6 +42,9 @@ pub(crate) fn rule_explanation(explanation: &RuleExplanation, screen: Option<Scr
         Severity::Error | Severity::ErrorAtFirstStart | Severity::DeploymentDefect => "an error",
         Severity::Defect => "an error, and a warning of a format",
         Severity::NeedsVersion => "a note that fails the check until the Kafka version is given",
+        Severity::Warning if explanation.rule.in_format == InFormat::RefusesNewNode => {
+            "an error, and a first format refuses it"
+        }
         Severity::Warning => "a note that fails --strict, and a warning of a format",
         Severity::FormatWarning | Severity::Note
             if explanation.rule.in_format == InFormat::RefusesNewPath =>

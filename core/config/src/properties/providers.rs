@@ -175,6 +175,27 @@ impl Sources for NoSources {
     }
 }
 
+/// Sources that cannot be asked, for a check away from the node. Any variable or file may exist.
+pub(crate) struct UnknownSources;
+
+impl Sources for UnknownSources {
+    fn variable(&self, _: &str) -> Option<String> {
+        None
+    }
+
+    fn is_withheld(&self, _: &str) -> bool {
+        true
+    }
+
+    fn file(&self, _: &str) -> Result<Vec<u8>, Fault> {
+        let preopened = Vec::new();
+        Err(Fault::new(
+            Operation::Read,
+            ErrorKind::NotPreopened { preopened },
+        ))
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use alloc::format;
@@ -228,10 +249,17 @@ log.dirs=${env:DATA}
         "ssl.truststore.password",
     ];
 
+    const PLAIN_LOGIN: &str = "listener.name.sasl_ssl.plain.sasl.jaas.config";
+
     #[test]
-    fn no_provider_is_asked_for_a_secret() {
-        let on_the_node = Surroundings {
-            reads_files: true,
+    fn a_provider_is_asked_for_no_secret_but_the_plain_login_on_the_node() {
+        assert_only_asked_for(false, None);
+        assert_only_asked_for(true, Some(PLAIN_LOGIN));
+    }
+
+    fn assert_only_asked_for(reads_files: bool, asked: Option<&str>) {
+        let surroundings = Surroundings {
+            reads_files,
             ..Surroundings::default()
         };
         let dialect = parse_version("4.3.1", "test").unwrap();
@@ -244,10 +272,10 @@ log.dirs=${env:DATA}
                 let sources = RecordingSources::default();
                 let text = format!("{NODE}{prefix}{key}=${{env:SECRET}}");
                 let file = ServerProperties::of_file("test", text.into(), dialect, &sources);
-                assert!(Review::of(file.unwrap(), &on_the_node).config.is_some());
-                let mut names = sources.0.into_inner();
-                names.dedup();
-                assert_eq!(names, ["DATA"], "{prefix}{key}");
+                assert!(Review::of(file.unwrap(), &surroundings).config.is_some());
+                let is_asked = sources.0.into_inner().iter().any(|name| name == "SECRET");
+                let key = format!("{prefix}{key}");
+                assert_eq!(is_asked, asked == Some(&key), "{key}");
             }
         }
     }

@@ -94,10 +94,8 @@ impl Review {
             config.plain_logins = security::sasl::plain_logins(file, config.view());
             findings.suspicions.extend(config.voter_expectations());
             findings.suspicions.extend(config.expect_no_acls());
-            if surroundings.reads_files {
-                for finding in config.check_passwords(file) {
-                    findings.add(finding);
-                }
+            for finding in config.review_passwords(file, surroundings) {
+                findings.add(finding);
             }
             // The rules about a deployment know which ports of a container are forwarded.
             if surroundings.container.is_none() {

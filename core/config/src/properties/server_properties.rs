@@ -203,7 +203,7 @@ impl Places {
 }
 
 /// A node's configuration entries. Values are resolved only on request, so that no password is
-/// fetched from a config provider.
+/// fetched from a config provider without need.
 #[derive(derive_more::Debug)]
 pub struct ServerProperties<'a> {
     values: BTreeMap<String, Option<Secret>>,
@@ -420,7 +420,8 @@ impl<'a> ServerProperties<'a> {
             return Err(self.finding(key, not_known_yet(key)));
         };
         self.note_syntax_mistakes(key, value.reveal());
-        self.substitute_variables(key, value.reveal()).map(Some)
+        self.substitute_variables(key, value.reveal(), self.sources)
+            .map(Some)
     }
 
     /// Returns the items of a list. From Kafka 4.2 on, repeated ones are dropped.
@@ -519,7 +520,12 @@ impl<'a> ServerProperties<'a> {
     }
 
     /// Replaces each `${PROVIDER:[PATH:]NAME}` that has a value (`ConfigTransformer`).
-    fn substitute_variables(&self, key: &str, value: &str) -> Result<Secret, ConfigFinding> {
+    pub(crate) fn substitute_variables(
+        &self,
+        key: &str,
+        value: &str,
+        sources: &dyn Sources,
+    ) -> Result<Secret, ConfigFinding> {
         let mut resolved = Zeroizing::new(String::new());
         let mut rest = value;
         // Fast path: few values contain `$`, and searching for one character is much faster.
@@ -527,7 +533,7 @@ impl<'a> ServerProperties<'a> {
             && let Some((before, after)) = rest.split_once("${")
             && let Some((variable, after)) = after.split_once('}')
         {
-            let found = self.look_up_variable(key, variable)?;
+            let found = self.look_up_variable(key, variable, sources)?;
             resolved.push_str(before);
             resolved.push_str(&found.unwrap_or_else(|| format!("${{{variable}}}")));
             if resolved.len() > MAX_VALUE_BYTES {
@@ -541,11 +547,11 @@ impl<'a> ServerProperties<'a> {
 
     /// Returns whether `text`, a part of the value of `key`, has a `${PROVIDER:…}` that Kafka is known
     /// to leave as it is. The values of the other references are fetched, and dropped at once.
-    pub(crate) fn keeps_reference(&self, key: &str, text: &str) -> bool {
+    pub(crate) fn keeps_reference(&self, key: &str, text: &str, sources: &dyn Sources) -> bool {
         let references = text.split("${").skip(1);
         let mut variables = references.filter_map(|rest| Some(rest.split_once('}')?.0));
         variables.any(|variable| {
-            let value = self.look_up_variable(key, variable);
+            let value = self.look_up_variable(key, variable, sources);
             variable.contains(':') && value.is_ok_and(|it| it.map(Zeroizing::new).is_none())
         })
     }
@@ -562,7 +568,12 @@ impl<'a> ServerProperties<'a> {
 
     /// Returns the value of a variable. Only a provider that is in `config.providers` and has a
     /// class gives one (`AbstractConfig.instantiateConfigProviders`).
-    fn look_up_variable(&self, key: &str, variable: &str) -> Result<Option<String>, ConfigFinding> {
+    fn look_up_variable(
+        &self,
+        key: &str,
+        variable: &str,
+        sources: &dyn Sources,
+    ) -> Result<Option<String>, ConfigFinding> {
         let Some((name, reference)) = variable.split_once(':') else {
             return Ok(None);
         };
@@ -585,13 +596,7 @@ impl<'a> ServerProperties<'a> {
         let parameter = provider_limits::parameter(provider);
         let limit_key = format!("config.providers.{name}.param.{parameter}");
         let admits = |limit: &Secret| {
-            provider_limits::admits(
-                provider,
-                limit.reveal(),
-                reference,
-                self.dialect,
-                self.sources,
-            )
+            provider_limits::admits(provider, limit.reveal(), reference, self.dialect, sources)
         };
         let is_admitted = match self.values.get(&limit_key) {
             Some(limit) => limit.as_ref().and_then(admits),
@@ -600,7 +605,7 @@ impl<'a> ServerProperties<'a> {
         if is_admitted == Some(false) {
             return Ok(None);
         }
-        let value = provider.get(key, reference, self.sources);
+        let value = provider.get(key, reference, sources);
         if is_admitted.is_none() && matches!(value, Ok(Some(_))) {
             self.note(key, allow_list_ignored);
         }

@@ -73,6 +73,11 @@ pub(crate) fn find(text: &str, field: Field) -> Option<Artifact> {
     find_stray_character(&text, field)
 }
 
+/// Returns the first artifact in a password, of SCRAM or of PLAIN.
+pub fn in_password(password: &str) -> Option<Artifact> {
+    find(password, Field::Password)
+}
+
 /// Returns the quote, space or invisible character that may explain why an argument is refused. A
 /// message that hides the argument can still name this character.
 pub fn stray_character(argument: &str) -> Option<Artifact> {

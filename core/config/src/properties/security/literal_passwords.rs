@@ -1,19 +1,26 @@
-//! Finds passwords that are the reference of a config provider without a value. Kafka leaves
-//! such a reference as it is (`ConfigTransformer`), so whoever knows the configuration can log in.
+//! Finds accepted PLAIN passwords that were not meant as they stand. Kafka expands only the references
+//! of config providers, and leaves one without a value as it is (`ConfigTransformer`). So whoever knows
+//! the configuration can log in.
 
+use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::internal::diagnostics::Detail;
 use krabka_format_formatter::internal::java::text::trim;
 use krabka_format_formatter::internal::mask::is_password_key;
+use krabka_format_formatter::internal::pasted::{self, Artifact};
+use zeroize::Zeroize as _;
 
 use super::jaas::{self, LoginEntry};
 use super::sasl::{self, PLAIN};
 use super::settings::ListenerSettings;
-use crate::finding::ConfigFinding;
+use crate::finding::{ConfigFinding, ConfigProblem, InFormat};
 use crate::properties::node::NodeConfig;
+use crate::properties::providers::{Sources, UnknownSources};
 use crate::properties::server_properties::ServerProperties;
+use crate::properties::surroundings::Surroundings;
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -24,8 +31,35 @@ declare_rules! {
         in_format: RefusesNewNode,
         message: "the listener {listener} accepts a password whose config provider has no value here. \
                   Kafka then takes the reference itself as the password.",
-        help: "Set the variable or the file. Better, make the whole value one reference, so that a \
-               node without it stops.",
+        help: "Set the variable or the file, and let the provider's allowlist.pattern or allowed.paths \
+               admit it. Better, make the whole value one reference, so that a node without it stops.",
+    }
+
+    fn variable_as_password(listener: &str) {
+        name: "security/variable-as-password",
+        code: UnexpandedVariable,
+        severity: Warning,
+        in_format: RefusesNewNode,
+        message: "the listener {listener} accepts a password that looks like an unexpanded variable or \
+                  template. Kafka takes that text itself as the password.",
+        help: "Replace it before Kafka reads the configuration, or use a config provider.",
+    }
+
+    fn pasted_password(listener: &str, artifact: Detail<'_>) {
+        name: "security/pasted-password",
+        code: PastedText,
+        severity: Warning,
+        in_format: RefusesNewNode,
+        message: "the listener {listener} accepts a password that {artifact}.",
+        help: "Correct the file or the variable that supplies it.",
+    }
+
+    fn quoted_password(listener: &str, artifact: Detail<'_>) {
+        name: "security/quoted-password",
+        code: PastedText,
+        severity: Warning,
+        message: "the listener {listener} accepts a password that {artifact}.",
+        help: "Remove the inner quotes, unless the clients send them too.",
     }
 
     fn reference_as_secret(key: &str) {
@@ -34,27 +68,47 @@ declare_rules! {
         severity: StrictNote,
         message: "{key} has a reference whose config provider has no value here. Kafka then takes \
                   the reference itself as the secret.",
-        help: "Set the variable or the file, or run doctor in the node's environment.",
+        help: "Set the variable or the file, and let the provider's allow list admit it. Or run doctor \
+               in the node's environment.",
     }
 }
+
+const PLAIN_HANDLER: &str =
+    "org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandler";
 
 impl NodeConfig {
     /// Checks the `user_NAME` options of each listener that accepts PLAIN. `file` must have the node's
     /// own variables and files.
     pub fn check_passwords(&self, file: &ServerProperties<'_>) -> Vec<ConfigFinding> {
-        let listeners = ListenerSettings::all(file, self.view());
-        listeners.iter().filter_map(check_listener).collect()
+        check_listeners(&ListenerSettings::all(file, self.view()), file.sources)
+    }
+
+    /// Like [`Self::check_passwords`]. Away from the node, skips each password for which a provider
+    /// must be asked.
+    pub(crate) fn review_passwords(
+        &self,
+        file: &ServerProperties<'_>,
+        surroundings: &Surroundings,
+    ) -> Vec<ConfigFinding> {
+        if surroundings.reads_files {
+            return self.check_passwords(file);
+        }
+        check_listeners(&ListenerSettings::all(file, self.view()), &UnknownSources)
     }
 
     /// Completes the `findings` of a review for `doctor`, which runs in the node's environment. There,
     /// any secret that stays a reference degrades the node.
     pub fn judge_secrets(&self, file: &ServerProperties<'_>, findings: &mut Vec<ConfigFinding>) {
         let listeners = ListenerSettings::all(file, self.view());
-        let accepted: Vec<_> = listeners.iter().filter_map(check_listener).collect();
+        let mut accepted = check_listeners(&listeners, file.sources);
+        accepted.retain(|it| {
+            it.rule()
+                .is_some_and(|rule| rule.in_format == InFormat::RefusesNewNode)
+        });
         findings.retain(|finding| !accepted.contains(finding));
         let stays_reference = |key: &&str| {
             let value = file.secret(key);
-            value.is_some_and(|value| file.keeps_reference(key, value.reveal()))
+            value.is_some_and(|value| file.keeps_reference(key, value.reveal(), file.sources))
         };
         let others: Vec<_> = (file.keys())
             .filter(|key| is_password_key(key) && is_used(key, &listeners))
@@ -97,24 +151,76 @@ fn has_mechanism(listener: &ListenerSettings<'_>, mechanism: &str) -> bool {
         || listener.connects_to_quorum && sends()
 }
 
-fn check_listener(listener: &ListenerSettings<'_>) -> Option<ConfigFinding> {
+fn check_listeners(
+    listeners: &[ListenerSettings<'_>],
+    sources: &dyn Sources,
+) -> Vec<ConfigFinding> {
+    let check = |listener| check_listener(listener, sources);
+    listeners.iter().filter_map(check).collect()
+}
+
+fn check_listener(listener: &ListenerSettings<'_>, sources: &dyn Sources) -> Option<ConfigFinding> {
     if !listener.is_bound || !listener.protocol.has_sasl() {
         return None;
     }
     let file = listener.file;
     let key = sasl::jaas_config_key(listener, PLAIN);
-    let line = trim(file.secret(&key)?.reveal());
-    if !line.contains("${") || line.len() > jaas::MAX_BYTES {
-        return None;
-    }
+    let line = file.secret(&key)?.reveal();
     let enabled = sasl::enabled_mechanisms(listener).ok();
     if enabled.is_some_and(|enabled| enabled.iter().all(|mechanism| mechanism != PLAIN)) {
         return None;
     }
-    // A line that does not parse stops the node.
-    let entry = LoginEntry::parse(line).ok()?;
-    let mut passwords = entry.accepted_passwords();
-    passwords
-        .any(|password| file.keeps_reference(&key, password))
-        .then(|| file.finding(&key, reference_as_password(&listener.name)))
+    let resolve = |text: &str| file.substitute_variables(&key, text, sources).ok();
+    let artifacts: Vec<Artifact> = if let Some(entry) = parse(line) {
+        let keeps_reference = |password| file.keeps_reference(&key, password, sources);
+        if entry.accepted_passwords().any(keeps_reference) {
+            return Some(file.finding(&key, reference_as_password(&listener.name)));
+        }
+        let passwords = entry.accepted_passwords().filter_map(resolve);
+        passwords.filter_map(|it| artifact(it.reveal())).collect()
+    } else {
+        // A provider may supply the whole line. One that still does not parse stops the node.
+        let entry = parse(resolve(line)?.reveal())?;
+        entry.accepted_passwords().filter_map(artifact).collect()
+    };
+    let is_quote = |artifact: &Artifact| matches!(artifact, Artifact::Quote(_));
+    let worst = artifacts.into_iter().min_by_key(is_quote)?;
+    (!has_own_handler(listener)).then(|| file.finding(&key, problem(&listener.name, worst)))
+}
+
+fn parse(line: &str) -> Option<LoginEntry> {
+    let line = Some(trim(line)).filter(|line| line.len() <= jaas::MAX_BYTES)?;
+    LoginEntry::parse(line).ok()
+}
+
+/// Applies the rule of SCRAM passwords to the text as the editor has saved it. Java reads a UTF-8 letter
+/// such as `ß` with a control character, but so does a client with the same kind of file.
+fn artifact(password: &str) -> Option<Artifact> {
+    let mut saved = pasted::reinterpret_as_utf8(password);
+    let found = pasted::in_password(&saved);
+    if let Cow::Owned(copy) = &mut saved {
+        copy.zeroize();
+    }
+    found
+}
+
+/// Returns whether another class than Kafka's may verify the passwords. It may expand or ignore them.
+fn has_own_handler(listener: &ListenerSettings<'_>) -> bool {
+    let key = format!(
+        "{}plain.sasl.server.callback.handler.class",
+        listener.prefix
+    );
+    let class = listener.file.secret(&key);
+    listener.file.has(&key) && class.is_none_or(|class| trim(class.reveal()) != PLAIN_HANDLER)
+}
+
+fn problem(listener: &str, artifact: Artifact) -> ConfigProblem {
+    match artifact {
+        Artifact::Template => variable_as_password(listener),
+        // The login works if the clients get the same quotes, and otherwise fails loudly.
+        Artifact::Quote(_) => quoted_password(listener, &artifact),
+        Artifact::MissingValue | Artifact::Invisible(_) | Artifact::Space => {
+            pasted_password(listener, &artifact)
+        }
+    }
 }

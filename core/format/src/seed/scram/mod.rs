@@ -20,7 +20,7 @@ use crate::ids::{Entropy, EntropyError};
 use crate::java::base64 as java_base64;
 use crate::java::base64::Alphabet;
 use crate::java::number::parse_i32;
-use crate::pasted::{self, Artifact, Field};
+use crate::pasted::{self, Artifact};
 use crate::records::{ScramCredential, ScramMechanism};
 use components::{Components, split_components, split_mechanism};
 
@@ -260,7 +260,7 @@ impl ScramSpecification {
     /// variable.
     pub(crate) fn artifact_in_password(&self) -> Option<Artifact> {
         match &self.secret {
-            Secret::Password(password, _) => pasted::find(password, Field::Password),
+            Secret::Password(password, _) => pasted::in_password(password),
             Secret::SaltedPassword(..) => None,
         }
     }
