@@ -78,7 +78,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       initContainers:
         - name: format
-          image: krabka-format:0.11.0
+          image: krabka-format:0.12.0
           # `kubectl describe pod` then shows why a format was refused.
           terminationMessagePolicy: FallbackToLogsOnError
           args:
@@ -122,7 +122,7 @@ spec:
         # data. `kubectl logs POD -c doctor` then has the remedy. `--ignore CODE` accepts a loss.
         # newer-format passes the files and records of a Kafka that is newer than this image knows.
         # - name: doctor
-        #   image: krabka-format:0.11.0
+        #   image: krabka-format:0.12.0
         #   terminationMessagePolicy: FallbackToLogsOnError
         #   args: [doctor, "--roles=broker,controller", --ignore=newer-format, /data/node]
         #   securityContext:

@@ -48,7 +48,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       initContainers:
         - name: format
-          image: krabka-format:0.11.0
+          image: krabka-format:0.12.0
           # `kubectl describe pod` then shows why a format was refused.
           terminationMessagePolicy: FallbackToLogsOnError
           args:

@@ -88,7 +88,7 @@ spec:
       initContainers:
         - name: format
           # Only this image is for crun. With the one named -wasm, the pod starts after a refusal.
-          image: krabka-format-init:0.11.0
+          image: krabka-format-init:0.12.0
           # `kubectl describe pod` then shows why a format was refused.
           terminationMessagePolicy: FallbackToLogsOnError
           args:
