@@ -60,10 +60,10 @@ declare_notes! {
     /// an empty log.
     #[note(Refusal, ReplacedVoter)]
     fn voter_without_log(past: &str, node_id: NodeId, path: Shown<'_>) =
-        "{past}, but --initial-controllers gives node {node_id} a vote with the empty metadata log \
-         directory {path}, so it can elect a leader that lacks the cluster's metadata. Mount its disk. \
-         If that is lost, it needs --replaced-nodes, and either --no-initial-controllers in place of \
-         that list, or a --found-until in the past.";
+        "{past}, but --initial-controllers gives its empty metadata log directory {path} a vote, so \
+         node {node_id} can elect a leader that lacks the cluster's metadata. Mount its disk. If that \
+         is lost, it needs --replaced-nodes, and either --no-initial-controllers in place of that list, \
+         or a --found-until in the past.";
 
     /// One of several controllers gets a new metadata log, although its old one is in a data directory.
     /// With `--replaced-nodes`, this is a warning.
