@@ -16,6 +16,9 @@ pub const TOPICS: &str = "org.apache.kafka.tools.TopicCommand";
 /// `kafka-reassign-partitions`.
 pub const REASSIGN_PARTITIONS: &str = "org.apache.kafka.tools.reassign.ReassignPartitionsCommand";
 
+/// `kafka-leader-election`.
+pub const LEADER_ELECTION: &str = "org.apache.kafka.tools.LeaderElectionCommand";
+
 /// `kafka-acls`.
 pub const ACLS: &str = "org.apache.kafka.tools.AclCommand";
 

@@ -4,7 +4,7 @@
 use std::process::Command;
 use std::{env, fs};
 
-use krabka_format_kafka_tests::cluster::{Client, Node, Settings, until};
+use krabka_format_kafka_tests::cluster::{Client, Node, Settings, tool, until};
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::deadline;
 use krabka_format_tests::forms::{Form, binary};
@@ -140,6 +140,27 @@ impl Cluster {
         }
     }
 
+    /// Waits until other nodes lead all partitions, which is the refusal's condition for consent.
+    ///
+    /// After a kill of all nodes, Kafka can keep the lost node as a partition's only eligible leader.
+    /// The guide then restores the cluster, since an operator cannot know which replica is complete.
+    /// Here each record was written to all replicas, so any other replica may lead.
+    fn move_leaders_from(&mut self, victim: u32) {
+        self.wait_for_partitions("a fenced node", |it| it["leader"] != victim);
+        let servers = self.config["bootstrap.servers"].as_str().unwrap();
+        let arguments = [
+            &format!("--bootstrap-server={servers}"),
+            "--election-type=unclean",
+            "--all-topic-partitions",
+        ];
+        let directory = self.context.dir();
+        let election = tool::run(RELEASE, directory, tool::LEADER_ELECTION, &arguments);
+        assert_eq!(election.code, Some(0), "{election:?}");
+        self.wait_for_partitions("other leaders", |it| {
+            it["leader"] != -1 && it["leader"] != victim
+        });
+    }
+
     /// Writes more records once all replicas are in sync, and reads all of them.
     fn extend_and_check_ledger(&mut self) {
         self.wait_for_partitions("three replicas", |it| it["isr"][2].is_number());
@@ -184,10 +205,7 @@ fn replace_each_volume(quorum: Quorum) {
         (refusal, nodes) = cluster.cold_start_without(victim);
         cluster.on_host(victim, "test ! -e disk/data");
 
-        // The refusal offers its consent under this condition.
-        cluster.wait_for_partitions("other leaders", |it| {
-            it["leader"] != -1 && it["leader"] != victim
-        });
+        cluster.move_leaders_from(victim);
         let (_, offer) = refusal
             .split_once(&format!("{REPLACED_NODES}="))
             .expect(&refusal);
