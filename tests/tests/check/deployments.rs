@@ -88,3 +88,42 @@ fn each_case_has_its_expected_result() {
     }
     assert!(failures.is_empty(), "{failures:#?}");
 }
+
+#[test]
+fn reads_the_variables_of_the_disk_guard() {
+    let until = "{name: KRABKA_FORMAT_FOUND_UNTIL, value: \"2099-01-01T00:00:00Z\"}";
+    for (variables, exit, is_unguarded) in [
+        (&["{name: OTHER, value: x}"][..], 0, true),
+        (&[until], 0, false),
+        (&["{name: KRABKA_FORMAT_FOUND_UNTIL, value: \"\"}"], 0, true),
+        (
+            &["{name: KRABKA_FORMAT_FOUND_UNTIL, value: soon}"],
+            2,
+            false,
+        ),
+        (
+            &[
+                until,
+                "{name: KRABKA_FORMAT_REPLACED_NODES, value: \"1,2@2099-01-01T00:00:00Z\"}",
+            ],
+            2,
+            false,
+        ),
+    ] {
+        let home = KafkaHome::without_jars();
+        let entries = format!(
+            "- {}\n            - name: ORDINAL",
+            variables.join("\n            - ")
+        );
+        let manifest = golden::text("deployments/init-no-guard/m.yaml");
+        home.write("m.yaml", manifest.replacen("- name: ORDINAL", &entries, 1));
+        let output = home.bash("krabka-format check m.yaml 2>&1");
+        assert_eq!(output.exit, exit, "{variables:?}: {output:#?}");
+        let notes = output.stdout.matches("[founding-unguarded]").count();
+        assert_eq!(
+            notes,
+            usize::from(is_unguarded),
+            "{variables:?}: {output:#?}"
+        );
+    }
+}
