@@ -29,7 +29,11 @@ fn context_in_state(context: &Context, state: &str) -> Context {
 
 fn advice_keeps_a_directory_with_partitions(context: &Context) {
     for (state, exit, expected) in [
-        ("log-dirs-swapped", 0, &["metadata-log-elsewhere"][..]),
+        (
+            "log-dirs-swapped",
+            3,
+            &["sole-voter-log-elsewhere", "unsafe-format"][..],
+        ),
         ("metadata-log-removed", 0, &["metadata-log-missing"]),
         ("meta-other-node-d2", 3, &["holds-data", "node-id-mismatch"]),
         ("snapshot-removed", 0, &[]),
@@ -79,7 +83,8 @@ fn advice_warns_of_a_new_cluster_beside_partitions(context: &Context) {
         assert_eq!(codes(run_line(&context, &line).assert_code(0)), expected);
         if flags == STANDALONE {
             // The danger lasts until the node starts.
-            assert_eq!(codes(&run_line(&context, &line)), NEW_CLUSTER);
+            let rerun = run_line(&context, &line);
+            assert_eq!(codes(&rerun), ["disk-guard-off", NEW_CLUSTER[0]]);
             let info = run_line(&context, "info @/d1 @/d2");
             info.assert_stderr_contains("2 partitions of orders, users");
             assert_eq!(codes(&info), NEW_CLUSTER);

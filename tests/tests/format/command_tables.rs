@@ -94,6 +94,11 @@ fn assert_row(context: &Context, command: &str, right: &str, why: &str) {
             let codes = codes_to_accept(&output, code, why);
             let accepted = run(context, "accepted", command, &codes);
             assert!(accepted.status.success(), "{why}: {accepted:?}");
+            if offers_consent(&output) {
+                // Consent names no code, so only this shows that the row's code refuses.
+                let others: Vec<&str> = codes.split(',').filter(|one| *one != code).collect();
+                assert_refused(&run(context, "others", command, &others.join(",")), why);
+            }
         }
         ["warn", code] => {
             assert!(output.status.success(), "{why}: {output:?}");
@@ -114,14 +119,25 @@ fn assert_refused(output: &Output, why: &str) {
     );
 }
 
+/// The codes of the refusals that offer `--replaced-nodes`, and not `--ignore`.
+const DISK_CODES: &str = "new-directory,disk-missing,partition-missing,metadata-log-missing,\
+                          directory-id-changed,replaced-voter";
+
+fn offers_consent(refused: &Output) -> bool {
+    String::from_utf8_lossy(&refused.stderr).contains("KRABKA_FORMAT_REPLACED_NODES=")
+}
+
 /// Returns the codes that a refusal offers to accept, and asserts that `code` is among them.
 fn codes_to_accept(refused: &Output, code: &str, why: &str) -> String {
     assert_refused(refused, why);
     let stderr = String::from_utf8_lossy(&refused.stderr);
-    let offers = stderr.split("KRABKA_FORMAT_IGNORE=").skip(1);
-    let lists: Vec<&str> = offers
+    let offers = stderr.split("--ignore ").skip(1);
+    let mut lists: Vec<&str> = offers
         .filter_map(|offer| offer.split([' ', '.']).next())
         .collect();
+    if offers_consent(refused) {
+        lists.push(DISK_CODES);
+    }
     let codes = lists.join(",");
     assert!(codes.split(',').any(|one| one == code), "{why}: {stderr}");
     codes

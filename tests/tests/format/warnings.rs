@@ -117,7 +117,10 @@ pub(crate) fn assert_warns(context: &Context, line: &str, code: &str) {
             .assert_code(3)
             .assert_stderr_contains("[strict-refusal]");
         for one in code.split(',') {
-            refusal.assert_stderr_contains(&format!("KRABKA_FORMAT_IGNORE={one}"));
+            refusal.assert_stderr_contains(&match one {
+                "new-directory" => "KRABKA_FORMAT_REPLACED_NODES=1@".to_owned(),
+                _ => format!("KRABKA_FORMAT_IGNORE={one}"),
+            });
         }
         assert_eq!(warnings(&refusal).join(","), code, "{refusal}");
     }
@@ -248,9 +251,9 @@ fn warns_about_a_new_directory_of_a_used_node(context: &Context) {
     run_line(context, &format!("{data_disk} --strict --replaced-nodes 2")).assert_code(3);
     assert_warns(context, &data_disk, "new-directory");
     let metadata_disk = format!("{KAFKA} --log-dir @/metadata,@/d2 --strict");
-    run_line(context, &metadata_disk)
-        .assert_code(3)
-        .assert_stderr_contains("KRABKA_FORMAT_IGNORE=new-directory,metadata-log-missing");
+    let refusal = run_line(context, &format!("{metadata_disk} --json"));
+    let expected = ["new-directory", "metadata-log-missing"];
+    assert_eq!(warnings(refusal.assert_code(3)), expected);
     let line = format!("{KAFKA} --log-dir @/d1,@/d2,@/d3 --replaced-nodes 1");
     assert_no_warning(context, &line);
 

@@ -181,7 +181,9 @@ fn strict_refuses_an_empty_metadata_log_beside_unformatted_partitions() {
         home.bash("mkdir -p d1/orders-0; touch d1/orders-0/00000000000000000000.log")
             .assert_output(0, "");
         home.bash(&format!("{FORMAT} --strict {flags}"))
-            .assert_output(1, &format!("--ignore {codes} or with"));
+            .assert_output(1, "--strict refuses this format");
+        let accepted = home.bash(&format!("{FORMAT} --strict {flags} --ignore {codes}"));
+        assert_eq!(accepted.exit, 0, "{accepted:#?}");
     }
 }
 

@@ -38,11 +38,11 @@ fn records_no_voters_after_the_bootstrap_deadline() {
     );
     home.write(
         "dynamic",
-        format!("{settings}controller.quorum.bootstrap.servers=a:1"),
+        format!("{settings}controller.quorum.bootstrap.servers=a:1,b:1"),
     );
     let format = "kafka-storage format -t c --found-until 2020-01-01T00:00Z";
     home.bash(&format!("{format} -c static"))
-        .assert_output(1, "needs a dynamic quorum");
+        .assert_output(1, "lacks node 1");
     home.bash(&format!("{format} -c dynamic -s"))
         .assert_output(1, "lacks node 1");
     home.bash(&format!("{format} -c dynamic -s --replaced-nodes 1"))

@@ -135,7 +135,7 @@ pub(crate) fn a_release_lists_the_packages_that_it_contains() {
         ("wasi-libc", true),
         // Only a build script, tests, and other systems need these.
         ("cranelift-codegen", false),
-        ("tempfile", false),
+        ("insta", false),
         ("windows-sys", false),
     ] {
         assert_eq!(listed.contains(name), is_shipped, "{name}");

@@ -131,7 +131,13 @@ fn starts_no_thread_and_makes_no_memory_executable(context: &Context) {
 fn writes_and_syncs_each_file_once(context: &Context) {
     let arguments = ["--log-dir=d", "--node-id=1", "-t", "AQIDBAUGBwgJCgsMDQ4PEA"];
     let calls = strace::all_calls(context, &context.invocation(&arguments));
-    assert!(calls.len() <= 148, "{} calls: {calls:#?}", calls.len());
+    // The search for declared volumes takes a few calls for each of this host's unit directories.
+    let first = calls.iter().position(|call| call.2.contains("/etc/fstab"));
+    let first = first.expect("the search");
+    let search = calls[first..].iter();
+    let search = search.take_while(|(_, _, line)| !line.contains("meta.properties"));
+    let count = calls.len() - search.count();
+    assert!(count <= 148, "{count} calls: {calls:#?}");
     let changes: Vec<String> = calls
         .iter()
         .filter_map(|(name, _, line)| change(name, line))

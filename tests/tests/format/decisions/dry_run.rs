@@ -31,7 +31,9 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
         suite = suite.case(&name, |context| {
             fixture.make(context, "d");
             let dry = assert_dry_run_matches(context, &["m", "d"], &["--ignore-formatted"]);
-            let code = if fixture.state == State::Foreign || fixture.has_partitions() {
+            // A formatted data directory shows that there was a metadata log directory.
+            let is_refused = matches!(fixture.state, State::Foreign | State::Formatted);
+            let code = if is_refused || fixture.has_partitions() {
                 3
             } else {
                 0
@@ -157,7 +159,8 @@ fn output_cases(suite: Suite) -> Suite {
             "a_dry_run_says_where_the_cluster_id_comes_from",
             |context| {
                 let cluster = |name: &str, flags: &[&str]| {
-                    let run = dry_run(context, &["a", name], &[&["-g"], flags].concat());
+                    let flags = [&["-g", "--replaced-nodes=1"], flags].concat();
+                    let run = dry_run(context, &["a", name], &flags);
                     let line = run
                         .stdout
                         .lines()
@@ -180,7 +183,12 @@ fn output_cases(suite: Suite) -> Suite {
             "a_dry_run_says_where_the_directory_ids_come_from",
             |context| {
                 write_marker(context, "formatted", properties(CLUSTER, 1, DIRECTORY));
-                let flags = ["-g", "--directory-id", OTHER_DIRECTORY];
+                let flags = [
+                    "-g",
+                    "--replaced-nodes=1",
+                    "--directory-id",
+                    OTHER_DIRECTORY,
+                ];
                 let run = dry_run(context, &["a", "b", "formatted"], &flags);
                 for (name, text) in [
                     ("a", format!("{OTHER_DIRECTORY} (given)")),

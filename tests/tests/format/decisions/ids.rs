@@ -215,7 +215,7 @@ fn cluster_id_cases(suite: Suite) -> Suite {
         )
         .case("keeps_the_cluster_id_if_none_is_given", |context| {
             write_marker(context, "d", properties(OTHER_CLUSTER, 1, DIRECTORY));
-            run(context, &["new", "d"], &["-g"]).assert_code(0);
+            run(context, &["d", "new"], &["-g"]).assert_code(0);
             assert_eq!(context.meta_properties("new")["cluster.id"], OTHER_CLUSTER);
         })
         .case("keeps_the_spelling_of_a_jvm_nodes_cluster_id", |context| {
