@@ -3,7 +3,7 @@
 
 use krabka_format_tests::forms::require_root;
 use krabka_format_tests::golden;
-use krabka_format_tests::tools::skip_unless;
+use krabka_format_tests::tools::{require_mount_namespace, skip_unless};
 use serde_json::json;
 
 use crate::{Cluster, ONE_LOST, POWER_CUT};
@@ -454,4 +454,26 @@ fn a_large_plan_is_read_only_if_its_checksum_matches() {
         ulimit -v 262144; apply 0; sed -i 's/  / /' kit/plan.json"#,
     );
     cluster.assert_refused("verify kit", "kit-unusable", "plan.json");
+}
+
+#[test]
+fn a_replacement_disk_has_to_be_mounted() {
+    if skip_unless(require_mount_namespace()) {
+        return;
+    }
+    let cluster = planned_cluster();
+    cluster.shell(
+        r#"mkdir etc volume disk; echo "LABEL=kafka $PWD/volume xfs nofail 0 2" >etc/fstab"#,
+    );
+    let apply_after = |mount: &str| {
+        cluster.0.bash(&format!(
+            "unshare -rm sh -ec 'mount --bind etc /etc; {mount}; \
+             krabka-format restore apply kit --node-id 1 volume/data --json'"
+        ))
+    };
+    let refusal = apply_after(":").json();
+    assert_eq!(refusal["error"]["code"], "volume-not-mounted", "{refusal}");
+    assert_eq!(cluster.shell("ls -A volume"), "");
+    apply_after("mount --bind disk volume").assert_output(0, "");
+    cluster.shell("test -f disk/data/meta.properties");
 }
