@@ -255,7 +255,7 @@ pub(crate) const ROWS: &[Row] = &[
         fs.formatted("e", OTHER_ID).file("d/meta.properties.tmp", "#");
     }, &["--log-dir", "~/d,~/e"]),
     row("mixed", 0, |fs| { fs.formatted("e", OTHER_ID).formatted("f", THIRD_ID); }, &[
-        "--log-dir", "~/d,~/e,~/f", "-g",
+        "--log-dir", "~/d,~/e,~/f", "-g", "--replaced-nodes", "7",
     ]),
     row("all_formatted", 0, |fs| { fs.formatted("d", DIRECTORY_ID).formatted("e", OTHER_ID); }, &[
         "--log-dir", "~/d,~/e", "-g",
@@ -273,6 +273,7 @@ pub(crate) const ROWS: &[Row] = &[
     // Dry runs.
     row("dry_run", 0, |fs| { fs.formatted("e", OTHER_ID).file("f/bootstrap.json", "{").file("u", "x"); }, &[
         "--dry-run", "-g", "--log-dir", "~/d,~/e,~/f,~/u", "-s", "--controller-listener", ":9093",
+        "--ignore", "new-directory,metadata-log-missing",
     ]),
     row("dry_run_generates_nothing", 0, empty, &["--dry-run", "--log-dir", "d,e"]),
     row("dry_run_foreign", 3, |fs| { fs.file("d/x", "x"); }, &["--dry-run", "--log-dir", "~/d"]),
