@@ -461,7 +461,10 @@ fn a_replacement_disk_has_to_be_mounted() {
     if skip_unless(require_mount_namespace()) {
         return;
     }
-    let cluster = planned_cluster();
+    let cluster = Cluster::unpack(ONE_LOST);
+    // The kit records the owner of the disks, so each step has to see the same user ids.
+    cluster.shell("for n in 0 2; do unshare -r krabka-format restore collect kit n$n; done");
+    cluster.shell("restore plan kit");
     cluster.shell(
         r#"mkdir etc volume disk; echo "LABEL=kafka $PWD/volume xfs nofail 0 2" >etc/fstab"#,
     );
