@@ -182,6 +182,12 @@ fn strict_refuses_an_empty_metadata_log_beside_unformatted_partitions() {
             .assert_output(0, "");
         home.bash(&format!("{FORMAT} --strict {flags}"))
             .assert_output(1, "--strict refuses this format");
+        for code in codes.split(',') {
+            let others: Vec<&str> = codes.split(',').filter(|it| *it != code).collect();
+            let variable = format!("KRABKA_FORMAT_IGNORE={}", others.join(","));
+            home.bash(&format!("{variable} {FORMAT} --strict {flags}"))
+                .assert_output(1, "--strict refuses this format");
+        }
         let accepted = home.bash(&format!("{FORMAT} --strict {flags} --ignore {codes}"));
         assert_eq!(accepted.exit, 0, "{accepted:#?}");
     }
