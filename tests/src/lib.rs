@@ -9,6 +9,7 @@
 //! - [`fuzz`] has the fuzz targets.
 //! - [`suite`] runs each case in every form of [`forms`].
 //! - [`command_line`] and [`doctor`] run commands in a case of a suite.
+//! - [`command_tables`] runs the tables of shell commands in `tests/data/commands`.
 //! - [`storage`] runs the program `kafka-storage` from a shell, often on a [`combined_node`].
 //! - [`starts`] has configurations, and whether real nodes started with them.
 //! - [`format_cases`] combines roles, quorum flags, users and disks into small clusters.
@@ -39,6 +40,7 @@
 pub mod accidents;
 pub mod combined_node;
 pub mod command_line;
+pub mod command_tables;
 pub mod deadline;
 pub mod doctor;
 pub mod dumped;

@@ -12,6 +12,7 @@ use tempfile::TempDir;
 use crate::command_line::all_codes;
 use crate::environment::{has_panicked, temporary_directory, without_note_for_root};
 use crate::forms::binary;
+use crate::golden;
 
 /// Returns the path of the program, which is built beside `krabka-format`.
 pub fn program() -> PathBuf {
@@ -129,6 +130,22 @@ impl KafkaHome {
             stderr: without_note_for_root(&stderr),
         }
     }
+}
+
+/// Runs `krabka-format` in a copy of a directory of `tests/data`. `setup` is shell text that
+/// precedes the command.
+pub fn run_in_copy(directory: &str, setup: &str, arguments: &str) -> ScriptOutput {
+    KafkaHome::without_jars().bash(&format!(
+        "cp -r '{}' case; cd case; {setup} krabka-format {arguments}",
+        golden::path(directory).display()
+    ))
+}
+
+/// Asserts what [`ScriptOutput::assert_output`] does, and names the `case` of a table.
+#[track_caller]
+pub fn assert_printed(output: &ScriptOutput, exit: i64, text: &str, case: &str) {
+    let is_printed = output.stdout.contains(text) || output.stderr.contains(text);
+    assert!(output.exit == exit && is_printed, "{case}: {output:?}");
 }
 
 /// Removes SCRAM keys, salts and directory ids, so that output can be compared with Kafka's.

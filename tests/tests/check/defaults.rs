@@ -2,7 +2,7 @@
 
 use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
 
-use crate::support::run_in_copy;
+use krabka_format_tests::storage::run_in_copy;
 
 const AUTHORIZER: &str =
     "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
@@ -41,7 +41,7 @@ fn assert_check(setup: &str, flags: &str, exit: i64, text: &str) {
 
 #[test]
 fn the_reported_cases_have_their_answers() {
-    let check = |case: &str| run_in_copy(&format!("safe-defaults/reports/{case}"), "", "check .");
+    let check = |case: &str| run_in_copy(&format!("commands/check/files/{case}"), "", "check .");
     check("far-script-a").assert_output(3, "metal/two/server.properties:");
     check("variants-merged-a").assert_output(0, "6 nodes checked: no errors found");
     check("empty-item-a").assert_output(4, "Pass --kafka-version");

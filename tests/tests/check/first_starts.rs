@@ -2,9 +2,7 @@
 //! them. The expected results in `tests/data/first-starts` are model-labelled.
 
 use krabka_format_tests::golden;
-use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
-
-use crate::support::run_in_copy;
+use krabka_format_tests::storage::{KafkaHome, ScriptOutput, run_in_copy};
 
 /// The exit code and expected text of each case that `cases.tsv` describes only in prose.
 const EXPECTED_OUTPUTS: [(&str, i64, &str); 4] = [

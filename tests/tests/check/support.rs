@@ -1,8 +1,7 @@
 //! Helpers that run `check` and read its JSON report.
 
-use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
-use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
+use krabka_format_tests::storage::KafkaHome;
 use serde_json::Value;
 
 pub(crate) fn findings(report: &Value) -> impl Iterator<Item = &Value> {
@@ -24,15 +23,6 @@ pub(crate) fn summary(home: &KafkaHome, script: &str) -> String {
         format!(", {file}:{} {code}", finding["line"])
     });
     format!("{} nodes{}", report["nodes"], findings.collect::<String>())
-}
-
-/// Runs `krabka-format` in a copy of a directory of `tests/data`. `setup` is shell text that
-/// precedes the command.
-pub(crate) fn run_in_copy(directory: &str, setup: &str, arguments: &str) -> ScriptOutput {
-    KafkaHome::without_jars().bash(&format!(
-        "cp -r '{}' case; cd case; {setup} krabka-format {arguments}",
-        golden::path(directory).display()
-    ))
 }
 
 /// The expected result of `check --strict`, with text that the output must contain.

@@ -57,7 +57,7 @@ fn doctor_agrees_with_the_broker_on_its_accidents(context: &Context) {
                 panic!("{row:?}");
             };
             shell("rm -rf d1 d2", context.dir());
-            unpack(&format!("proofs/disks/{disk}.tar.gz"), context.dir());
+            unpack(&format!("krabka/disks/{disk}.tar.gz"), context.dir());
             shell(command, context.dir());
             let output = run_line(context, "doctor --deep @/d1 @/d2").stdout;
             let verdict = output.lines().next().expect("a verdict");
@@ -78,7 +78,7 @@ fn files_that_only_krabka_reads_stop_it(context: &Context) {
         r"printf '\200' | dd of=d2/txn-0/00000000000000000000.txnindex bs=1 seek=13 conv=notrunc status=none",
     ] {
         shell("rm -rf d1 d2", context.dir());
-        unpack("proofs/disks/used-killed.tar.gz", context.dir());
+        unpack("krabka/disks/used-killed.tar.gz", context.dir());
         shell(command, context.dir());
         let output = run_line(context, "doctor @/d1 @/d2").stdout;
         assert_eq!(output.lines().next(), Some("fails"), "{command}");
@@ -126,7 +126,7 @@ fn a_restart_without_a_banner_is_a_new_start(context: &Context) {
 }
 
 fn kafkas_rules_never_offer_to_move_krabkas_files(context: &Context) {
-    unpack("proofs/disks/used-clean.tar.gz", context.dir());
+    unpack("krabka/disks/used-clean.tar.gz", context.dir());
     shell("rm d1/bootstrap.*", context.dir());
     run_line(context, "doctor @/d1 @/d2")
         .assert_code(0)
@@ -141,7 +141,7 @@ fn kafkas_rules_never_offer_to_move_krabkas_files(context: &Context) {
 
 /// Node 2 is the only replica in sync. Started without its second disk, it erased half of the records.
 fn quorum_gives_no_advice_of_kafka(context: &Context) {
-    unpack("proofs/disks/three-stopped.tar.gz", context.dir());
+    unpack("krabka/disks/three-stopped.tar.gz", context.dir());
     let others = "@/p0/d1 @/p0/d2 @/p1/d1 @/p1/d2";
     run_line(context, &format!("quorum {others} @/p2/d1 @/p2/d2")).assert_code(0);
     shell("rm -r p2/d2/t-*", context.dir());

@@ -37,9 +37,9 @@ const LABELS: [Label; 13] = [
     Label { name: "secret-file", verdict: "fails", present: &["/etc/kafka/secrets/"], absent: &["Zq7"] },
 ];
 
-/// The logs in `tests/data/blind-spot-logs`.
+/// The logs in `tests/data/commands/doctor/files`.
 #[rustfmt::skip]
-const BLIND_SPOTS: [Label; 6] = [
+const START_SCRIPT_LOGS: [Label; 6] = [
     Label { name: "masked-answer-a", verdict: "fails", present: &["arr2", "listeners"], absent: &["***", "Set the variable"] },
     Label { name: "masked-answer-b", verdict: "fails", present: &["unexpected token `fi'", "sed"], absent: &["***", "tools"] },
     Label { name: "start-option-a", verdict: "fails", present: &["D is not", "KAFKA_OPTS"], absent: &["***", "check"] },
@@ -82,8 +82,8 @@ fn labelled_logs_get_the_expected_diagnosis(context: &Context) {
         let log = read_labelled(context, &format!("{}.log", label.name));
         assert_label(context, &label, log);
     }
-    for label in BLIND_SPOTS {
-        let log = golden::text(&format!("blind-spot-logs/{}.log", label.name));
+    for label in START_SCRIPT_LOGS {
+        let log = golden::text(&format!("commands/doctor/files/{}.log", label.name));
         assert_label(context, &label, log);
     }
 }
@@ -250,7 +250,7 @@ fn advice_points_to_a_visible_name_or_to_the_log(context: &Context) {
 }
 
 fn a_quiet_format_fails_only_with_its_exit_code(context: &Context) {
-    let log = golden::text("blind-spot-logs/quiet-format-a.log");
+    let log = golden::text("commands/doctor/files/quiet-format-a.log");
     let exit = "bus-1 exited with code 1";
     for end in ["", "bus-1 exited with code 137"] {
         assert_diagnosis(

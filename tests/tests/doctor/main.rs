@@ -4,6 +4,7 @@
     reason = "the tests read and change real files themselves"
 )]
 
+mod beyond_repair;
 mod consistency;
 mod directory_order;
 mod false_starts;
@@ -18,7 +19,9 @@ mod moved_disks;
 mod next_steps;
 mod offers;
 mod old_records;
+mod other_logs;
 mod secrets;
+mod seeds_and_migrations;
 mod stale_state;
 mod tables;
 mod used_disks;
@@ -26,11 +29,12 @@ mod verdicts;
 
 use std::process::ExitCode;
 
+use krabka_format_tests::command_tables;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::Suite;
 
 fn main() -> ExitCode {
-    Suite::new()
+    command_tables::add(Suite::new(), "doctor")
         .group(
             "misplaced_records",
             &Form::THIRD_PARTY,
@@ -52,6 +56,9 @@ fn main() -> ExitCode {
         .group("old_records", &Form::THIRD_PARTY, old_records::cases)
         .group("secrets", &Form::THIRD_PARTY, secrets::cases)
         .group("used_disks", &Form::THIRD_PARTY, used_disks::cases)
+        .group("beyond_repair", &[], beyond_repair::cases)
+        .group("other_logs", &[], other_logs::cases)
+        .group("seeds_and_migrations", &[], seeds_and_migrations::cases)
         .group("verdicts", &Form::THIRD_PARTY, verdicts::cases)
         .run()
 }

@@ -31,6 +31,7 @@ mod verify;
 
 use std::process::ExitCode;
 
+use krabka_format_tests::command_tables;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::Suite;
 
@@ -59,8 +60,9 @@ fn main() -> ExitCode {
         unreadable::cases,
     ]
     .into_iter()
-    .fold(Suite::sampled_in(&Form::THIRD_PARTY), |suite, cases| {
-        cases(suite)
-    })
+    .fold(
+        command_tables::add(Suite::sampled_in(&Form::THIRD_PARTY), "dump"),
+        |suite, cases| cases(suite),
+    )
     .run()
 }

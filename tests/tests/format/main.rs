@@ -6,7 +6,6 @@
 )]
 
 mod advice;
-mod command_tables;
 mod control_records;
 mod decisions;
 mod first_format;
@@ -32,11 +31,12 @@ mod wrong_layout;
 
 use std::process::ExitCode;
 
+use krabka_format_tests::command_tables;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::Suite;
 
 fn main() -> ExitCode {
-    Suite::new()
+    command_tables::add(Suite::new(), "format")
         .group("advice", &Form::THIRD_PARTY, advice::cases)
         .group("wrong_layout", &Form::THIRD_PARTY, wrong_layout::cases)
         .group("decisions", &Form::GUESTS, decisions::cases)
@@ -51,7 +51,6 @@ fn main() -> ExitCode {
         .group("kafka_layout", &Form::THIRD_PARTY, kafka_layout::cases)
         .group("kafka_version", &Form::THIRD_PARTY, kafka_version::cases)
         .group("krabka_version", &Form::THIRD_PARTY, krabka_version::cases)
-        .group("command_tables", &[], command_tables::cases)
         .group("lost_markers", &Form::THIRD_PARTY, lost_markers::cases)
         .group("missing_disks", &Form::GUESTS, missing_disks::cases)
         .group("metadata_disk", &Form::THIRD_PARTY, metadata_disk::cases)

@@ -54,7 +54,7 @@ fn consent() -> String {
 
 fn a_lost_metadata_disk_needs_consent(context: &Context) {
     golden::unpack(
-        "commands/files/controller-with-data-directory.tar.gz",
+        "commands/format/files/controller-with-data-directory.tar.gz",
         context.dir(),
     );
     shell("rm -r meta/k", context.dir());
@@ -94,7 +94,7 @@ const USED: &str = "data-1/kafka-log1";
 
 fn the_only_voter_keeps_its_log(context: &Context) {
     golden::unpack(
-        "commands/files/sole-voter-two-volumes.tar.gz",
+        "commands/format/files/sole-voter-two-volumes.tar.gz",
         context.dir(),
     );
     let late = format!("--found-until {}", deadline::past());
@@ -136,7 +136,7 @@ fn the_only_voter_keeps_its_log(context: &Context) {
 /// The script and the configuration are those of a quorum of several voters.
 fn the_log_says_who_is_the_only_voter(context: &Context) {
     golden::unpack(
-        "commands/files/controller-with-data-directory.tar.gz",
+        "commands/format/files/controller-with-data-directory.tar.gz",
         context.dir(),
     );
     let quorum = "bootstrap.servers=k1:9093,k2:9093";
@@ -147,7 +147,7 @@ fn the_log_says_who_is_the_only_voter(context: &Context) {
 
 fn one_of_several_voters_moves_its_log_with_consent(context: &Context) {
     golden::unpack(
-        "commands/files/sole-voter-two-volumes.tar.gz",
+        "commands/format/files/sole-voter-two-volumes.tar.gz",
         context.dir(),
     );
     configure(context, "broker,controller", THREE_VOTERS, [USED, OLD]);

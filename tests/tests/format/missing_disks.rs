@@ -1,7 +1,7 @@
 //! Hides each directory of every recorded node in turn, and then adds one (INV-18).
 //!
 //! The nodes are found in the archives, so a new recording is tested without an edit here.
-//! `tests/data/proofs/exceptions.tsv` lists the archives without a node that has run (`no-node`), the
+//! `missing-disk-exceptions.tsv` lists the archives without a node that has run (`no-node`), the
 //! directories that are not in their node's `log.dirs` (`spare`), and the nodes whose disks cannot
 //! prove that none is missing (`unproven`).
 
@@ -19,14 +19,14 @@ const FOLDERS: [&str; 12] = [
     "accidents",
     "backups",
     "cold-clusters",
-    "dead-ends",
+    "commands/doctor/files",
+    "commands/format/files",
     "false-starts",
+    "krabka/disks",
     "moved-disks",
     "node-states",
-    "proofs/disks",
     "quorums",
     "restores",
-    "safe-defaults",
     "used-disks",
 ];
 
@@ -72,7 +72,7 @@ fn test_archive(context: &Context, archive: &str) {
 
 /// Returns the directories that the table lists for an archive.
 fn exceptions(archive: &str, kind: &str) -> BTreeSet<String> {
-    let table = golden::text("proofs/exceptions.tsv");
+    let table = golden::text("commands/format/files/missing-disk-exceptions.tsv");
     let start = format!("{archive}\t{kind}\t");
     (table.lines())
         .filter_map(|row| Some(row.strip_prefix(&start)?.split_once('\t')?.0.to_owned()))

@@ -117,7 +117,7 @@ fn reruns_for_krabka_accept_what_its_formatter_accepts(context: &Context) {
 }
 
 fn reruns_with_other_ids_name_the_next_step(context: &Context) {
-    golden::unpack("commands/files/used-node.tar.gz", context.dir());
+    golden::unpack("commands/format/files/used-node.tar.gz", context.dir());
     let node_id = &context.meta_properties("data")["node.id"];
     let format = "--kafka-version 4.3.1 -g --log-dir @/data";
     run_line(context, &format!("{format} --node-id {node_id} -t other"))
@@ -129,7 +129,7 @@ fn reruns_with_other_ids_name_the_next_step(context: &Context) {
 }
 
 fn a_node_that_never_joined_is_formatted_again(context: &Context) {
-    golden::unpack("commands/files/never-joined.tar.gz", context.dir());
+    golden::unpack("commands/format/files/never-joined.tar.gz", context.dir());
     for (format, doctor, advice) in [
         (
             "--node-id 2 -t other",

@@ -1,5 +1,5 @@
-//! Runs the model-labelled format commands of `tests/data/format-lines` and `tests/data/slips`,
-//! directly and through `check`.
+//! Runs the model-labelled format commands of `tests/data/format-lines`, directly and through
+//! `check`.
 
 use krabka_format_tests::combined_node::{DYNAMIC, FORMAT, STATIC, node};
 use krabka_format_tests::golden;
@@ -50,50 +50,6 @@ fn each_row_has_its_expected_result() {
             ),
             _ => assert_expected_output(name, &output),
         }
-    }
-}
-
-/// Returns the exit code and a text of a row of `tests/data/slips` that does more than pass.
-fn expected_of_slip(name: &str) -> (i64, &'static str) {
-    match name {
-        "version-swallows-dry-run" => (2, "includes --dry-run"),
-        "log-dir-swallows-short-flag" => (3, "--log-dir includes --cluster-id"),
-        "cluster-id-swallows-abbreviation" => (1, "includes --ignore-formatted"),
-        "credential-swallows-bracket" => (3, "--add-scram includes --log-dir"),
-        "version-list" => (2, "a second version follows"),
-        "cluster-id-swallows-credential" => (1, "Warning: the value of --cluster-id includes"),
-        "log-dir-swallows-flag" => (3, "Warning: the value of --log-dir includes --dry-run"),
-        "check-joined-after-unknown-value" => (2, "includes --add-scram-file"),
-        "check-config-over-limit" => (2, "longer than 1 MiB"),
-        "key-store-mounted-only-for-node" => (0, "whose directory does not exist here"),
-        "sole-node-with-default-replication" | "user-without-any-sasl-listener" => (0, ""),
-        "standalone-without-id-beside-other-controllers" => (0, "Note: controller.quorum.boot"),
-        "user-name-not-ascii" | "salted-password-too-short" => (3, "cannot log in"),
-        "principal-not-canonical" => (0, "Note: the principal 'User:cn=orders'"),
-        "confluent-server-version" => (0, "Note: this version is Confluent Server"),
-        _ => panic!("{name} has no expected result"),
-    }
-}
-
-#[test]
-fn each_slip_has_its_expected_result() {
-    let table = golden::text("slips/cases.tsv");
-    for row in table.lines().skip(1) {
-        let [name, command, right, why, _basis] = row.split('\t').collect::<Vec<_>>()[..] else {
-            panic!("{row}");
-        };
-        let output = KafkaHome::without_jars().bash(command);
-        let (exit, text) = match right {
-            "pass" => (0, ""),
-            _ => expected_of_slip(name),
-        };
-        assert_eq!(exit != 0, right == "refuse", "{name}");
-        assert_eq!(output.exit, exit, "{name}: {why}: {output:#?}");
-        output.assert_output(exit, text);
-        assert!(
-            !format!("{output:?}").contains("Zqalpha"),
-            "{name}: {output:#?}"
-        );
     }
 }
 

@@ -19,6 +19,7 @@ mod sandbox;
 mod sole_voter;
 mod split_passwords;
 mod strict_property;
+mod typed_input;
 mod version_detection;
 mod voters;
 mod warnings;

@@ -1,8 +1,8 @@
 //! `--sandbox kafka-storage format` prints and writes what the native command does (INV-7).
 
 use krabka_format_tests::combined_node::{DYNAMIC, ID, node};
-use krabka_format_tests::golden;
 use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
+use krabka_format_tests::{command_tables, golden};
 
 /// Makes `krabka-format kafka-storage format` in a script use the sandbox.
 const IN_SANDBOX: &str = r#"krabka-format() {
@@ -146,25 +146,30 @@ fn other_commands_and_the_environment_stay_outside() {
 #[test]
 fn slow_recorded_commands_get_the_native_verdict() {
     let mut count = 0;
-    for table in ["format", "causes", "callers", "format-bugs"] {
-        let table = golden::text(&format!("safe-defaults/{table}.tsv"));
-        for command in table.lines().filter_map(|row| row.split('\t').nth(1)) {
-            // The sandbox has no environment and no key stores. The other rows need root or strace.
-            let needs_more = ["--from-environment", "keystore", "setpriv", "strace"];
-            if !command.contains("krabka-format kafka-storage format")
-                || needs_more.iter().any(|word| command.contains(word))
-            {
-                continue;
-            }
-            let [native, sandboxed] = ["", IN_SANDBOX].map(|prefix| {
-                let golden = golden::path(".");
-                let script = format!("{prefix}GOLDEN='{}'\n{command}", golden.display());
-                let output = KafkaHome::without_jars().bash(&script);
-                (output.exit, output.stderr.matches("Warning: ").count())
-            });
-            assert_eq!(sandboxed, native, "{command}");
-            count += 1;
+    for row in command_tables::rows("format") {
+        let command = &row.command;
+        // The sandbox has no environment, key stores or mounts. Some rows only test it natively.
+        let needs_more = [
+            "--from-environment",
+            "keystore",
+            "strace",
+            "unshare",
+            "--sandbox",
+        ];
+        if !command.contains("krabka-format kafka-storage format")
+            || row.needs_root
+            || needs_more.iter().any(|word| command.contains(word))
+        {
+            continue;
         }
+        let [native, sandboxed] = ["", IN_SANDBOX].map(|prefix| {
+            let golden = golden::path(".");
+            let script = format!("{prefix}GOLDEN='{}'\n{command}", golden.display());
+            let output = KafkaHome::without_jars().bash(&script);
+            (output.exit, output.stderr.matches("Warning: ").count())
+        });
+        assert_eq!(sandboxed, native, "{command}");
+        count += 1;
     }
     assert!(count >= 30, "{count}");
 }

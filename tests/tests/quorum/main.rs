@@ -17,6 +17,7 @@ use std::fs;
 use std::process::ExitCode;
 
 use krabka_format_tests::cases;
+use krabka_format_tests::command_tables;
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::schema::assert_valid;
@@ -27,7 +28,7 @@ const NODES: [&str; 4] = ["n1", "n2", "n3", "n4"];
 const SEGMENT: &str = "__cluster_metadata-0/00000000000000000000.log";
 
 fn main() -> ExitCode {
-    let suite = Suite::sampled_in(&Form::THIRD_PARTY);
+    let suite = command_tables::add(Suite::sampled_in(&Form::THIRD_PARTY), "quorum");
     let parts = [
         disasters::cases,
         restored_logs::cases,

@@ -43,7 +43,7 @@ pub(crate) const PARTITIONS: [&str; 5] = ["big-0", "orders-0", "orders-1", "pay-
 /// A killed node whose disk `name` is filled by `fill`. A segment that was written in the last run has
 /// no producer snapshot yet, so that the recovery needs room for one.
 fn killed_on_a_full_disk(release: Release, name: &str, fill: &str) -> Trial {
-    let trial = Trial::new(release, "safe-defaults/healthy-killed.tar.gz");
+    let trial = Trial::new(release, "commands/doctor/files/healthy-killed.tar.gz");
     trial.shell(&format!(
         "mv {name} old && mkdir {name} && mount -t tmpfs -o size=2m,nr_inodes=200 tmpfs {name} && \
          cp -a old/. {name} && cd {name} && rm */*[46]0.snapshot && ! {fill} 2>/dev/null"

@@ -1,5 +1,5 @@
-//! Follows the advice for the disks of killed nodes in `tests/data/safe-defaults` with a real node,
-//! and compares the served records with each disk's ledger.
+//! Follows the advice for the disks of killed nodes in `tests/data/commands/doctor/files` with a
+//! real node, and compares the served records with each disk's ledger.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -20,7 +20,10 @@ pub(crate) type Records = BTreeSet<String>;
 const PARTITIONS: [&str; 4] = ["orders-0", "orders-1", "pay-0", "pay-1"];
 
 fn trial(archive: &str) -> Trial {
-    Trial::new(Release::V4_3_1, &format!("safe-defaults/{archive}.tar.gz"))
+    Trial::new(
+        Release::V4_3_1,
+        &format!("commands/doctor/files/{archive}.tar.gz"),
+    )
 }
 
 fn records(partition: &str, offsets: Range<u64>) -> Records {
@@ -62,7 +65,10 @@ fn the_records_behind_a_zeroed_page_are_saved() {
 fn trial_with_future_log() -> Trial {
     let trial = trial("healthy-killed");
     trial.shell("rm -r d1 d2; sed -i /^controller.quorum.bootstrap/d server.properties");
-    golden::unpack("safe-defaults/future-log-behind.tar.gz", trial.disk.path());
+    golden::unpack(
+        "commands/doctor/files/future-log-behind.tar.gz",
+        trial.disk.path(),
+    );
     trial.set("log.dirs", "a,b");
     trial.set("controller.quorum.voters", "1@127.0.0.1:23102");
     trial.assert_verdict("degraded");
@@ -98,7 +104,7 @@ fn the_source_of_a_short_future_log_comes_back() {
     // This archive has the same partition, with the same records.
     let backup = trial.disk.path().join("backup");
     fs::create_dir(&backup).unwrap();
-    golden::unpack("safe-defaults/purged-then-killed.tar.gz", &backup);
+    golden::unpack("commands/doctor/files/purged-then-killed.tar.gz", &backup);
     trial.shell("cp -a backup/d2/pay-1 d2");
     trial.run_repairs();
     assert_eq!(served(&mut trial, &PARTITIONS), ledger(&trial));

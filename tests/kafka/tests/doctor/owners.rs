@@ -70,7 +70,10 @@ fn a_partition_of_root_stops_the_node_of_another_user() {
 
 /// A killed node that can write the segments of `orders-1`, but no new producer snapshot beside them.
 fn killed_with_a_directory_of_root() -> Trial {
-    let mut trial = Trial::new(Release::V4_3_1, "safe-defaults/healthy-killed.tar.gz");
+    let mut trial = Trial::new(
+        Release::V4_3_1,
+        "commands/doctor/files/healthy-killed.tar.gz",
+    );
     trial.runner.become_user();
     trial.runner.chown_to_node_user(&trial.disk);
     trial.shell("cp -a d2/orders-1 old && rm d2/orders-1/*.snapshot && chown 0:0 d2/orders-1");

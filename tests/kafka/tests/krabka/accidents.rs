@@ -29,7 +29,7 @@ fn after_a_kill() {
 
 fn unpack(disk: &str) -> Context {
     let context = Context::new(Form::Native);
-    golden::unpack(&format!("proofs/disks/{disk}.tar.gz"), context.dir());
+    golden::unpack(&format!("krabka/disks/{disk}.tar.gz"), context.dir());
     context
 }
 

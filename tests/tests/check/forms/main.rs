@@ -1,8 +1,9 @@
-//! Tests `check` on files that list the format flags of each node of a cluster.
+//! Tests `check` on files that list the format flags of each node of a cluster, and runs its tables.
 
 use std::process::ExitCode;
 
 use krabka_format_tests::command_line::CLUSTER;
+use krabka_format_tests::command_tables;
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
@@ -10,7 +11,11 @@ use krabka_format_tests::{cases, text_encodings};
 use serde_json::Value;
 
 fn main() -> ExitCode {
-    cases(Suite::sampled_in(&Form::THIRD_PARTY)).run()
+    cases(command_tables::add(
+        Suite::sampled_in(&Form::THIRD_PARTY),
+        "check",
+    ))
+    .run()
 }
 
 fn cases(suite: Suite) -> Suite {

@@ -14,12 +14,11 @@ use crate::rules::OUTPUT_HEADING;
 use crate::support::{findings, is_error};
 
 /// The directories of `tests/data` that have one subdirectory per case.
-const TABLES: [&str; 6] = [
-    "blind-spots",
+const TABLES: [&str; 5] = [
     "check",
+    "commands/check/files",
     "deployments",
     "first-starts",
-    "reports",
     "repositories",
 ];
 

@@ -1,13 +1,13 @@
-//! Tests near misses of the cases in `tests/data/blind-spots`.
+//! Tests near misses of the cases in `tests/data/commands/check/files`.
 
-use crate::support::run_in_copy;
+use krabka_format_tests::storage::run_in_copy;
 
 const FIX_PORT: &str = "sed -i s/9094/9093/ compose.yaml;";
 
 #[track_caller]
 fn assert_after(case: &str, setup: &str, exit: i64, text: &str) {
     run_in_copy(
-        &format!("blind-spots/{case}"),
+        &format!("commands/check/files/{case}"),
         setup,
         "check --strict --ignore too-few-brokers .",
     )

@@ -12,13 +12,14 @@ mod steps;
 
 use std::process::ExitCode;
 
+use krabka_format_tests::command_tables;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::Suite;
 
 const NATIVE_ONLY: &str = "only this form repairs";
 
 fn main() -> ExitCode {
-    Suite::new()
+    command_tables::add(Suite::new(), "repair")
         .group("command_line", &Form::THIRD_PARTY, command_line::cases)
         .group("stale_commands", &Form::THIRD_PARTY, stale_commands::cases)
         .group("interrupted", &Form::THIRD_PARTY, interrupted::cases)
