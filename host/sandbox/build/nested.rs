@@ -1,6 +1,6 @@
 //! Builds the guest with a nested run of cargo.
 
-use std::ffi::OsStr;
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fs};
@@ -11,19 +11,8 @@ const GUEST_PACKAGE: &str = "krabka-format-cli";
 const GUEST_PROGRAM: &str = "krabka-format-guest";
 const GUEST_TARGET: &str = "wasm32-wasip1";
 
-/// The files that determine the guest in addition to its sources. The paths are relative to the
-/// workspace.
-const MANIFESTS: [&str; 9] = [
-    "Cargo.lock",
-    "Cargo.toml",
-    "core/check/Cargo.toml",
-    "core/disks/Cargo.toml",
-    "core/format/Cargo.toml",
-    "wasi-cli/os/Cargo.toml",
-    "rust-toolchain.toml",
-    "wasi-cli/Cargo.toml",
-    "wasi-cli/format/Cargo.toml",
-];
+/// The files of the workspace that determine the guest, in addition to those of its packages.
+const WORKSPACE_FILES: [&str; 3] = ["Cargo.lock", "Cargo.toml", "rust-toolchain.toml"];
 
 /// The compiler flag that selects hash functions with loops. These functions are smaller than
 /// unrolled ones, and wasmtime compiles them better.
@@ -171,20 +160,24 @@ fn is_about_the_outer_build(name: &str) -> bool {
 /// Tells cargo to run the build script again when a source or a manifest of
 /// the guest has changed.
 fn rebuild_when_changed(workspace: &Path, dependencies: &Path) -> Result<()> {
-    for manifest in MANIFESTS {
-        rerun_if_changed(workspace.join(manifest).as_os_str());
-    }
+    let mut files = BTreeSet::from(WORKSPACE_FILES.map(|name| workspace.join(name)));
     let rule = fs::read_to_string(dependencies)?;
     let (_, sources) = rule.split_once(": ").ok_or("a rule without sources")?;
     // The file is a make rule: blanks separate the names, and a blank in a name is escaped.
     let sources = sources.trim().replace("\\ ", "\0");
     for source in sources.split_whitespace() {
-        let source = source.replace('\0', " ");
-        rerun_if_changed(workspace.join(source).as_os_str());
+        let source = workspace.join(source.replace('\0', " "));
+        files.extend(manifest_of(&source));
+        files.insert(source);
+    }
+    for file in files {
+        println!("cargo::rerun-if-changed={}", file.display());
     }
     Ok(())
 }
 
-fn rerun_if_changed(path: &OsStr) {
-    println!("cargo::rerun-if-changed={}", path.display());
+/// Returns the manifest of the package that a source file belongs to.
+fn manifest_of(source: &Path) -> Option<PathBuf> {
+    let mut candidates = source.ancestors().map(|folder| folder.join("Cargo.toml"));
+    candidates.find(|manifest| manifest.is_file())
 }
