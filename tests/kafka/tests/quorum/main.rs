@@ -5,6 +5,7 @@ mod data_directories;
 mod dump;
 mod examples;
 mod format_guide;
+mod forms;
 mod history;
 mod in_memory;
 mod kafka_layout;
