@@ -1,7 +1,7 @@
 # Builds, tests and packages krabka-format. docs/internals/development.md says what each target needs.
 
-.PHONY: help run unit test lint build
-.PHONY: test-tools test-remaining test-programs test-kafka test-krabka test-nodes test-platforms test-volumes advisories
+.PHONY: help run unit suite test lint build
+.PHONY: test-tools test-remaining test-binaries test-programs test-kafka test-krabka test-nodes test-platforms test-volumes advisories
 .PHONY: test-power-cuts rehearsal-programs test-packages
 .PHONY: init-container npm image deb wheel
 .PHONY: dist check-dist check-release wasm bench size fuzz mutants reference
@@ -20,6 +20,8 @@ WASM_TARGET := scripts/rust-target wasm32-wasip1
 WITH_TOOLS := PATH="$(CURDIR)/target/runtimes/bin:$$PATH"
 # Runs tests with the programs of `make test-tools`, and prints their summary.
 SUMMARIZE := $(WITH_TOOLS) scripts/summarize-tests
+# docs/internals/testing.md describes the three tiers of tests.
+SKIPPED := $(if $(SLOW),,--skip slow_) $(if $(filter all,$(SLOW)),,--skip exhaustive_)
 # The tests that the last `make test` could not run.
 REMAINING := $(TARGET)/remaining-tests.tsv
 
@@ -27,14 +29,15 @@ define HELP
 Every day:
   make run                build what is missing, and format a node under $(TARGET)/, or run ARGS='…'
   make unit TEST=…        run the core's unit tests with this in their name, or those of one CRATE=…
+  make suite SUITE=…      run one suite natively, without building the guest, or only its TEST=…
   make test               run the suites that need no JVM; SLOW=yes adds their long tables
   make test-remaining     as root, run the tests that `make test` could not run
   make lint               check formatting, lints, docs and licences
   make build              build the optimised programs into $(TARGET)/release
 
 Against the real thing:
-  make test-kafka         compare with Apache Kafka; needs a JDK and Maven
-  make test-nodes         run the long tables of real nodes, or one SUITE=…
+  make test-kafka         run the comparisons with Apache Kafka that every change needs; needs a JDK and Maven
+  make test-nodes         run the tests that CI leaves out, most with real nodes, or one SUITE=…
   make test-platforms     run deploy/ under systemd, Kubernetes and Compose, in qemu; needs root
   make test-volumes       format NFS, SMB and 9p volumes beside Kafka's tool, in qemu, or one VOLUME=…; needs root
   make test-power-cuts    cut the power under each form, on ext4, XFS and Btrfs, or one WORKLOAD=…; needs root
@@ -70,8 +73,9 @@ help:
 # Most of the time of a build goes into the sandbox, so it is left out unless ARGS needs it. The two
 # excluded packages would bring it in. The program has a folder of its own, since the tests need
 # the whole one, but they share the libraries.
+WITHOUT_SANDBOX := --no-default-features --exclude krabka-format-consumer --exclude krabka-format-kafka-tests
 ifeq ($(filter --sandbox%,$(ARGS)),)
-RUN_FEATURES := --no-default-features --exclude krabka-format-consumer --exclude krabka-format-kafka-tests
+RUN_FEATURES := $(WITHOUT_SANDBOX)
 endif
 EXAMPLE_ARGS := --kafka-version 4.3.1 --ignore-formatted --log-dir $(TARGET)/node-1 --node-id 1 \
 	--standalone --controller-listener localhost:9093
@@ -85,6 +89,17 @@ CRATE := formatter config disks check
 unit:
 	$(CARGO) test --locked --profile unit $(addprefix -p krabka-format-,$(CRATE)) --lib -- $(TEST)
 
+# After an edit, the guest would take longer to build than all the rest. This shares the libraries of
+# `make run`, and compiles the project's own crates incrementally.
+SUITE_BUILD := $(SHARED) $(WITHOUT_SANDBOX) --target-dir $(TARGET)/suite
+suite: export CARGO_BUILD_BUILD_DIR = $(abspath $(TARGET))
+suite: export CARGO_INCREMENTAL = 1
+suite: test-tools
+	@test -n '$(SUITE)' || { echo 'Name a suite, as in: make suite SUITE=format TEST=dry_run' >&2; exit 2; }
+	$(CARGO) build $(SUITE_BUILD) $(PROGRAMS)
+	KRABKA_FORMAT_FORMS=native KRABKA_FORMAT_BIN='$(abspath $(TARGET))/suite/debug/krabka-format' \
+		$(SUMMARIZE) $(CARGO) test $(SUITE_BUILD) --no-fail-fast --test '$(SUITE)' -- $(SKIPPED) $(TEST)
+
 build:
 	@$(WASM_TARGET)
 	@$(CARGO) build --release $(SHARED) $(PROGRAMS)
@@ -92,9 +107,12 @@ build:
 wasm: build
 	cp $(TARGET)/guest/wasm32-wasip1/wasm/krabka-format-guest.wasm $(TARGET)/krabka-format.wasm
 
-test-programs:
+test-binaries:
 	@$(WASM_TARGET)
 	$(CARGO) build $(TESTED) $(PROGRAMS)
+
+# Only a slow test runs this module.
+test-programs: test-binaries
 	$(CARGO) build --locked -p krabka-format-wasi-conformance --target wasm32-wasip1
 
 # Outside CI, a program that cannot be fetched only keeps its own tests from running.
@@ -102,19 +120,19 @@ test-tools:
 	@command -v python3 >/dev/null || { echo 'The tests need Python 3: install python3.' >&2; exit 1; }
 	@scripts/test-tools || test -z "$$CI"
 
-test: test-tools test-programs
+test: test-tools $(if $(SLOW),test-programs,test-binaries)
 	KRABKA_FORMAT_REMAINING="$(REMAINING)" \
-		$(SUMMARIZE) $(CARGO) test $(TESTED) --no-fail-fast --exclude krabka-format-kafka-tests $(if $(SLOW),,-- --skip slow_)
+		$(SUMMARIZE) $(CARGO) test $(TESTED) --no-fail-fast --exclude krabka-format-kafka-tests -- $(SKIPPED)
 
 test-remaining:
 	$(WITH_TOOLS) scripts/run-remaining-tests "$(REMAINING)"
 
-test-kafka: test-tools test-programs
+test-kafka: test-tools test-binaries
 	scripts/kafka
-	$(SUMMARIZE) $(CARGO) test $(TESTED) --no-fail-fast --test conformance --test kafka_quorum --test kafka_doctor --test swap --test cluster --test keys --test starts
+	TEST_PROFILE=$(TEST_PROFILE) $(SUMMARIZE) tests/kafka/every-change
 
-test-nodes: test-programs
-	TEST_PROFILE=$(TEST_PROFILE) tests/kafka/nodes $(SUITE)
+test-nodes: test-tools test-programs
+	TEST_PROFILE=$(TEST_PROFILE) $(WITH_TOOLS) tests/kafka/nodes $(SUITE)
 
 # Takes the files in dist/. PLATFORM and SCENARIO choose a part: see docs/internals/testing.md.
 test-platforms:

@@ -25,5 +25,8 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-python@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
       - uses: ./.github/actions/setup-java
       - run: sudo --preserve-env=PATH,HOME make test-nodes SUITE=${{ matrix.suite }}

@@ -122,8 +122,8 @@ impl Row {
         let Self { command, why, .. } = self;
         let [stdout, stderr] =
             [&output.stdout, &output.stderr].map(|it| String::from_utf8_lossy(it));
-        let says = |text| stdout.contains(text) || stderr.contains(text);
-        let assert = |holds| assert!(holds, "{claim}: {why}: {output:?}");
+        let says = |text: &str| stdout.contains(text) || stderr.contains(text);
+        let assert = |holds: bool| assert!(holds, "{claim}: {why}: {output:?}");
         assert(!has_panicked(&stderr));
         match claim.split_once(' ').unwrap_or((claim, "")) {
             ("pass", "") => assert(output.status.success()),

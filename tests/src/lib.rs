@@ -18,6 +18,7 @@
 //! - [`environment`] hides the caller's umask and user from the tests, and checks privileges.
 //! - [`tools`] reports a test that lacks an external program or a privilege.
 //! - [`tree`] compares real directory trees, time stamps included.
+//! - [`rows`] takes a sample of a long table.
 //! - [`random`] generates reproducible random values.
 //! - [`schema`] checks JSON against the schemas in docs/schema.
 //! - [`accidents`] counts the records of a disk, before and after the remedies of `doctor`.
@@ -57,6 +58,7 @@ pub mod memory;
 pub mod platform;
 pub mod random;
 pub mod releases;
+pub mod rows;
 pub mod schema;
 pub mod segment_damage;
 pub mod starts;

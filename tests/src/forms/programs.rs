@@ -113,6 +113,10 @@ fn precompiled_guest() -> &'static Path {
 fn wasmtime_command(subcommand: &str) -> Command {
     let mut command = Command::new(wasmtime());
     command.args([subcommand, "-C", "cache=n"]);
+    if profile_directory().ends_with("debug") {
+        // The runs are short, and the optimising compiler takes far longer for this large guest.
+        command.args(["-C", "compiler=winch"]);
+    }
     command
 }
 

@@ -350,7 +350,7 @@ fn pods_using_secret(key: &str, secret: &str, map: &str) -> [String; 7] {
 }
 
 #[test]
-fn never_prints_the_value_of_a_kubernetes_secret() {
+fn slow_never_prints_the_value_of_a_kubernetes_secret() {
     let mut random = Random::new(67);
     let mut hidden = 0;
     for (key, value) in [

@@ -28,7 +28,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             refuses_a_path_that_leaves_a_preopened_directory,
             refuses_every_path_if_nothing_is_preopened,
             ignores_the_flag_sandbox,
-            the_file_system_keeps_the_contract
+            slow_the_file_system_keeps_the_contract
         ]
     );
     suite
@@ -275,7 +275,7 @@ fn only_a_failed_module_traps_and_only_on_request(context: &Context) {
     assert_ne!(trapping.code, 0, "{trapping}");
 }
 
-fn the_file_system_keeps_the_contract(context: &Context) {
+fn slow_the_file_system_keeps_the_contract(context: &Context) {
     context.create("host");
     let mut command = wasi_conformance(context.form(), &context.path("host"));
     let output = command.output().unwrap();

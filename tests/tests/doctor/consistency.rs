@@ -1,8 +1,9 @@
 //! Runs every command on every recorded disk state. Commands that inspect the same fact must report
-//! the same problem, and a remedy must not cause a new one.
+//! the same problem, and a remedy must not cause a new one. The verdict must be what the real node
+//! did.
 //!
 //! `tests/data/findings/TABLE.tsv` records the findings of each state, and the files that their
-//! commands change. `KRABKA_FORMAT_RECORD=1` rewrites these tables: review the diff.
+//! commands change. `KRABKA_FORMAT_RECORD=1` with `SLOW=yes` rewrites these tables: review the diff.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
@@ -14,20 +15,29 @@ use krabka_format_tests::command_line::run_script;
 use krabka_format_tests::doctor::{ASIDE, findings, json};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden;
+use krabka_format_tests::rows::Rows;
+use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::used_disks::UsedDiskCase;
 use serde_json::Value;
 
-use crate::tables::{NodeState, TABLES, case_name};
+use crate::tables::{NodeState, TABLES};
+use crate::verdicts::wrong_verdict;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     let tables = TABLES.into_iter().chain(["used-states", "used-more"]);
-    tables.fold(suite, |suite, table| {
-        let reason = "the rules are the same code in every form";
-        let name = case_name("commands_agree_on_table", table);
-        suite.case_in(&[Form::Native], reason, &name, move |context| {
-            assert_commands_agree(context, table);
-        })
+    let reason = "the rules are the same code in every form";
+    let both = tables.flat_map(|table| [(table, Rows::Sample), (table, Rows::All)]);
+    both.fold(suite, |suite, (table, rows)| {
+        let name = format!("commands_agree_on_table_{}", table.replace('-', "_"));
+        suite.case_in(
+            &[Form::Native],
+            reason,
+            &rows.case_name(&name),
+            move |context| {
+                assert_commands_agree(context, table, rows);
+            },
+        )
     })
 }
 
@@ -51,13 +61,18 @@ pub(crate) fn read_table(table: &'static str) -> Vec<NodeState> {
         .collect()
 }
 
-fn assert_commands_agree(context: &Context, table: &'static str) {
+fn assert_commands_agree(context: &Context, table: &'static str, rows: Rows) {
     let mut found = String::from("name\tfindings\tcommands\tthen\n");
     let mut failures = Vec::new();
-    for state in read_table(table) {
+    for state in rows.of(read_table(table)) {
         let disk = Disk::unpack(context.form(), &state);
         let before = modified_times(disk.context.dir(), "");
         let doctor = disk.doctor();
+        assert_valid("doctor", &doctor);
+        // `used_disks` has the arguments for the other tables.
+        if TABLES.contains(&table) {
+            failures.extend(wrong_verdict(&state, Form::Native, &doctor));
+        }
         let mut mismatches = vec![
             disk.compare_quorum(&doctor, &state.outcome),
             unexpected_notes(&doctor),
@@ -92,17 +107,18 @@ fn assert_commands_agree(context: &Context, table: &'static str) {
         writeln!(found, "{}\t{initial}\t{changed}\t{remaining}", state.name).unwrap();
     }
     let name = format!("findings/{table}.tsv");
-    if env::var_os("KRABKA_FORMAT_RECORD").is_some() {
+    if rows == Rows::All && env::var_os("KRABKA_FORMAT_RECORD").is_some() {
         fs::write(golden::path(&name), &found).unwrap();
     }
     let recorded = golden::text(&name);
-    for (actual, expected) in found.lines().zip(recorded.lines()) {
+    let recorded: Vec<&str> = rows.of(recorded.lines().skip(1)).collect();
+    for (actual, &expected) in found.lines().skip(1).zip(&recorded) {
         if actual != expected {
             failures.push(format!("{actual}, but was {expected}"));
         }
     }
     assert!(failures.is_empty(), "{failures:#?}");
-    assert_eq!(found.lines().count(), recorded.lines().count());
+    assert_eq!(found.lines().skip(1).count(), recorded.len());
 }
 
 /// Lists the notes that accompany the verdict `starts`, but are not known to be harmless.

@@ -9,11 +9,12 @@ use std::fs;
 use krabka_format_tests::doctor::{findings, json};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{self, shell};
+use krabka_format_tests::rows::Rows;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
 use crate::consistency::read_table;
-use crate::tables::{NodeState, TABLES, case_name};
+use crate::tables::{NodeState, TABLES, passes};
 
 /// The folders of `tests/data` whose archives have a `server.properties` at the top.
 const FOLDERS: [&str; 4] = [
@@ -29,26 +30,28 @@ const SEPARATE_METADATA_LOG: &str = "mkdir log-only
         >log-only/meta.properties
     mv $first/__cluster_metadata-0 log-only";
 
-pub(crate) fn cases(suite: Suite) -> Suite {
+pub(crate) fn cases(mut suite: Suite) -> Suite {
     let reason = "the rules are the same code in every form";
     let tables = TABLES.into_iter().chain(["used-states", "used-more"]);
     // A dedicated controller has only one directory.
-    let tables = tables.filter(|table| *table != "controller");
-    let suite = tables.fold(suite, |suite, table| {
-        let name = case_name("order_changes_nothing_in_table", table);
-        suite.case_in(&[Form::Native], reason, &name, move |_| {
-            assert_order_changes_nothing(read_table(table));
-        })
-    });
-    FOLDERS.into_iter().fold(suite, |suite, folder| {
+    for table in tables.filter(|table| *table != "controller") {
+        for (name, rows) in passes("order_changes_nothing_in_table", table) {
+            suite = suite.case_in(&[Form::Native], reason, &name, move |_| {
+                assert_order_changes_nothing(rows.of(read_table(table)));
+            });
+        }
+    }
+    for (index, folder) in FOLDERS.into_iter().enumerate() {
         let name = format!(
             "order_changes_nothing_in_{}",
             folder.replace(['-', '/'], "_")
         );
-        suite.case_in(&[Form::Native], reason, &name, move |_| {
+        let name = Rows::having(index).case_name(&name);
+        suite = suite.case_in(&[Form::Native], reason, &name, move |_| {
             assert_order_changes_nothing(archives(folder));
-        })
-    })
+        });
+    }
+    suite
 }
 
 fn archives(folder: &'static str) -> Vec<NodeState> {
@@ -66,7 +69,7 @@ fn archives(folder: &'static str) -> Vec<NodeState> {
     archives.map(state).collect()
 }
 
-fn assert_order_changes_nothing(states: Vec<NodeState>) {
+fn assert_order_changes_nothing(states: impl IntoIterator<Item = NodeState>) {
     let mut differences = Vec::new();
     let mut compared = 0;
     for state in states {

@@ -19,7 +19,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     cases!(
         suite,
         [
-            doctor_agrees_with_the_broker_on_its_accidents,
+            slow_doctor_agrees_with_the_broker_on_its_accidents,
             files_that_only_krabka_reads_stop_it,
             doctor_names_the_cause_in_each_log,
             a_restart_without_a_banner_is_a_new_start,
@@ -48,7 +48,7 @@ fn rows(table: &str) -> Vec<Vec<String>> {
     text.lines().skip(1).map(columns).collect()
 }
 
-fn doctor_agrees_with_the_broker_on_its_accidents(context: &Context) {
+fn slow_doctor_agrees_with_the_broker_on_its_accidents(context: &Context) {
     let mut agreed = 0;
     let mut all = 0;
     for disk in ["used-clean", "used-killed"] {

@@ -45,7 +45,7 @@ fn main() -> ExitCode {
         .group("directory_order", &[], directory_order::cases)
         .group("findings", &Form::THIRD_PARTY, findings::cases)
         .group("krabka", &Form::THIRD_PARTY, krabka::cases)
-        .group("log_causes", &[], log_causes::cases)
+        .group("log_causes", &Form::THIRD_PARTY, log_causes::cases)
         .group("log_evidence", &Form::THIRD_PARTY, log_evidence::cases)
         .group("log_formats", &Form::THIRD_PARTY, log_formats::cases)
         .group("logs", &Form::THIRD_PARTY, logs::cases)

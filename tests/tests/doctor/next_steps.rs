@@ -11,26 +11,28 @@ use krabka_format_tests::doctor::{HOST_FORMS, doctor, findings, json};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{node_state, shell, unpack};
 use krabka_format_tests::kept_logs::{HEALTHY, SavedLogs};
+use krabka_format_tests::rows::Rows;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
-use crate::tables::{NodeState, TABLES, case_name};
+use crate::tables::{NodeState, TABLES, passes};
 
 pub(crate) fn cases(mut suite: Suite) -> Suite {
     let native = [Form::Native];
     let reason = "the printed commands run the native program";
     for table in TABLES {
-        let name = case_name("advice_ends_for_each_disk_of", table);
-        suite = suite.case_in(&native, reason, &name, move |_: &Context| {
-            assert_advice_ends(table);
-        });
+        for (name, rows) in passes("advice_ends_for_each_disk_of", table) {
+            suite = suite.case_in(&native, reason, &name, move |_: &Context| {
+                assert_advice_ends(table, rows);
+            });
+        }
     }
     suite
         .case_in(
             &native,
             reason,
-            "slow_advice_ends_for_each_log",
-            slow_advice_ends_for_each_log,
+            "exhaustive_advice_ends_for_each_log",
+            exhaustive_advice_ends_for_each_log,
         )
         .case_in(
             &HOST_FORMS,
@@ -79,16 +81,19 @@ fn has_advice(finding: &Value) -> bool {
     finding["remedy"].is_string() || finding["code"] == "metadata-log-elsewhere"
 }
 
-fn assert_advice_ends(table: &'static str) {
+fn assert_advice_ends(table: &'static str, rows: Rows) {
     let failure =
         |disk: &NodeState| Some(format!("{}: {}", disk.name, disk.follow_advice(&[]).err()?));
-    let failures: Vec<String> = NodeState::all(table).iter().filter_map(failure).collect();
+    let failures: Vec<String> = rows
+        .of(&NodeState::all(table))
+        .filter_map(failure)
+        .collect();
     assert!(failures.is_empty(), "{failures:#?}");
 }
 
 /// Each log of a failed node gets advice. If its disk is recorded too, the advice continues there,
 /// with the version that it names.
-fn slow_advice_ends_for_each_log(context: &Context) {
+fn exhaustive_advice_ends_for_each_log(context: &Context) {
     unpack("kept-logs.tar.gz", context.dir());
     let disks: Vec<NodeState> = TABLES.into_iter().flat_map(NodeState::all).collect();
     let log_sets = SavedLogs(context.dir().into()).paths();

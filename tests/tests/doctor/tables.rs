@@ -4,6 +4,7 @@
 use std::fs;
 
 use krabka_format_tests::golden::{self, shell, unpack};
+use krabka_format_tests::rows::Rows;
 use krabka_format_tests::suite::Context;
 
 pub(crate) const TABLES: [&str; 6] = [
@@ -16,15 +17,21 @@ pub(crate) const TABLES: [&str; 6] = [
 ];
 
 /// The tables with hundreds of states, or with large disks.
-const SLOW_TABLES: [&str; 4] = ["more", "random", "used-states", "used-more"];
+const LONG_TABLES: [&str; 4] = ["more", "random", "used-states", "used-more"];
 
-/// Returns the name of a case that runs a table. Only `make test SLOW=yes` runs `slow_` cases.
-pub(crate) fn case_name(case: &str, table: &str) -> String {
+/// Returns the name and the rows of each case that takes a pass over a table. Only the pass in
+/// `consistency` needs every row of the long tables after each change.
+pub(crate) fn passes(case: &str, table: &str) -> [(String, Rows); 2] {
     let name = format!("{case}_{}", table.replace('-', "_"));
-    if SLOW_TABLES.contains(&table) {
-        return format!("slow_{name}");
-    }
-    name
+    let [sample, all] = if LONG_TABLES.contains(&table) {
+        ["slow_", "exhaustive_"]
+    } else {
+        ["", "slow_"]
+    };
+    [
+        (format!("{sample}{name}"), Rows::Sample),
+        (format!("{all}{name}"), Rows::All),
+    ]
 }
 
 /// A row of a table.

@@ -9,29 +9,36 @@ use krabka_format_tests::command_line::{CLUSTER, documented_output, run_line, ru
 use krabka_format_tests::doctor::{ASIDE, HOST_FORMS, doctor, findings, json, while_running};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{node_state, shell, unpack};
+use krabka_format_tests::rows::Rows;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::{cases, cases_in, verdict_exceptions};
 use serde_json::Value;
 
 use crate::findings::codes;
-use crate::tables::{NodeState, TABLES, case_name};
+use crate::tables::{NodeState, TABLES, passes};
 
 const NO_PERMISSIONS: &str = "WASI shows neither permissions nor locks";
 
 pub(crate) fn cases(mut suite: Suite) -> Suite {
     for table in TABLES {
-        let name = case_name("doctor_says_what_the_node_did_in", table);
-        let case = move |context: &Context| assert_verdicts_match(context, table);
-        suite = match table {
-            "states" => suite.case(&name, case),
-            _ => suite.case_in(
-                &HOST_FORMS,
-                "the same guest takes long to start elsewhere",
-                &name,
-                case,
-            ),
-        };
+        let reason = "`consistency` has the native verdicts";
+        for (name, rows) in passes("doctor_says_what_the_node_did_in", table) {
+            suite = suite.case_in(&[Form::Sandboxed], reason, &name, move |context| {
+                assert_verdicts_match(context, table, rows);
+            });
+        }
+    }
+    for (name, rows) in [("slow", Rows::Sample), ("exhaustive", Rows::All)] {
+        let name = format!("{name}_doctor_says_what_the_node_did_in_states");
+        suite = suite.case_in(
+            &Form::THIRD_PARTY,
+            "these forms start slowly",
+            &name,
+            move |context| {
+                assert_verdicts_match(context, "states", rows);
+            },
+        );
     }
     let suite = cases!(
         suite,
@@ -86,35 +93,35 @@ pub(crate) fn apply_remedies(context: &Context, answer: &Value) {
     assert!(checksums().is_superset(&before), "{answer:#}");
 }
 
-fn assert_verdicts_match(context: &Context, table: &'static str) {
+fn assert_verdicts_match(context: &Context, table: &'static str, rows: Rows) {
     let mut failures = Vec::new();
-    for (number, state) in NodeState::all(table).iter().enumerate() {
-        let name = state.name.as_str();
+    for state in rows.of(NodeState::all(table)) {
         let context = &Context::new(context.form());
         let directories = state.unpack(context).join(",");
         let before = context.tree();
         let answer = json(context, &["--deep", "--log-dir", &directories]);
         context.assert_unchanged(&before);
-        if number % 5 == 0 {
-            assert_valid("doctor", &answer);
-        }
-        let known = verdict_exceptions::verdict(table, name);
-        let is_linked = ["ln -s ../", " nowhere", "ln -s users-0"]
-            .iter()
-            .any(|link| state.command.contains(link));
-        let expected = match known {
-            Some(verdict) => verdict,
-            // Two metadata logs stop a node, whatever the link leads to.
-            None if name == "metadata-log-link-on-d2" => state.outcome.as_str(),
-            // The sandbox follows no link.
-            None if context.form() == Form::Sandboxed && is_linked => "unknown",
-            None => state.outcome.as_str(),
-        };
-        if answer["verdict"] != expected {
-            failures.push(format!("{name}: {expected}, but {answer}"));
-        }
+        assert_valid("doctor", &answer);
+        failures.extend(wrong_verdict(&state, context.form(), &answer));
     }
     assert!(failures.is_empty(), "{failures:#?}");
+}
+
+/// Describes the difference between the answer of `doctor --deep` and what the real node did.
+pub(crate) fn wrong_verdict(state: &NodeState, form: Form, answer: &Value) -> Option<String> {
+    let name = state.name.as_str();
+    let is_linked = ["ln -s ../", " nowhere", "ln -s users-0"]
+        .iter()
+        .any(|link| state.command.contains(link));
+    let expected = match verdict_exceptions::verdict(state.table, name) {
+        Some(verdict) => verdict,
+        // Two metadata logs stop a node, whatever the link leads to.
+        None if name == "metadata-log-link-on-d2" => state.outcome.as_str(),
+        // The sandbox follows no link.
+        None if form == Form::Sandboxed && is_linked => "unknown",
+        None => state.outcome.as_str(),
+    };
+    (answer["verdict"] != expected).then(|| format!("{name}: {expected}, but {answer}"))
 }
 
 fn doctor_accepts_new_nodes_of_every_kind(context: &Context) {

@@ -12,6 +12,7 @@ use std::path::Path;
 use krabka_format_tests::command_line::run_line;
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::golden;
+use krabka_format_tests::rows::Rows;
 use krabka_format_tests::suite::{Context, Suite};
 
 /// The folders whose archives hold the disks of real nodes that have run.
@@ -35,14 +36,13 @@ const METADATA_LOG: &str = "__cluster_metadata-0";
 const PAST_DEADLINE: &str = "-N --found-until 2020-01-01T00:00:00Z";
 
 pub(crate) fn cases(mut suite: Suite) -> Suite {
-    for folder in FOLDERS {
-        for file in names_in(&golden::path(folder)) {
-            if let Some(stem) = file.strip_suffix(".tar.gz") {
-                let name = format!("{folder}/{stem}").replace(['/', '-', '.'], "_");
-                let archive = format!("{folder}/{stem}");
-                suite = suite.case(&name, move |context| test_archive(context, &archive));
-            }
-        }
+    let archives = FOLDERS.into_iter().flat_map(|folder| {
+        let files = names_in(&golden::path(folder));
+        files.filter_map(move |file| Some(format!("{folder}/{}", file.strip_suffix(".tar.gz")?)))
+    });
+    for (index, archive) in archives.enumerate() {
+        let name = Rows::having(index).case_name(&archive.replace(['/', '-', '.'], "_"));
+        suite = suite.case(&name, move |context| test_archive(context, &archive));
     }
     suite
 }

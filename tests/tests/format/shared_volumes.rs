@@ -8,6 +8,7 @@ use krabka_format_tests::environment::{require_capability, require_user_namespac
 use krabka_format_tests::forms::{Form, require_root};
 use krabka_format_tests::golden::{self, shell};
 use krabka_format_tests::random::Random;
+use krabka_format_tests::rows::Rows;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::volumes::{AclEntry, User, install_program};
 use serde_json::Value;
@@ -32,8 +33,13 @@ type Case = fn(&Context);
 pub(crate) fn cases(suite: Suite) -> Suite {
     let root = require_root("only root can act as other users");
     let reason = "WASI has no owners";
-    let cases: [(&str, Case); 5] = [
-        ("works_wherever_the_modes_of_kafka_work", generated_volumes),
+    let cases: [(&str, Case); 6] = [
+        ("works_wherever_the_modes_of_kafka_work", |context| {
+            generated_volumes(context, Rows::Sample);
+        }),
+        ("slow_works_wherever_the_modes_of_kafka_work", |context| {
+            generated_volumes(context, Rows::All);
+        }),
         ("credentials_have_the_specified_modes", specified_modes),
         ("no_note_is_about_impossible_files", impossible_files),
         ("a_umask_that_locks_out_the_owner_is_refused", locked_out),
@@ -226,12 +232,13 @@ impl Setup {
     }
 }
 
-fn generated_volumes(context: &Context) {
+fn generated_volumes(context: &Context, rows: Rows) {
     install_program(context.dir());
     let (seed, count) = match context.form() {
         Form::Sandboxed => (2, 40),
         _ => (1, 300),
     };
+    let count = rows.count(count);
     let mut random = Random::new(seed);
     let mut shared_results = 0;
     for _ in 0..count {

@@ -9,7 +9,9 @@ use krabka_format_tests::environment::temporary_directory;
 use krabka_format_tests::golden::{node_state, shell};
 use krabka_format_tests::memory::{Content, Contents, SimulatedFilesystem};
 use krabka_format_tests::platform::SimulatedPlatform;
+use krabka_format_tests::rows::Rows;
 use krabka_format_tests::stopped_cluster::disk_with;
+use krabka_format_tests::table_tests;
 use krabka_format_tests::tree::Tree;
 use serde_json::Value;
 
@@ -296,14 +298,15 @@ fn check_each_fault(damages: &[Damage]) {
     }
 }
 
+table_tests!(syncs_everything_before_each_rename);
+
 /// The protocol of `docs/internals/durability.md`: a step ends with a rename, and is synced before
 /// the next step. That also holds for a step whose sync a killed run has missed.
-#[test]
-fn syncs_everything_before_each_rename() {
+fn syncs_everything_before_each_rename(rows: Rows) {
     let is_rename = |step: &String| step.starts_with("rename");
     for case in DAMAGES.iter().map(Case::record) {
         let renames = (0..case.steps.len()).filter(|step| is_rename(&case.steps[*step]));
-        for step in renames {
+        for step in rows.of(renames) {
             let label = format!("{}: {}", case.name, case.steps[step]);
             assert_eq!(
                 case.killed_at(step).crash_states_up_to(2).len(),

@@ -5,7 +5,9 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use krabka_format_formatter::filesystem::{ErrorKind, Operation, Room};
 use krabka_format_tests::memory::{Contents, SimulatedFilesystem};
+use krabka_format_tests::rows::Rows;
 use krabka_format_tests::stopped_cluster::{STAGES, STEPS, disk_with, lost_file, restore};
+use krabka_format_tests::table_tests;
 
 /// A command, the disks before and after an undisturbed run, and its file system operations.
 struct Case {
@@ -111,10 +113,11 @@ fn slow_finishes_each_step_after_a_crash() {
     }
 }
 
-#[test]
-fn finishes_each_step_after_a_fault() {
+table_tests!(finishes_each_step_after_a_fault);
+
+fn finishes_each_step_after_a_fault(rows: Rows) {
     for case in cases() {
-        for (step, label) in case.steps.iter().enumerate() {
+        for (step, label) in rows.of(case.steps.iter().enumerate()) {
             let disk = disk_with(case.before);
             disk.fail_halfway_at(step, ErrorKind::NoSpace);
             assert_eq!(

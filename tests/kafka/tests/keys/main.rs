@@ -12,7 +12,7 @@ mod values;
 
 use krabka_format_kafka_tests::release::Release;
 
-/// The releases of the table that `make test-kafka` fetches.
+/// The releases of the table that `scripts/kafka` fetches by default.
 const CI_RELEASES: [Release; 3] = [Release::V3_9_1, Release::V4_3_1, Release::V4_4_0];
 
 /// The other releases of the table.

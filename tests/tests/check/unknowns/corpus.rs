@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::sync::LazyLock;
+use std::sync::{LazyLock, OnceLock};
 
 use krabka_format_tests::golden;
 use krabka_format_tests::memory::SimulatedFilesystem;
@@ -25,8 +25,14 @@ const TABLES: [&str; 5] = [
 pub(super) struct Case {
     pub(super) name: String,
     pub(super) deployment: Deployment,
-    /// The rules that the unchanged deployment violates.
-    pub(super) errors: BTreeSet<String>,
+    errors: OnceLock<BTreeSet<String>>,
+}
+
+impl Case {
+    /// Returns the rules that the unchanged deployment violates.
+    pub(super) fn errors(&self) -> &BTreeSet<String> {
+        self.errors.get_or_init(|| self.deployment.errors())
+    }
 }
 
 #[derive(Clone, Default)]
@@ -47,7 +53,9 @@ pub(super) static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| {
 
 fn entries(directory: &Path) -> impl Iterator<Item = PathBuf> + use<> {
     let entries = fs::read_dir(directory).into_iter().flatten();
-    entries.map(|entry| entry.unwrap().path())
+    // The order selects the sample.
+    let paths: BTreeSet<PathBuf> = entries.map(|entry| entry.unwrap().path()).collect();
+    paths.into_iter()
 }
 
 fn load(path: &Path) -> Option<Case> {
@@ -64,7 +72,7 @@ fn load(path: &Path) -> Option<Case> {
     let name = path.strip_prefix(golden::path("")).unwrap();
     (!deployment.documents.is_empty()).then(|| Case {
         name: name.display().to_string(),
-        errors: deployment.errors(),
+        errors: OnceLock::new(),
         deployment,
     })
 }

@@ -7,6 +7,9 @@ mod variations;
 
 use std::collections::BTreeSet;
 
+use krabka_format_tests::rows::Rows;
+use krabka_format_tests::table_tests;
+
 use corpus::CASES;
 use detail::Detail::{self, Command, EmptyMount, Label, UnreadMount, UnreadVariables, Variable};
 
@@ -44,17 +47,17 @@ enum Fate {
 
 /// Asserts that each error of a selected rule has this fate. A detail that hides no error must not
 /// add one to a valid deployment either.
-fn assert_fate(details: &[Detail], fate: Fate, is_selected: impl Fn(&str) -> bool) {
+fn assert_fate(rows: Rows, details: &[Detail], fate: Fate, is_selected: impl Fn(&str) -> bool) {
     let mut failures = Vec::new();
     for detail in details {
         let mut fault_count = 0;
-        for case in CASES.iter() {
+        for case in rows.of(CASES.iter()) {
             let selected: BTreeSet<&String> = case
-                .errors
+                .errors()
                 .iter()
                 .filter(|rule| is_selected(rule))
                 .collect();
-            if selected.is_empty() && (fate == Fate::Withheld || !case.errors.is_empty()) {
+            if selected.is_empty() && (fate == Fate::Withheld || !case.errors().is_empty()) {
                 continue;
             }
             let Some(changed) = detail.add_to(&case.deployment) else {
@@ -65,20 +68,32 @@ fn assert_fate(details: &[Detail], fate: Fate, is_selected: impl Fn(&str) -> boo
             let has_fate = selected
                 .iter()
                 .all(|rule| errors.contains(*rule) == (fate == Fate::Remains));
-            if !has_fate || (case.errors.is_empty() && !errors.is_empty()) {
+            if !has_fate || (case.errors().is_empty() && !errors.is_empty()) {
                 failures.push(format!(
                     "{} with {detail:?}: {:?} became {errors:?}",
-                    case.name, case.errors
+                    case.name,
+                    case.errors()
                 ));
             }
         }
-        assert!(fault_count > 0, "{detail:?} fits no faulty deployment");
+        assert!(
+            fault_count > 0 || rows == Rows::Sample,
+            "{detail:?} fits no faulty deployment"
+        );
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
-#[test]
-fn a_harmless_field_hides_no_error() {
+table_tests!(
+    a_harmless_field_hides_no_error,
+    a_guard_or_the_steps_of_the_image_hide_no_error,
+    an_unknown_that_cannot_override_a_value_hides_no_error_in_that_value,
+    an_unknown_that_may_override_a_value_withholds_the_error,
+    an_unknown_that_may_add_a_jar_withholds_a_missing_class,
+    unread_variables_withhold_the_errors_that_another_variable_cures
+);
+
+fn a_harmless_field_hides_no_error(rows: Rows) {
     let details = [
         Label,
         Variable {
@@ -97,11 +112,10 @@ fn a_harmless_field_hides_no_error() {
         EmptyMount("/bitnami/kafka/config"),
         UnreadMount("/srv/libs/certs"),
     ];
-    assert_fate(&details, Fate::Remains, |_| true);
+    assert_fate(rows, &details, Fate::Remains, |_| true);
 }
 
-#[test]
-fn a_guard_or_the_steps_of_the_image_hide_no_error() {
+fn a_guard_or_the_steps_of_the_image_hide_no_error(rows: Rows) {
     let details = [
         Command("if [ ! -f /run/ready ]; then echo wait; exit 1; else START; fi"),
         Command("test -s /run/key || exit 64; [ -n \"$TOKEN\" ] && exec START"),
@@ -109,11 +123,10 @@ fn a_guard_or_the_steps_of_the_image_hide_no_error() {
         Command("STEPS"),
         Command("for n in a b; do [[ -f /$n && -r /$n ]] || exit; done; START & wait"),
     ];
-    assert_fate(&details, Fate::Remains, |_| true);
+    assert_fate(rows, &details, Fate::Remains, |_| true);
 }
 
-#[test]
-fn an_unknown_that_cannot_override_a_value_hides_no_error_in_that_value() {
+fn an_unknown_that_cannot_override_a_value_hides_no_error_in_that_value(rows: Rows) {
     let details = [
         UnreadVariables,
         UnreadMount("/mnt/shared/config"),
@@ -121,13 +134,12 @@ fn an_unknown_that_cannot_override_a_value_hides_no_error_in_that_value() {
         Command("START & for n in $(seq 9); do kafka-topics --list | grep a; done; wait"),
         Command("export TOKEN=$(cat /run/token); echo \"$TOKEN\" >/tmp/token; START"),
     ];
-    assert_fate(&details, Fate::Remains, |rule| {
+    assert_fate(rows, &details, Fate::Remains, |rule| {
         EXPLICIT_VALUE_RULES.contains(&rule) || ADDRESS_RULES.contains(&rule)
     });
 }
 
-#[test]
-fn an_unknown_that_may_override_a_value_withholds_the_error() {
+fn an_unknown_that_may_override_a_value_withholds_the_error(rows: Rows) {
     let details = [
         Command(". /run/settings; START"),
         Command("if [ -f /run/settings ]; then . /run/settings; fi; START"),
@@ -140,13 +152,12 @@ fn an_unknown_that_may_override_a_value_withholds_the_error() {
         Command("cat /run/patch >>\"$TARGET\"; START"),
         Command("[ -d /run/b ] && export KAFKA_NODE_ID=7 KAFKA_CFG_NODE_ID=7; START"),
     ];
-    assert_fate(&details, Fate::Withheld, |rule| {
+    assert_fate(rows, &details, Fate::Withheld, |rule| {
         EXPLICIT_VALUE_RULES.contains(&rule)
     });
 }
 
-#[test]
-fn an_unknown_that_may_add_a_jar_withholds_a_missing_class() {
+fn an_unknown_that_may_add_a_jar_withholds_a_missing_class(rows: Rows) {
     let details = [
         UnreadVariables,
         UnreadMount("/opt/kafka/libs/plugin.jar"),
@@ -164,11 +175,10 @@ fn an_unknown_that_may_add_a_jar_withholds_a_missing_class() {
         },
         Command("cp /run/plugin.jar /opt/kafka/libs; START"),
     ];
-    assert_fate(&details, Fate::Withheld, |rule| rule == MISSING_CLASS);
+    assert_fate(rows, &details, Fate::Withheld, |rule| rule == MISSING_CLASS);
 }
 
-#[test]
-fn unread_variables_withhold_the_errors_that_another_variable_cures() {
+fn unread_variables_withhold_the_errors_that_another_variable_cures(rows: Rows) {
     let rules = [
         "container/collector-beside-default",
         "container/heap-below-buffer",
@@ -176,7 +186,7 @@ fn unread_variables_withhold_the_errors_that_another_variable_cures() {
         "images/dynamic-quorum",
         "reading/missing",
     ];
-    assert_fate(&[UnreadVariables], Fate::Withheld, |rule| {
+    assert_fate(rows, &[UnreadVariables], Fate::Withheld, |rule| {
         rules.contains(&rule)
     });
 }

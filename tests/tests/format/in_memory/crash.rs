@@ -12,6 +12,9 @@ use crate::runs;
 /// The maximum number of states that are visited for one crash.
 const MAX_STATES: usize = 4096;
 
+/// That maximum in `make test`. A few crashes have most of the states.
+const QUICK_MAX_STATES: usize = 64;
+
 /// The quick test takes one in this many runs of the table.
 const QUICK_RUN_INTERVAL: usize = 5;
 
@@ -56,26 +59,32 @@ fn finishes_the_job_after_a_crash_at_any_step() {
         println!("{}: {:#?}", expected.run.name, state.disk.contents().keys());
         return check_state(&id, &expected, &state);
     }
-    let visited = visit_crash_states(|number| number % QUICK_RUN_INTERVAL == 0);
+    let visited = visit_crash_states(QUICK_RUN_INTERVAL, QUICK_MAX_STATES);
     assert!(visited > 100, "only {visited} states were visited");
 }
 
 #[test]
 fn slow_finishes_every_kind_of_run_after_a_crash_at_any_step() {
-    let visited = visit_crash_states(|_| true);
+    let visited = visit_crash_states(1, QUICK_MAX_STATES);
+    assert!(visited > 500, "only {visited} states were visited");
+}
+
+#[test]
+fn exhaustive_finishes_every_kind_of_run_from_every_crash_state() {
+    let visited = visit_crash_states(1, MAX_STATES);
     assert!(visited > 4000, "only {visited} states were visited");
 }
 
-/// Checks each crash state of the selected runs, and returns the number of states.
-fn visit_crash_states(is_selected: impl Fn(usize) -> bool) -> usize {
+/// Checks the crash states of one in `interval` runs, and returns the number of states.
+fn visit_crash_states(interval: usize, max_states: usize) -> usize {
     let mut visited = 0;
     let runs = runs::all_with_kafka_storage().into_iter().enumerate();
-    for (number, run) in runs.filter(|(number, _)| is_selected(*number)) {
+    for (number, run) in runs.step_by(interval) {
         let expected = Baseline::record(run);
         let mut state_count = 0;
         check_durable_after_run(&expected, None).unwrap();
         for step in 0..expected.steps.len() {
-            for state in crash_states_at(&expected, None, step, MAX_STATES) {
+            for state in crash_states_at(&expected, None, step, max_states) {
                 state_count += 1;
                 check_state(&id(number, &state), &expected, &state);
             }

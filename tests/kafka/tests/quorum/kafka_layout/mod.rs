@@ -2,7 +2,7 @@
 //! log must begin with the same records as after Kafka's own formatter. The nodes must enforce the
 //! seeded credentials and access control entries.
 //!
-//! `make test-kafka` runs some of the cases. `make test-nodes SUITE=releases` runs
+//! `make test-nodes SUITE=releases` runs the ignored cases:
 //! every release in every quorum mode.
 
 mod cluster;
