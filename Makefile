@@ -94,6 +94,7 @@ unit:
 SUITE_BUILD := $(SHARED) $(WITHOUT_SANDBOX) --target-dir $(TARGET)/suite
 suite: export CARGO_BUILD_BUILD_DIR = $(abspath $(TARGET))
 suite: export CARGO_INCREMENTAL = 1
+suite: export KRABKA_FORMAT_SKIP_GUEST = 1
 suite: test-tools
 	@test -n '$(SUITE)' || { echo 'Name a suite, as in: make suite SUITE=format TEST=dry_run' >&2; exit 2; }
 	$(CARGO) build $(SUITE_BUILD) $(PROGRAMS)

@@ -21,7 +21,7 @@ use crate::environment::has_panicked;
 use crate::forms::{Form, Unavailable, binary, require_root};
 use crate::golden;
 use crate::suite::{Context, Suite};
-use crate::tools::{require_mount_namespace, require_program};
+use crate::tools::{require_mount_namespace, require_program, require_sandbox};
 use crate::volumes::install_program;
 
 /// A row must not count as refused because of a mistake in its command.
@@ -97,6 +97,9 @@ impl Row {
             if self.command.contains(&format!("{program} ")) {
                 require_program(program)?;
             }
+        }
+        if self.command.contains("--sandbox") {
+            require_sandbox()?;
         }
         if self.command.contains("unshare -rm") {
             require_mount_namespace()?;

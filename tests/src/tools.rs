@@ -43,6 +43,20 @@ pub fn require_mount_namespace() -> Result<(), Unavailable> {
     })
 }
 
+/// Checks that the program has a sandbox, for a test that passes `--sandbox` itself.
+///
+/// # Errors
+/// If it was built without the guest, as by `make suite`.
+pub fn require_sandbox() -> Result<(), Unavailable> {
+    if env::var_os("KRABKA_FORMAT_SKIP_GUEST").is_none_or(|skip| skip != "1") {
+        return Ok(());
+    }
+    Err(Unavailable {
+        missing: "no sandbox",
+        remedy: "run the test with `make test`".to_owned(),
+    })
+}
+
 fn missing_program(program: &str) -> Unavailable {
     Unavailable {
         missing: format!("no {program}").leak(),

@@ -1,7 +1,7 @@
 //! Tests `check --tracked` as the pre-commit hook of real Git repositories.
 
 use krabka_format_tests::storage::KafkaHome;
-use krabka_format_tests::tools::skip_without;
+use krabka_format_tests::tools::{require_sandbox, skip_unless, skip_without};
 
 use crate::repository::{INVALID_LINE, compose, properties};
 
@@ -140,7 +140,7 @@ fn an_unreadable_index_hides_no_file() {
 
 #[test]
 fn finds_the_index_from_a_subdirectory_and_in_the_sandbox() {
-    if skip_without(&["git"]) {
+    if skip_unless(require_sandbox()) || skip_without(&["git"]) {
         return;
     }
     for command in [

@@ -3,6 +3,7 @@
 
 use krabka_format_tests::combined_node::{DYNAMIC, ID, node};
 use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
+use krabka_format_tests::tools::{require_sandbox, skip_unless};
 
 const LISTENER: &str =
     "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT
@@ -65,6 +66,9 @@ fn assert_accepted(home: &KafkaHome, flags: &str) {
 
 #[test]
 fn a_first_format_refuses_what_it_refuses_for_scram() {
+    if skip_unless(require_sandbox()) {
+        return;
+    }
     for (password, text) in [
         ("${ADMIN_PASSWORD}", "unexpanded variable"),
         ("$(ADMIN_PASSWORD)", "unexpanded variable"),
@@ -81,6 +85,9 @@ fn a_first_format_refuses_what_it_refuses_for_scram() {
 
 #[test]
 fn accepts_real_passwords() {
+    if skip_unless(require_sandbox()) {
+        return;
+    }
     for password in [
         "x7$Qa9kd81mzPq",
         "pa$$word",
@@ -95,6 +102,9 @@ fn accepts_real_passwords() {
 
 #[test]
 fn inner_quotes_are_only_a_warning() {
+    if skip_unless(require_sandbox()) {
+        return;
+    }
     let home = node_accepting("'aster-9913'", "");
     assert_refused(&home, "--strict", "is in quotes");
     format(&home, PROGRAMS[0], "").assert_output(0, "is in quotes");
@@ -102,6 +112,9 @@ fn inner_quotes_are_only_a_warning() {
 
 #[test]
 fn judges_a_login_that_a_provider_supplies_whole() {
+    if skip_unless(require_sandbox()) {
+        return;
+    }
     let home = node_with(&format!("{KEY}=${{dir:HOME/secrets:login}}\n"));
     home.write("secrets/login", entry("${ADMIN_PASSWORD}"));
     assert_refused(&home, "", "unexpanded variable");
@@ -119,6 +132,9 @@ fn another_callback_handler_may_expand_a_password() {
 
 #[test]
 fn a_restart_goes_on_and_doctor_reports_the_password() {
+    if skip_unless(require_sandbox()) {
+        return;
+    }
     let home = node_accepting("${ADMIN_PASSWORD}", "");
     format(&home, PROGRAMS[0], "--ignore unexpanded-variable").assert_output(0, "Formatting");
     for program in PROGRAMS {
@@ -131,6 +147,9 @@ fn a_restart_goes_on_and_doctor_reports_the_password() {
 
 #[test]
 fn a_variable_that_the_pattern_excludes_has_no_value() {
+    if skip_unless(require_sandbox()) {
+        return;
+    }
     let with_pattern = |pattern| {
         let limit = format!("config.providers.env.param.allowlist.pattern={pattern}");
         node_accepting("${env:ADMIN_PASSWORD}", &limit)
@@ -147,6 +166,9 @@ fn a_variable_that_the_pattern_excludes_has_no_value() {
 /// Kafka 3.8 has added `allowed.paths`, and 4.3.2 resolves its links.
 #[test]
 fn a_file_outside_the_allowed_paths_has_no_value() {
+    if skip_unless(require_sandbox()) {
+        return;
+    }
     for (provider, reference) in [
         ("file", "${file:HOME/secrets/admin:password}"),
         ("dir", "${dir:HOME/secrets:admin}"),
@@ -173,6 +195,9 @@ fn a_file_outside_the_allowed_paths_has_no_value() {
 
 #[test]
 fn each_provider_ignores_the_allow_list_of_the_other_kind() {
+    if skip_unless(require_sandbox()) {
+        return;
+    }
     let limits = "config.providers.env.param.allowed.paths=HOME/other
                   config.providers.file.param.allowlist.pattern=NONE";
     let password = "${env:ADMIN_PASSWORD}${file:HOME/secrets/admin:password}";

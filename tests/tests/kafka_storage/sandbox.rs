@@ -2,6 +2,7 @@
 
 use krabka_format_tests::combined_node::{DYNAMIC, ID, node};
 use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
+use krabka_format_tests::tools::{require_sandbox, skip_unless};
 use krabka_format_tests::{command_tables, golden};
 
 /// Makes `krabka-format kafka-storage format` in a script use the sandbox.
@@ -31,6 +32,9 @@ fn run(prefix: &str, script: &str) -> ScriptOutput {
 
 #[test]
 fn output_and_files_match_the_native_run() {
+    if skip_unless(require_sandbox()) {
+        return;
+    }
     for (script, text) in [
         ("F -c p", "exit 0"),
         ("F -c p --json --add-scram-file users", "admin"),
@@ -90,11 +94,17 @@ fn output_and_files_match_the_native_run() {
 
 #[test]
 fn the_flag_may_follow_the_command() {
+    if skip_unless(require_sandbox()) {
+        return;
+    }
     run("", "F -c p --sandbox").assert_output(0, "exit 0");
 }
 
 #[test]
 fn a_file_that_is_not_on_the_command_line_is_a_note() {
+    if skip_unless(require_sandbox()) {
+        return;
+    }
     let store = "printf '%s\\n' listener.security.protocol.map=PLAINTEXT:SSL,CONTROLLER:PLAINTEXT \
                  ssl.keystore.location=absent.p12 ssl.keystore.password=a >>p; F -c p --strict";
     run("", store).assert_output(0, "exit 1");
@@ -106,6 +116,9 @@ fn a_file_that_is_not_on_the_command_line_is_a_note() {
 /// Left unresolved, the reference itself would become the name of the directory.
 #[test]
 fn a_config_provider_is_not_resolved_and_never_guessed() {
+    if skip_unless(require_sandbox()) {
+        return;
+    }
     for (class, reference) in [
         ("EnvVar", "VALUE"),
         ("File", "values:key"),
@@ -145,6 +158,9 @@ fn other_commands_and_the_environment_stay_outside() {
 /// These rows have the disks of real nodes, and everything that a format refuses by default.
 #[test]
 fn slow_recorded_commands_get_the_native_verdict() {
+    if skip_unless(require_sandbox()) {
+        return;
+    }
     let mut count = 0;
     for row in command_tables::rows("format") {
         let command = &row.command;

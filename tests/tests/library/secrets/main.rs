@@ -14,6 +14,7 @@ use std::process::Command;
 use krabka_format::run_from_args;
 use krabka_format_formatter::ExitCode;
 use krabka_format_tests::environment::temporary_directory;
+use krabka_format_tests::tools::{require_sandbox, skip_unless};
 
 /// The masked password. Because of the mask, a search does not find the needle itself.
 struct Needle(Vec<u8>);
@@ -74,6 +75,9 @@ fn read_at(memory: &File, buffer: &mut [u8], at: usize) -> io::Result<usize> {
 
 #[test]
 fn leaves_no_password_in_memory() {
+    if skip_unless(require_sandbox()) {
+        return;
+    }
     let directory = temporary_directory();
     let path = |name: &str| format!("{}/{name}", directory.path().display());
     let users = path("users");
