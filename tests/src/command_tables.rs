@@ -35,9 +35,9 @@ const REFUSALS: [&str; 3] = [
 #[derive(Debug)]
 pub struct Row {
     /// The subject and the name, as the name of a case.
-    name: String,
+    pub name: String,
     /// Whether the command acts as other users, or mounts file systems.
-    pub needs_root: bool,
+    needs_root: bool,
     /// The shell command.
     pub command: String,
     right: String,

@@ -161,23 +161,12 @@ fn slow_recorded_commands_get_the_native_verdict() {
     if skip_unless(require_sandbox()) {
         return;
     }
-    let mut count = 0;
-    for row in command_tables::rows("format") {
+    // The sandbox has no environment, config providers or key stores, so not every row fits.
+    let names = golden::text("commands/format/files/sandboxed-rows.txt");
+    let rows = command_tables::rows("format");
+    for name in names.lines() {
+        let row = rows.iter().find(|row| row.name == name).expect(name);
         let command = &row.command;
-        // The sandbox has no environment, key stores or mounts. Some rows only test it natively.
-        let needs_more = [
-            "--from-environment",
-            "keystore",
-            "strace",
-            "unshare",
-            "--sandbox",
-        ];
-        if !command.contains("krabka-format kafka-storage format")
-            || row.needs_root
-            || needs_more.iter().any(|word| command.contains(word))
-        {
-            continue;
-        }
         let [native, sandboxed] = ["", IN_SANDBOX].map(|prefix| {
             let golden = golden::path(".");
             let script = format!("{prefix}GOLDEN='{}'\n{command}", golden.display());
@@ -185,7 +174,5 @@ fn slow_recorded_commands_get_the_native_verdict() {
             (output.exit, output.stderr.matches("Warning: ").count())
         });
         assert_eq!(sandboxed, native, "{command}");
-        count += 1;
     }
-    assert!(count >= 30, "{count}");
 }
