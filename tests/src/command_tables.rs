@@ -31,13 +31,16 @@ const REFUSALS: [&str; 3] = [
     "--found-until has passed",
 ];
 
+/// This advice would send the reader of `check` in a circle, or to a tool for dead clusters.
+const NO_ADVICE_OF_CHECK: [&str; 2] = ["Run krabka-format check", "restore collect"];
+
 /// One row of a table.
 #[derive(Debug)]
 pub struct Row {
     /// The subject and the name, as the name of a case.
     pub name: String,
     /// Whether the command acts as other users, or mounts file systems.
-    needs_root: bool,
+    pub needs_root: bool,
     /// The shell command.
     pub command: String,
     right: String,
@@ -118,6 +121,11 @@ impl Row {
         let output = run(context, "row", &self.command, "");
         for claim in self.right.split("; ") {
             self.assert_claim(context, claim, &output);
+        }
+        if self.command.contains(" check ") {
+            let stdout = String::from_utf8_lossy(&output.stdout);
+            let misleads = NO_ADVICE_OF_CHECK.iter().any(|text| stdout.contains(text));
+            assert!(!misleads, "{output:?}");
         }
     }
 

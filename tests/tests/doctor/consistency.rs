@@ -67,10 +67,12 @@ fn assert_commands_agree(context: &Context, table: &'static str, rows: Rows) {
     for state in rows.of(read_table(table)) {
         let disk = Disk::unpack(context.form(), &state);
         let before = modified_times(disk.context.dir(), "");
+        // `used_disks` has the arguments for the other tables, whose disks can exceed a `Tree`.
+        let tree = TABLES.contains(&table).then(|| disk.context.tree());
         let doctor = disk.doctor();
         assert_valid("doctor", &doctor);
-        // `used_disks` has the arguments for the other tables.
-        if TABLES.contains(&table) {
+        if let Some(tree) = tree {
+            disk.context.assert_unchanged(&tree);
             failures.extend(wrong_verdict(&state, Form::Native, &doctor));
         }
         let mut mismatches = vec![

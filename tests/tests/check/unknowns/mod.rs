@@ -51,7 +51,11 @@ fn assert_fate(rows: Rows, details: &[Detail], fate: Fate, is_selected: impl Fn(
     let mut failures = Vec::new();
     for detail in details {
         let mut fault_count = 0;
-        for case in rows.of(CASES.iter()) {
+        for (index, case) in CASES.iter().enumerate() {
+            // A sample takes every case until one has a fault, so that it tests something.
+            if rows == Rows::Sample && Rows::having(index) != rows && fault_count > 0 {
+                continue;
+            }
             let selected: BTreeSet<&String> = case
                 .errors()
                 .iter()
@@ -76,10 +80,7 @@ fn assert_fate(rows: Rows, details: &[Detail], fate: Fate, is_selected: impl Fn(
                 ));
             }
         }
-        assert!(
-            fault_count > 0 || rows == Rows::Sample,
-            "{detail:?} fits no faulty deployment"
-        );
+        assert!(fault_count > 0, "{detail:?} fits no faulty deployment");
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
