@@ -31,15 +31,6 @@ const FOLDERS: [&str; 12] = [
     "used-disks",
 ];
 
-/// The archives in these folders that were recorded for one test, and have no expected results here.
-const SINGLE_PURPOSE: [&str; 5] = [
-    "commands/doctor/files/seeds-and-migrations",
-    "commands/format/files/controller-with-data-directory",
-    "commands/format/files/never-joined",
-    "commands/format/files/sole-voter-two-volumes",
-    "commands/format/files/used-node",
-];
-
 const KAFKA: &str = "--kafka-version 4.4.0";
 const METADATA_LOG: &str = "__cluster_metadata-0";
 const PAST_DEADLINE: &str = "-N --found-until 2020-01-01T00:00:00Z";
@@ -49,7 +40,6 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
         let files = names_in(&golden::path(folder));
         files.filter_map(move |file| Some(format!("{folder}/{}", file.strip_suffix(".tar.gz")?)))
     });
-    let archives = archives.filter(|archive| !SINGLE_PURPOSE.contains(&archive.as_str()));
     for (index, archive) in archives.enumerate() {
         let name = Rows::having(index).case_name(&archive.replace(['/', '-', '.'], "_"));
         suite = suite.case(&name, move |context| test_archive(context, &archive));
@@ -182,7 +172,7 @@ fn recorded_nodes(context: &Context, spare: &BTreeSet<String>) -> Vec<Node> {
     let mut groups: BTreeMap<(String, i32, String), Vec<String>> = BTreeMap::new();
     for directory in formatted_directories(context, "") {
         let marker = context.meta_properties(&directory);
-        let volume = directory.trim_suffix("/data");
+        let volume = directory.trim_suffix("/data").trim_suffix("/kafka-log1");
         let folder = volume.rsplit_once('/').map_or("", |(folder, _)| folder);
         let node_id = marker["node.id"].parse().expect(&directory);
         let key = (folder.to_owned(), node_id, marker["cluster.id"].clone());

@@ -161,18 +161,32 @@ fn slow_recorded_commands_get_the_native_verdict() {
     if skip_unless(require_sandbox()) {
         return;
     }
-    // The sandbox has no environment, config providers or key stores, so not every row fits.
-    let names = golden::text("commands/format/files/sandboxed-rows.txt");
-    let rows = command_tables::rows("format");
-    for name in names.lines() {
-        let row = rows.iter().find(|row| row.name == name).expect(name);
-        let command = &row.command;
+    // The sandbox has no environment, key stores or mounts. Some rows only test it natively.
+    let needs_more = [
+        "--from-environment",
+        "keystore",
+        "strace",
+        "unshare",
+        "--sandbox",
+    ];
+    let mut rows = command_tables::rows("format");
+    rows.retain(|row| {
+        row.command.contains("krabka-format kafka-storage format")
+            && !row.needs_root
+            && !needs_more.iter().any(|word| row.command.contains(word))
+    });
+    assert!(rows.len() >= 50, "{}", rows.len());
+    let mut failures = Vec::new();
+    for row in rows {
         let [native, sandboxed] = ["", IN_SANDBOX].map(|prefix| {
             let golden = golden::path(".");
-            let script = format!("{prefix}GOLDEN='{}'\n{command}", golden.display());
+            let script = format!("{prefix}GOLDEN='{}'\n{}", golden.display(), row.command);
             let output = KafkaHome::without_jars().bash(&script);
             (output.exit, output.stderr.matches("Warning: ").count())
         });
-        assert_eq!(sandboxed, native, "{command}");
+        if sandboxed != native {
+            failures.push(format!("{}: {sandboxed:?}, but {native:?}", row.name));
+        }
     }
+    assert!(failures.is_empty(), "{failures:#?}");
 }

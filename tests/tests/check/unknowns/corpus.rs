@@ -22,17 +22,6 @@ const TABLES: [&str; 5] = [
     "repositories",
 ];
 
-/// The cases that the lists of details and rules were not written for.
-const UNLABELLED: [&str; 7] = [
-    "appended-keys-a",
-    "cluster-misfiled-a",
-    "empty-item-a",
-    "far-script-a",
-    "log-dir-unread-a",
-    "script-workflow-a",
-    "variants-merged-a",
-];
-
 pub(super) struct Case {
     pub(super) name: String,
     pub(super) deployment: Deployment,
@@ -59,7 +48,6 @@ pub(super) static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| {
         .into_iter()
         .flat_map(|table| entries(&golden::path(table)));
     let paths = rule_inputs.chain(directories.filter(|path| path.is_dir()));
-    let paths = paths.filter(|path| !UNLABELLED.iter().any(|name| path.ends_with(name)));
     paths.filter_map(|path| load(&path)).collect()
 });
 
