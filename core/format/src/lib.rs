@@ -63,7 +63,6 @@ extern crate std;
 
 mod append;
 pub mod boot;
-mod btree;
 mod code;
 #[cfg(feature = "conformance")]
 pub mod conformance;
@@ -76,7 +75,6 @@ pub mod features;
 pub mod filesystem;
 mod flags;
 pub mod format;
-mod heap_sort;
 pub mod ids;
 #[doc(hidden)]
 pub mod internal;

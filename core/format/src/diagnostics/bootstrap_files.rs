@@ -344,7 +344,7 @@ impl BootstrapFile {
                 // Kafka too keeps the voters by their node ids.
                 let voters = voters.into_iter().filter_map(voter_from_record);
                 let by_id: BTreeMap<i32, Voter> =
-                    crate::btree::collect(voters.map(|voter| (voter.node_id, voter)));
+                    voters.map(|voter| (voter.node_id, voter)).collect();
                 self.voters = Some(by_id.into_values().collect());
             }
             _ => {}

@@ -1,9 +1,8 @@
 //! Checks that the formatted directories belong to one node of one cluster.
 
 use alloc::borrow::ToOwned as _;
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
-
-use litemap::LiteMap;
 
 use crate::filesystem::join;
 use crate::ids::{ClusterId, DirectoryId, NodeId};
@@ -46,7 +45,7 @@ pub fn id_conflicts<'a>(
     // Java compares strings by UTF-16 units.
     formatted.sort_unstable_by(|(a, _), (b, _)| a.encode_utf16().cmp(b.encode_utf16()));
     let mut errors = Vec::new();
-    let mut seen: LiteMap<DirectoryId, &str> = LiteMap::new();
+    let mut seen: BTreeMap<DirectoryId, &str> = BTreeMap::new();
     for (path, properties) in formatted {
         let read = properties.cluster_id_text();
         let expected = *cluster_id.get_or_insert(read);

@@ -5,8 +5,6 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::iter;
 
-use litemap::LiteMap;
-
 use super::feature::Feature;
 use super::metadata_version::MetadataVersion;
 
@@ -17,7 +15,7 @@ pub struct FinalizedFeatures {
     metadata_version: MetadataVersion,
     /// The levels that were set for other features. A feature that is not in this map has
     /// its default level.
-    overrides: LiteMap<Feature, i16>,
+    overrides: BTreeMap<Feature, i16>,
 }
 
 impl FinalizedFeatures {
@@ -25,7 +23,7 @@ impl FinalizedFeatures {
     /// level of metadata.version in `overrides`.
     pub(super) fn new(
         metadata_version: MetadataVersion,
-        mut overrides: LiteMap<Feature, i16>,
+        mut overrides: BTreeMap<Feature, i16>,
     ) -> Self {
         overrides.remove(&Feature::MetadataVersion);
         Self {
@@ -148,7 +146,7 @@ mod tests {
             let changed = version.did_metadata_change();
             assert_eq!(format!("{level}\t{version}\t{changed}\t{levels}"), row);
             assert_eq!(
-                text(FinalizedFeatures::new(version, LiteMap::new()).krabka_order()),
+                text(FinalizedFeatures::new(version, BTreeMap::new()).krabka_order()),
                 levels
             );
             rows += 1;

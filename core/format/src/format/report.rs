@@ -6,13 +6,11 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::fmt;
 
-use litemap::LiteMap;
 use serde::{Deserialize, Serialize};
 
 use super::error::FormatError;
 use super::plan::{IdSource, Plan, PlannedFile};
 use super::request::{CheckedRequest, Quorum};
-use crate::btree;
 use crate::exit_code::ExitCode;
 use crate::features::{Feature, MetadataVersion};
 use crate::filesystem::{Durability, Owner, Readers};
@@ -319,13 +317,14 @@ impl Report {
             let written = features
                 .krabka_order()
                 .chain(has_checkpoint.then_some(kraft_version));
-            self.features =
-                btree::collect(written.map(|(feature, level)| (feature.name().to_owned(), level)));
+            self.features = written
+                .map(|(feature, level)| (feature.name().to_owned(), level))
+                .collect();
         }
         self.voters = plan.voters.iter().flatten().cloned().collect();
         self.seeded = Seeded::from_plan(plan);
         // There may be thousands of directories, so they are looked up in a map.
-        let mut by_path = LiteMap::new_vec();
+        let mut by_path = BTreeMap::new();
         for directory in &mut self.directories {
             by_path.insert(directory.path.clone(), directory);
         }
@@ -357,7 +356,7 @@ impl Report {
 
     /// Adds the state of the log directories after a failed run.
     pub(super) fn add_state_after_failure(&mut self, survey: &Survey) {
-        let mut by_path = LiteMap::new_vec();
+        let mut by_path = BTreeMap::new();
         for directory in &survey.directories {
             by_path.insert(directory.path.as_str(), &directory.state);
         }

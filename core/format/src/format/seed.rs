@@ -3,7 +3,6 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use crate::btree;
 use crate::records::{MetadataRecord, ScramMechanism};
 use crate::seed::{AclSpecification, ScramSpecification};
 
@@ -50,7 +49,9 @@ impl Seed {
     /// Returns the effective credentials: the last one for each user and mechanism.
     pub fn counting_credentials(&self) -> BTreeMap<(&str, ScramMechanism), &ScramSpecification> {
         let credentials = self.credentials.iter();
-        btree::collect(credentials.map(|credential| (credential.whose(), credential)))
+        credentials
+            .map(|credential| (credential.whose(), credential))
+            .collect()
     }
 
     /// Returns whether the seed has credentials, either as specifications or as records. If

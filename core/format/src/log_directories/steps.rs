@@ -4,11 +4,9 @@
 //! no handle. To *publish* a log directory is to rename its `meta.properties.tmp` into place.
 //! *Leftovers* are the files of an interrupted run.
 
-use alloc::collections::BTreeSet;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
-
-use litemap::LiteMap;
 
 use super::progress::Progress;
 use super::survey::{Leftovers, Survey};
@@ -176,7 +174,7 @@ pub(crate) struct Steps {
     planned: Vec<Step>,
     places: Vec<PlaceOrigin>,
     /// The places of the directories on all routes. Several routes may share an ancestor.
-    route_places: LiteMap<DirectoryKey, Place>,
+    route_places: BTreeMap<DirectoryKey, Place>,
     /// The existing directories that a planned step already syncs. They need no further
     /// [`Step::SyncParent`].
     synced_parents: BTreeSet<Identity>,

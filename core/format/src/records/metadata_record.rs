@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 
 use super::access_control::AccessControlEntry;
 use super::client_quota::ClientQuota;
-use crate::btree;
 use crate::ids::Uuid;
 use crate::shown::Shown;
 
@@ -208,7 +207,9 @@ impl TopicConfig {
         let overrides = overrides.into_iter();
         Self {
             topic: topic.into(),
-            overrides: btree::collect(overrides.map(|(name, value)| (name.into(), value.into()))),
+            overrides: overrides
+                .map(|(name, value)| (name.into(), value.into()))
+                .collect(),
         }
     }
 }

@@ -11,7 +11,7 @@
 //! directory with a name of the same kind.
 
 use krabka_format_formatter::internal::filesystem::components;
-use litemap::LiteMap;
+use std::collections::BTreeMap;
 
 /// A path below a preopened directory.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -32,7 +32,7 @@ pub(crate) struct PreopenIndex {
 }
 
 /// The names of preopened directories, keyed by their components joined with `/`.
-type Names = LiteMap<String, Spellings>;
+type Names = BTreeMap<String, Spellings>;
 
 /// The preopened directories whose names have the same components, such as `d` and `./d`.
 #[derive(Debug, Clone, Default)]
@@ -40,7 +40,7 @@ struct Spellings {
     /// The number of the last such directory.
     last: usize,
     /// The number of the last directory with each exact spelling.
-    by_spelling: LiteMap<String, usize>,
+    by_spelling: BTreeMap<String, usize>,
 }
 
 impl PreopenIndex {

@@ -5,10 +5,9 @@
 //! checked before the quorum mode and the dependencies.
 
 use alloc::borrow::ToOwned as _;
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
-
-use litemap::LiteMap;
 
 use super::error::FeatureError;
 use super::feature::Feature;
@@ -175,7 +174,7 @@ fn apply_kafka_release(
     kafka: KafkaRelease,
     version: MetadataVersion,
     unstable: bool,
-    levels: &mut LiteMap<Feature, i16>,
+    levels: &mut BTreeMap<Feature, i16>,
 ) -> Result<(), FeatureError> {
     for feature in Feature::BY_NAME
         .iter()
@@ -292,8 +291,8 @@ fn check_level(feature: Feature, level: i16, unstable: bool) -> Result<(), Featu
 }
 
 /// Refuses a repeated feature. Kafka uses its last level instead.
-fn reject_duplicates(given: Vec<(Feature, i16)>) -> Result<LiteMap<Feature, i16>, FeatureError> {
-    let mut levels = LiteMap::new();
+fn reject_duplicates(given: Vec<(Feature, i16)>) -> Result<BTreeMap<Feature, i16>, FeatureError> {
+    let mut levels = BTreeMap::new();
     for (feature, level) in given {
         if levels.insert(feature, level).is_some() {
             return Err(FeatureError::Repeated { feature });

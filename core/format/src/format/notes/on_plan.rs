@@ -28,10 +28,6 @@ use crate::log_directories::{
 use crate::seed::ScramFileError;
 use crate::shown::{Shown, noun};
 
-/// False in the released module for init containers, which `packaging/dist-wasm` builds. It runs only in
-/// external WASI runtimes, which show no modes, and it has a size limit.
-const MAY_SEE_MODES: bool = option_env!("KRABKA_FORMAT_WITHOUT_MODES").is_none();
-
 declare_notes! {
     /// A data directory holds a metadata log, which stops the node.
     #[note(Warning, MetadataLogElsewhere)]
@@ -149,9 +145,7 @@ pub(crate) fn review_plan(
     }
     notes.extend(of_node.into_iter().chain(of_disks));
     notes.extend(check_file_modes(plan, filesystem));
-    if MAY_SEE_MODES {
-        add_readable_keys(&mut notes, survey, &node);
-    }
+    add_readable_keys(&mut notes, survey, &node);
     let paths = plan.directories.iter().map(|planned| planned.path.as_str());
     let relocated = paths.filter(|path| filesystem.is_below_relative_preopen(path));
     notes.extend(relocated.map(|path| relative_preopen(Shown(path))));

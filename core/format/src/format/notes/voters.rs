@@ -1,11 +1,10 @@
 //! The notes about voters that are recorded, but look wrong. Kafka records them too, but the
 //! quorum may never form.
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
-
-use litemap::LiteMap;
 
 use super::Note;
 use super::declare::declare_notes;
@@ -196,7 +195,7 @@ fn check_initial_controllers(voters: &VoterSet, request: &CheckedRequest) -> Vec
 
 /// Groups the voters by a key, and returns the groups of more than one voter.
 fn duplicates_by<K: Ord>(voters: &VoterSet, key: impl Fn(&Voter) -> K) -> Vec<(K, Vec<&Voter>)> {
-    let mut by_key: LiteMap<K, Vec<&Voter>> = LiteMap::new();
+    let mut by_key: BTreeMap<K, Vec<&Voter>> = BTreeMap::new();
     for voter in voters {
         by_key.entry(key(voter)).or_default().push(voter);
     }

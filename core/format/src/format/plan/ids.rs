@@ -5,7 +5,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::planned::IdSource;
-use crate::btree;
 use crate::filesystem::join;
 use crate::format::error::FormatError;
 use crate::format::request::{CheckedRequest, Quorum};
@@ -133,8 +132,7 @@ fn metadata_directory_id(
 
 /// Returns the directory ids that a generated id must not repeat.
 fn used_directory_ids(request: &CheckedRequest, survey: &Survey) -> BTreeSet<DirectoryId> {
-    let mut used_ids: BTreeSet<_> =
-        btree::collect(survey.directory_ids().chain(request.directory_id));
+    let mut used_ids: BTreeSet<_> = survey.directory_ids().chain(request.directory_id).collect();
     if let Quorum::InitialControllers(voters) = &request.quorum {
         used_ids.extend(voters.iter().map(|voter| DirectoryId(voter.directory_id)));
     }

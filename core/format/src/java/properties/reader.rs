@@ -9,8 +9,6 @@ use alloc::vec::Vec;
 
 use thiserror::Error;
 
-use crate::btree;
-
 /// The reason why Java refuses to load a file; the message is Java's.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 pub enum PropertiesError {
@@ -32,7 +30,7 @@ pub enum PropertiesError {
 pub fn load(bytes: &[u8]) -> Result<BTreeMap<String, String>, PropertiesError> {
     let pairs = load_with_lines(bytes).map_err(|(_, error)| error)?;
     let pairs = pairs.into_iter().map(|(_, key, value)| (key, value));
-    Ok(btree::collect(pairs))
+    Ok(pairs.collect())
 }
 
 /// A line number, a key and a value.

@@ -2,9 +2,8 @@
 //! changed on disk.
 #![deny(clippy::wildcard_enum_match_arm)]
 
-use alloc::collections::BTreeSet;
+use alloc::collections::{BTreeMap, BTreeSet};
 
-use litemap::LiteMap;
 use serde::{Deserialize, Serialize};
 
 use super::error::{StepError, classify_concurrent_change, file_error};
@@ -36,8 +35,8 @@ pub fn rehearse(
     let mut dry_run = DryRun {
         executor: Executor::new(survey, places),
         created: BTreeSet::new(),
-        free_space: LiteMap::new(),
-        pools: LiteMap::new(),
+        free_space: BTreeMap::new(),
+        pools: BTreeMap::new(),
         foresight: Foresight::Clear,
     };
     for step in steps {
@@ -59,9 +58,9 @@ struct DryRun<'a> {
     /// The directories that the steps so far would have created.
     created: BTreeSet<(Place, &'a str)>,
     /// The space that the steps so far would leave free.
-    free_space: LiteMap<SpacePool, Room>,
+    free_space: BTreeMap<SpacePool, Room>,
     /// The pool of each checked directory, or the reason why the plan would fail there.
-    pools: LiteMap<Place, Result<SpacePool, Fault>>,
+    pools: BTreeMap<Place, Result<SpacePool, Fault>>,
     foresight: Foresight,
 }
 

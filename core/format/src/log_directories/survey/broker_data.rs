@@ -6,7 +6,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use crate::btree;
 use crate::filesystem::{Directory, Entry, EntryKind, Fault};
 use crate::layout::{
     BROKER_FILES, METADATA_PARTITION, PARTITION_FILES, ZERO_CHECKPOINT, is_aside,
@@ -59,7 +58,7 @@ impl BrokerData {
         let partitions: Vec<PartitionName<'_>> = directories
             .filter_map(|entry| PartitionName::parse(&entry.name))
             .collect();
-        let topics: BTreeSet<&str> = btree::collect(partitions.iter().map(|name| name.topic));
+        let topics: BTreeSet<&str> = partitions.iter().map(|name| name.topic).collect();
         let metadata_log = entries.iter().any(is_metadata_log_file);
         let has_broker_data =
             metadata_log || !partitions.is_empty() || entries.iter().any(is_broker_file);

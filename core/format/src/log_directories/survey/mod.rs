@@ -7,19 +7,16 @@
 
 use alloc::borrow::ToOwned;
 use alloc::boxed::Box;
-use alloc::collections::BTreeSet;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
-
-use litemap::LiteMap;
 
 use super::unfinished;
 use crate::filesystem::{
     self, Directory, Entry, EntryKind, ErrorKind, Fault, Filesystem, FsError, Holder, Identity,
     Lock, Opened,
 };
-use crate::heap_sort::sorted;
 use crate::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_RECORDS, BROKER_LOCK, LEGACY_META_PROPERTIES, Layout,
     METADATA_PARTITION, TRIAL_FILE, ZERO_CHECKPOINT,
@@ -563,7 +560,7 @@ impl OpenedPath {
 /// Opens the directories, and keeps each only once, even if it was given in several
 /// spellings. The first spelling is kept as the path.
 fn open_distinct(filesystem: &dyn Filesystem, paths: &[String]) -> Vec<OpenedPath> {
-    let mut index_by_key = LiteMap::new_vec();
+    let mut index_by_key = BTreeMap::new();
     let mut distinct: Vec<OpenedPath> = Vec::new();
     for path in paths {
         let opened_path = OpenedPath::open(filesystem, path);
@@ -696,10 +693,11 @@ pub(crate) fn state_from_entries(
             _ => foreign.push(entry),
         }
     }
-    leftovers.files = sorted(leftovers.files);
+    leftovers.files.sort_unstable();
+    foreign.sort_unstable();
     Ok(if !foreign.is_empty() {
         State::Foreign {
-            entries: sorted(foreign),
+            entries: foreign,
             more,
         }
     } else if leftovers == Leftovers::default() {

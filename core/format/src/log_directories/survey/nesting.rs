@@ -6,15 +6,13 @@
 //! There may be thousands of directories, so they are not compared in pairs. Instead, the ancestors
 //! of each directory are looked up among the other log directories.
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
-
-use litemap::LiteMap;
 
 use super::OpenedPath;
 use super::error::SurveyError;
 use crate::filesystem::{Identity, Opened, components, is_absolute};
-use crate::heap_sort::sorted;
 
 /// The position of a log directory in the list of all given log directories.
 type Position = usize;
@@ -155,10 +153,10 @@ fn check_all(candidates: &[Candidate<'_>]) -> Result<(), SurveyError> {
 
 /// The accessible log directories. The key is the nearest existing directory, and the missing names
 /// below it.
-type IdentityIndex<'a> = LiteMap<(Identity, &'a [String]), Position>;
+type IdentityIndex<'a> = BTreeMap<(Identity, &'a [String]), Position>;
 
 fn index_by_identity<'a>(candidates: &[Candidate<'a>]) -> IdentityIndex<'a> {
-    let mut by_identity = LiteMap::new_vec();
+    let mut by_identity = BTreeMap::new();
     for (candidate, position) in candidates.iter().zip(0..) {
         if let Some((identity, opened)) = candidate.opened {
             let key = (*identity, opened.missing.as_slice());
@@ -181,22 +179,23 @@ fn outer_by_identity(inner: &Candidate<'_>, by_identity: &IdentityIndex<'_>) -> 
 }
 
 /// Maps each nested log directory to the first log directory whose path is a prefix of its path.
-fn outer_by_path(lexical_paths: &[Option<LexicalPath<'_>>]) -> LiteMap<Position, Position> {
+fn outer_by_path(lexical_paths: &[Option<LexicalPath<'_>>]) -> BTreeMap<Position, Position> {
     struct Prefix<'a> {
         path: &'a LexicalPath<'a>,
         position: Position,
         /// The first log directory that contains this prefix.
         first_outer: Option<Position>,
     }
-    let paths: Vec<(&LexicalPath, Position)> = lexical_paths
+    let mut paths: Vec<_> = lexical_paths
         .iter()
         .zip(0..)
         .filter_map(|(path, position)| Some((path.as_ref()?, position)))
         .collect();
-    let mut found = LiteMap::new_vec();
+    paths.sort_unstable();
+    let mut found = BTreeMap::new();
     // The paths with which the current path begins, the shortest first.
     let mut stack: Vec<Prefix> = Vec::new();
-    for (path, position) in sorted(paths) {
+    for (path, position) in paths {
         while stack
             .pop_if(|outer| !path.starts_with(outer.path))
             .is_some()

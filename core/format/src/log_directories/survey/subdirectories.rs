@@ -6,7 +6,6 @@ use alloc::vec::Vec;
 
 use super::{State, Survey, SurveyedDirectory};
 use crate::filesystem::{Directory, EntryKind};
-use crate::heap_sort::sorted;
 use crate::layout::METADATA_PARTITION;
 use crate::meta_properties::FILE_NAME;
 
@@ -46,7 +45,8 @@ impl Survey {
         entries.retain(|entry| {
             entry.kind == EntryKind::Directory && !self.leads_to_log_directory(parent, entry)
         });
-        let names = sorted(entries.into_iter().map(|entry| entry.name).collect());
+        let mut names: Vec<String> = entries.into_iter().map(|entry| entry.name).collect();
+        names.sort_unstable();
         let log_directory = names.iter().find(|name| is_log_directory(handle, name));
         Some(Subdirectories {
             log_directory: log_directory.cloned(),

@@ -1,5 +1,6 @@
 //! Compares a request with the content of a metadata log directory that is already formatted.
 
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -18,7 +19,6 @@ use crate::format::notes::Note;
 use crate::format::notes::declare::declare_notes;
 use crate::format::request::{CheckedRequest, Quorum};
 use crate::format::seed::Seed;
-use crate::heap_sort::sorted;
 use crate::ids::DirectoryId;
 use crate::layout::Layout;
 use crate::records::MetadataRecord;
@@ -201,9 +201,8 @@ fn compare_bootstrap_files(
 fn compare_voters(asked: Option<&[Voter]>, found: &[Voter]) -> Option<Note> {
     let asked = asked?;
     let key = |voter: &Voter| (voter.node_id, voter.directory_id, voter.endpoint.address());
-    let sorted_keys = |voters: &[Voter]| sorted(voters.iter().map(key).collect());
-    let found_keys = sorted_keys(found);
-    let asked_keys = sorted_keys(asked);
+    let found_keys: BTreeSet<_> = found.iter().map(key).collect();
+    let asked_keys: BTreeSet<_> = asked.iter().map(key).collect();
     if found_keys == asked_keys {
         let name = |voters: &[Voter]| voters.first().map(|voter| voter.endpoint.listener.clone());
         let found = name(found)?;
@@ -211,10 +210,10 @@ fn compare_voters(asked: Option<&[Voter]>, found: &[Voter]) -> Option<Note> {
         return (found != asked).then(|| other_listener_name(&found, &asked));
     }
     // The note shows only the first voters of a long list, so those that differ come first.
-    let texts = |voters: &[Voter], others: &[_]| -> Vec<String> {
+    let texts = |voters: &[Voter], others: &BTreeSet<_>| -> Vec<String> {
         let (shared, differing): (Vec<_>, Vec<_>) = voters
             .iter()
-            .partition(|voter| others.binary_search(&key(voter)).is_ok());
+            .partition(|voter| others.contains(&key(voter)));
         differing
             .iter()
             .chain(&shared)

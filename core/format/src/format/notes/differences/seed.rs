@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 
 use super::{no_access_control_entries, no_credentials, no_records, other_credentials};
 use crate::Note;
-use crate::btree;
 use crate::format::caller_records;
 use crate::format::seed::Seed;
 use crate::ids::Uuid;
@@ -35,7 +34,7 @@ pub(super) fn compare_seed(
     // Kafka's encoding lack some of krabka's fields, so derive those first.
     let mut stored = stored.to_vec();
     caller_records::fill_missing_fields(&mut stored).ok();
-    let stored: BTreeSet<Vec<u8>> = btree::collect(stored.iter().filter_map(encode));
+    let stored: BTreeSet<Vec<u8>> = stored.iter().filter_map(encode).collect();
     let is_missing = |record: &MetadataRecord| match encode(record) {
         Some(bytes) => !stored.contains(&bytes),
         None => true,
@@ -73,7 +72,7 @@ fn compare_credentials(
         MetadataRecord::ScramCredential(it) => Some(((it.user.as_str(), it.mechanism), it)),
         _ => None,
     });
-    let stored: BTreeMap<_, &ScramCredential> = btree::collect(credentials);
+    let stored: BTreeMap<_, &ScramCredential> = credentials.collect();
     let mut missing = Vec::new();
     let mut differing = Vec::new();
     for ((user, mechanism), specification) in requested.counting_credentials() {
