@@ -4,18 +4,23 @@
 //! The command line and the native file system both depend on this crate, so that neither depends
 //! on the other. It is internal.
 
+mod clock;
+mod entropy;
 mod errno;
 mod input_files;
 #[cfg(not(target_os = "wasi"))]
 mod jobs;
 mod process;
 mod read_file;
+mod streams;
 
+pub use entropy::SystemEntropy;
 pub use errno::fault;
 pub use input_files::InputFiles;
-pub use process::{SystemEntropy, ThisProcess, read_bounded};
+pub use process::ThisProcess;
 pub use read_file::OpenFile;
 pub use read_file::OpenStream;
+pub use streams::read_bounded;
 
 /// The variable by which the npm package says that it runs on Windows.
 pub const HOST_WINDOWS_PATHS: &str = "KRABKA_FORMAT_HOST_WINDOWS_PATHS";
