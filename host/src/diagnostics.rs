@@ -8,7 +8,7 @@ use krabka_format_check::discovery::{Request, Selector};
 use krabka_format_check::report::Checked;
 use krabka_format_cli::{check_silently, examine_node};
 use krabka_format_command::render::Line;
-use krabka_format_disks::doctor::{Examination, Question};
+use krabka_format_disks::doctor::{DoctorOptions, Examination};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::internal::shown::Shown;
 
@@ -152,12 +152,12 @@ pub fn check<P: Into<String>>(
             .collect::<Result<_, _>>()?,
         ..Request::default()
     };
-    let mut form = LibraryPlatform::default();
+    let mut system = LibraryPlatform::default();
     let variables = options.variables.iter();
-    form.variables = variables
+    system.variables = variables
         .map(|(name, value)| (name.into(), value.into()))
         .collect();
-    check_silently(&request, options.kafka_version.clone(), &mut form).map_err(|refusal| {
+    check_silently(&request, options.kafka_version.clone(), &mut system).map_err(|refusal| {
         CheckError {
             code: refusal.code,
             message: refusal.text,
@@ -182,9 +182,9 @@ pub fn check<P: Into<String>>(
 /// assert_eq!(doctor(&question).verdict, Verdict::Starts);
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
-pub fn doctor(question: &Question) -> Examination {
+pub fn doctor(doctor_options: &DoctorOptions) -> Examination {
     examine_node(
-        question,
+        doctor_options,
         &LibraryPlatform::default(),
         &mut Vec::<Line>::new(),
     )

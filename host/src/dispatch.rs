@@ -3,7 +3,7 @@
 use krabka_format_cli::{Invocation, Typed, execute, resolve_path_arguments};
 use krabka_format_command::console::{Console, Styled};
 use krabka_format_command::exit::{Ended, print_usage};
-use krabka_format_command::form::{Form, Inputs};
+use krabka_format_command::system::{Inputs, System};
 use krabka_format_command::usage::Usage;
 use krabka_format_formatter::records::MetadataRecord;
 use krabka_format_native::NativeFilesystem;
@@ -21,11 +21,11 @@ pub fn run(
     caller: Caller,
     console: &mut dyn Console,
 ) -> Ended {
-    let form: &mut dyn Form = match caller {
+    let system: &mut dyn System = match caller {
         Caller::Program => &mut ThisProcess::new(NativeFilesystem),
         Caller::Library => &mut LibraryPlatform::default(),
     };
-    let inputs = &match resolve_path_arguments(inputs, form) {
+    let inputs = &match resolve_path_arguments(inputs, system) {
         Ok(inputs) => inputs,
         Err(usage) => return end_with_usage(&usage, console),
     };
@@ -43,9 +43,9 @@ pub fn run(
         print_usage(&usage, console).into()
     } else if typed.sandbox {
         let has_records = !records.is_empty();
-        sandboxed::run(inputs, invocation, has_records, caller, form, console)
+        sandboxed::run(inputs, invocation, has_records, caller, system, console)
     } else {
-        execute(invocation, records, form, console)
+        execute(invocation, records, system, console)
     }
 }
 

@@ -91,7 +91,9 @@ pub mod check {
 
 /// The input and the result of [`doctor()`].
 pub mod doctor {
-    pub use krabka_format_disks::doctor::{Effect, Entry, Examination, Question, Verdict};
+    pub use krabka_format_disks::doctor::{
+        DoctorOptions as Question, Effect, Entry, Examination, Verdict,
+    };
 }
 
 /// What the two programs of this package need. Any release may change it.

@@ -2,8 +2,8 @@
 
 use std::ffi::OsString;
 
-use krabka_format_command::form::Inputs;
 use krabka_format_command::render::{Line, Stream};
+use krabka_format_command::system::Inputs;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::format::{self, FailedRun, Report, Request, RunOptions};
 use krabka_format_formatter::records::MetadataRecord;

@@ -2,7 +2,7 @@
 
 use krabka_format::internal::{self, Caller};
 use krabka_format_cli::ProcessStreams;
-use krabka_format_command::form::Inputs;
+use krabka_format_command::system::Inputs;
 
 fn main() -> std::process::ExitCode {
     let inputs = Inputs::of_this_process().with_krabka_version();

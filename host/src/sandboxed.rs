@@ -21,9 +21,9 @@ mod with_guest {
     use krabka_format_cli::{Invocation, SandboxInputs, prepare_for_sandbox};
     use krabka_format_command::console::{Console, Styled};
     use krabka_format_command::exit::{Ended, print_usage};
-    use krabka_format_command::form::{Form, Inputs};
     use krabka_format_command::format::{ParsedFormat, succeed};
     use krabka_format_command::render::{self, Line, Stream};
+    use krabka_format_command::system::{Inputs, System};
     use krabka_format_command::usage::Usage;
     use krabka_format_formatter::Code;
     use krabka_format_formatter::filesystem::Fault;
@@ -48,7 +48,7 @@ mod with_guest {
         invocation: &Invocation,
         has_records: bool,
         caller: Caller,
-        form: &mut dyn Form,
+        system: &mut dyn System,
         console: &mut dyn Console,
     ) -> Ended {
         let run_job =
@@ -63,8 +63,10 @@ mod with_guest {
                 let usage = Usage::new("--sandbox takes no records from the caller");
                 Ok(print_usage(&usage, console).into())
             }
-            Invocation::Format(invocation) => run_format(inputs, invocation, caller, form, console),
-            Invocation::Dump(dump) => match dump.with_directories(form, console) {
+            Invocation::Format(invocation) => {
+                run_format(inputs, invocation, caller, system, console)
+            }
+            Invocation::Dump(dump) => match dump.with_directories(system, console) {
                 Ok(dump) => {
                     let job = Job::Dump(&dump.invocation);
                     run_job(Job::WithDirectories(&job, &dump.configured), console)
@@ -72,30 +74,32 @@ mod with_guest {
                 Err(code) => Ok(code.into()),
             },
             Invocation::Info(info) => run_job(Job::Look(&info.paths), console),
-            Invocation::Doctor(doctor) if doctor.reads_server_logs(form) => {
-                run_job(Job::ReadLogs(&doctor.question.paths), console)
+            Invocation::Doctor(doctor) if doctor.reads_server_logs(system) => {
+                run_job(Job::ReadLogs(&doctor.options.paths), console)
             }
-            Invocation::Doctor(doctor) => run_job(Job::Read(&doctor.sandbox_inputs(form)), console),
-            Invocation::Quorum(quorum) => match quorum.with_directories(form, console) {
+            Invocation::Doctor(doctor) => {
+                run_job(Job::Read(&doctor.sandbox_inputs(system)), console)
+            }
+            Invocation::Quorum(quorum) => match quorum.with_directories(system, console) {
                 Ok(quorum) => {
                     let job = Job::Compare(&quorum.invocation.directories);
                     run_job(Job::WithDirectories(&job, &quorum.configured), console)
                 }
                 Err(code) => Ok(code.into()),
             },
-            Invocation::Delegated(command) => match command.prepare_for_sandbox(form, console) {
+            Invocation::Delegated(command) => match command.prepare_for_sandbox(system, console) {
                 SandboxStart::Format(format) => run_job(Job::FormatConfigured(&format), console),
                 SandboxStart::Ended(code) => Ok(code.into()),
                 SandboxStart::Unsupported => Ok(reject_unsupported(invocation, console)),
             },
-            Invocation::Configured(configured) => match configured.sandbox_inputs(form) {
+            Invocation::Configured(configured) => match configured.sandbox_inputs(system) {
                 Some(shared) => run_with_inputs(shared, console),
                 None => Ok(reject_unsupported(invocation, console)),
             },
             Invocation::InitialControllers(command) => {
-                run_with_inputs(command.sandbox_inputs(form), console)
+                run_with_inputs(command.sandbox_inputs(system), console)
             }
-            Invocation::Check(check) => match check.sandbox_inputs(form, console) {
+            Invocation::Check(check) => match check.sandbox_inputs(system, console) {
                 Ok(shared) => run_job(Job::Read(&shared), console),
                 Err(code) => Ok(code.into()),
             },
@@ -114,10 +118,10 @@ mod with_guest {
         inputs: &Inputs,
         invocation: &ParsedFormat,
         caller: Caller,
-        form: &mut dyn Form,
+        system: &mut dyn System,
         console: &mut dyn Console,
     ) -> Result<Ended, SandboxError> {
-        let prepared = match prepare_for_sandbox(invocation, form, console) {
+        let prepared = match prepare_for_sandbox(invocation, system, console) {
             Ok(prepared) => prepared,
             Err(ended) => return Ok(*ended),
         };
@@ -242,8 +246,8 @@ mod without_guest {
     use krabka_format_cli::Invocation;
     use krabka_format_command::console::Console;
     use krabka_format_command::exit::Ended;
-    use krabka_format_command::form::{Form, Inputs};
     use krabka_format_command::render;
+    use krabka_format_command::system::{Inputs, System};
     use krabka_format_formatter::Code;
 
     use super::Caller;
@@ -258,7 +262,7 @@ mod without_guest {
         invocation: &Invocation,
         _has_records: bool,
         _caller: Caller,
-        _form: &mut dyn Form,
+        _system: &mut dyn System,
         console: &mut dyn Console,
     ) -> Ended {
         let text = "this build of krabka-format has no sandbox: it was built without the feature \

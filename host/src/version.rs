@@ -1,6 +1,6 @@
 //! The additional lines of `--version --verbose`.
 
-use krabka_format_command::form::Inputs;
+use krabka_format_command::system::Inputs;
 use krabka_format_command::usage::Usage;
 
 use crate::sandboxed;

@@ -3,7 +3,7 @@
 use std::mem;
 
 use krabka_format_cli::render;
-use krabka_format_disks::dump::{Dump, Form, Options, Output, Verdict};
+use krabka_format_disks::dump::{Dump, Options, Output, OutputFormat, Verdict};
 use krabka_format_formatter::Note;
 use krabka_format_formatter::filesystem::{Directory, ErrorKind, Fault, Operation, ReadFile};
 
@@ -22,13 +22,13 @@ pub struct CapturedDump {
 
 impl CapturedDump {
     /// Dumps `bytes` as a file of this name.
-    pub fn from_bytes(bytes: &[u8], name: &str, form: Form) -> Self {
+    pub fn from_bytes(bytes: &[u8], name: &str, form: OutputFormat) -> Self {
         let mut file = MemoryFile::new(bytes.to_vec());
         Self::from_file(&mut file, name, form)
     }
 
     /// Like [`from_bytes`](Self::from_bytes), with `--no-redact`.
-    pub fn with_secrets(bytes: &[u8], name: &str, form: Form) -> Self {
+    pub fn with_secrets(bytes: &[u8], name: &str, form: OutputFormat) -> Self {
         let options = Options {
             form,
             shows_secrets: true,
@@ -38,7 +38,7 @@ impl CapturedDump {
     }
 
     /// Dumps a file of this name.
-    pub fn from_file(file: &mut dyn ReadFile, name: &str, form: Form) -> Self {
+    pub fn from_file(file: &mut dyn ReadFile, name: &str, form: OutputFormat) -> Self {
         let options = Options {
             form,
             ..Options::default()

@@ -5,9 +5,9 @@ use std::ffi::OsString;
 
 use krabka_format_cli::{Invocation, Typed, execute, run};
 use krabka_format_command::console::{Console, Stdout};
-use krabka_format_command::form::Inputs;
 use krabka_format_command::format::ParsedFormat;
 use krabka_format_command::render::{Line, Screen, Stream};
+use krabka_format_command::system::Inputs;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem, Operation, ReadFile};
 use krabka_format_formatter::format::Platform;
 use krabka_format_formatter::ids::{Entropy, EntropyError};

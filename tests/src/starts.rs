@@ -22,7 +22,7 @@ use std::fmt::Write as _;
 
 use krabka_format_config::finding::Place;
 use krabka_format_config::properties::{
-    Entry, Review, ServerProperties, Sources, Surroundings, parse_version,
+    Entry, NodeEnvironment, Review, ServerProperties, Sources, parse_version,
 };
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 
@@ -325,14 +325,14 @@ pub fn review_login(version: &str, line: &str) -> Review {
         ("listener.name.c.plain.sasl.jaas.config", line),
     ];
     let keys = keys.map(|(key, value)| (key, Some(value)));
-    review_keys(version, keys, &Surroundings::default())
+    review_keys(version, keys, &NodeEnvironment::default())
 }
 
 /// Runs the configuration rules on these keys. `None` is a value that is not known.
 pub fn review_keys<'a>(
     version: &str,
     keys: impl IntoIterator<Item = (&'a str, Option<&'a str>)>,
-    surroundings: &Surroundings,
+    node_environment: &NodeEnvironment,
 ) -> Review {
     let entry = |(number, (key, value)): (usize, (&str, Option<&str>))| {
         let value = value.map(|value| String::from(value).into());
@@ -341,5 +341,5 @@ pub fn review_keys<'a>(
     let entries = (1..).zip(keys).map(entry).collect();
     let dialect = parse_version(version, "test").expect(version);
     let file = ServerProperties::of_keys(Place::file("keys"), entries, dialect, &EmptySources);
-    Review::of(file, surroundings)
+    Review::of(file, node_environment)
 }

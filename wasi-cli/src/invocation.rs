@@ -3,10 +3,10 @@
 use clap::error::ErrorKind;
 use clap::parser::ValueSource;
 use clap::{Arg, ArgMatches, Command, FromArgMatches as _, Subcommand};
-use krabka_format_command::form::Inputs;
 use krabka_format_command::format::{self, GlobalFlags, ParsedFormat};
 use krabka_format_command::names;
 use krabka_format_command::secret_arguments::check_no_credential;
+use krabka_format_command::system::Inputs;
 use krabka_format_command::usage::tips::Program;
 use krabka_format_command::usage::{Usage, overview};
 
@@ -294,10 +294,10 @@ fn other_invocation(
             Invocation::InitialControllers(arguments.with_program_name(inputs))
         }
         OtherCommand::VersionMapping(arguments) => {
-            query(Query::Features(arguments.question()), arguments.json)
+            query(Query::Features(arguments.options()), arguments.json)
         }
         OtherCommand::FeatureDependencies(arguments) => {
-            query(Query::Features(arguments.question()), arguments.json)
+            query(Query::Features(arguments.options()), arguments.json)
         }
     })
 }

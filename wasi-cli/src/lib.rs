@@ -3,7 +3,7 @@
 //!
 //! A *form* is one way to run the program: as the native binary, as a `.wasm` (the *guest*) in a
 //! WASI runtime, or with `--sandbox`, where the native binary is the guest's *host*. Each form
-//! calls [`execute`] with its own [`Form`](krabka_format_command::form::Form). Before a sandboxed format, the host calls
+//! calls [`execute`] with its own [`System`](krabka_format_command::system::Form). Before a sandboxed format, the host calls
 //! [`prepare_for_sandbox`].
 //!
 //! The format command and the console are in `krabka-format-command`. This crate is internal:

@@ -6,7 +6,7 @@
 use std::ffi::OsString;
 
 use clap::Command;
-use krabka_format_command::form::Form;
+use krabka_format_command::system::System;
 use krabka_format_formatter::filesystem::{Directory, Entry, EntryKind};
 use krabka_format_formatter::internal::filesystem::join;
 
@@ -86,13 +86,13 @@ impl CommandLine {
     }
 
     /// Splits each comma-separated operand.
-    pub(crate) fn split_lists(&mut self, form: &dyn Form) {
-        self.replace_operands(|operand| split_list(operand, form));
+    pub(crate) fn split_lists(&mut self, system: &dyn System) {
+        self.replace_operands(|operand| split_list(operand, system));
     }
 
     /// Replaces each folder that has nothing but reports by its files.
-    pub(crate) fn expand_report_folders(&mut self, form: &dyn Form) {
-        self.replace_operands(|path| reports_in(path, form));
+    pub(crate) fn expand_report_folders(&mut self, system: &dyn System) {
+        self.replace_operands(|path| reports_in(path, system));
     }
 }
 
@@ -121,8 +121,8 @@ fn is_operand(position: usize, arguments: &[OsString], command: &mut Command) ->
 }
 
 /// Returns the files of a folder that has nothing but reports.
-fn reports_in(path: &str, form: &dyn Form) -> Option<Vec<String>> {
-    let mut entries = open_existing_directory(path, form)?
+fn reports_in(path: &str, system: &dyn System) -> Option<Vec<String>> {
+    let mut entries = open_existing_directory(path, system)?
         .list(MAX_REPORTS)
         .ok()?;
     entries.sort_by(|left, right| left.name.cmp(&right.name));
@@ -136,14 +136,15 @@ fn reports_in(path: &str, form: &dyn Form) -> Option<Vec<String>> {
 }
 
 /// Splits an operand at commas, unless a file or directory has that exact name.
-fn split_list(operand: &str, form: &dyn Form) -> Option<Vec<String>> {
+fn split_list(operand: &str, system: &dyn System) -> Option<Vec<String>> {
     let entries = operand.split(',').map(str::trim_ascii);
     let entries: Vec<String> = entries
         .filter(|entry| !entry.is_empty())
         .map(as_operand)
         .collect();
     let exists = || {
-        open_existing_directory(operand, form).is_some() || form.open_input_file(operand).is_ok()
+        open_existing_directory(operand, system).is_some()
+            || system.open_input_file(operand).is_ok()
     };
     (operand.contains(',') && !entries.is_empty() && !exists()).then_some(entries)
 }
@@ -158,7 +159,10 @@ pub(crate) fn as_operand(path: &str) -> String {
 }
 
 /// Opens `path` if it is an existing directory.
-pub(crate) fn open_existing_directory(path: &str, form: &dyn Form) -> Option<Box<dyn Directory>> {
-    let opened = form.filesystem().open(path).ok()?;
+pub(crate) fn open_existing_directory(
+    path: &str,
+    system: &dyn System,
+) -> Option<Box<dyn Directory>> {
+    let opened = system.filesystem().open(path).ok()?;
     opened.missing.is_empty().then_some(opened.directory)
 }

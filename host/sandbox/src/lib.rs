@@ -29,9 +29,9 @@ use std::sync::Arc;
 
 use krabka_format_cli::kafka_storage::SandboxedFormat;
 use krabka_format_cli::{ConfiguredDirectories, DumpInvocation, SandboxInputs};
-use krabka_format_command::form::Inputs;
-use krabka_format_command::form::KRABKA_VERSION;
 use krabka_format_command::format::Prepared;
+use krabka_format_command::system::Inputs;
+use krabka_format_command::system::KRABKA_VERSION;
 use krabka_format_formatter::internal::format::{
     FOUND_UNTIL_VARIABLE, IGNORE_VARIABLE, REPLACED_NODES_VARIABLE,
 };

@@ -2,7 +2,7 @@
 
 use krabka_format::internal;
 use krabka_format_cli::{ProcessStreams, kafka_storage};
-use krabka_format_command::form::Inputs;
+use krabka_format_command::system::Inputs;
 use krabka_format_formatter::ExitCode;
 use krabka_format_native::NativeFilesystem;
 use krabka_format_os::ThisProcess;
@@ -13,10 +13,10 @@ fn main() -> std::process::ExitCode {
     // Kafka's tool exits with 1 after any failure, so a panic does too.
     let mut code = 1;
     internal::run_without_panicking(|| {
-        let mut form = ThisProcess::new(NativeFilesystem);
+        let mut system = ThisProcess::new(NativeFilesystem);
         let mut console = ProcessStreams::with_terminal_layout();
         let environment: Vec<_> = std::env::vars_os().collect();
-        code = kafka_storage::run(&inputs, &environment, &mut form, &mut console);
+        code = kafka_storage::run(&inputs, &environment, &mut system, &mut console);
         ExitCode::Success
     });
     code.into()

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStringExt as _;
 
-use krabka_format_command::form::Inputs;
+use krabka_format_command::system::Inputs;
 
 use crate::memory::SimulatedFilesystem;
 use crate::platform::SimulatedPlatform;

@@ -4,7 +4,7 @@
 use std::sync::LazyLock;
 
 use krabka_format_command::format::ParsedFormat;
-use krabka_format_disks::dump::{Form, Options};
+use krabka_format_disks::dump::{Options, OutputFormat};
 use krabka_format_disks::info::Info;
 use krabka_format_formatter::filesystem::Filesystem as _;
 
@@ -118,7 +118,7 @@ pub(super) fn check(bytes: &[u8]) {
 /// Dumps the log directory in this form, with the options that `configure` chooses.
 fn dump(
     disk: &SimulatedFilesystem,
-    form: Form,
+    form: OutputFormat,
     configure: impl FnOnce(&mut Options),
 ) -> CapturedDump {
     let mut options = Options {
@@ -135,7 +135,7 @@ fn dump(
 /// Runs `dump --verify`. The file must get exactly one verdict, and the directory may be reported
 /// as sound only if the file is.
 fn verify(disk: &SimulatedFilesystem, path: &str) -> CapturedDump {
-    let verdicts = dump(disk, Form::Verdict, |_| {});
+    let verdicts = dump(disk, OutputFormat::Verdict, |_| {});
     let is_sound = |path: &str| {
         let name = format!("{path}: ");
         let lines = verdicts.lines.iter();
@@ -150,7 +150,7 @@ fn verify(disk: &SimulatedFilesystem, path: &str) -> CapturedDump {
 
 /// Checks that the records are JSON, and that a valid directory has no damaged record.
 fn check_records(disk: &SimulatedFilesystem, verdicts: &CapturedDump) {
-    let records = dump(disk, Form::Json, |options| {
+    let records = dump(disk, OutputFormat::Json, |options| {
         options.shows_secrets = true;
         options.summary = true;
     });
@@ -166,7 +166,7 @@ fn check_records(disk: &SimulatedFilesystem, verdicts: &CapturedDump) {
 /// Checks that the state is one JSON object, and that its text reports the same errors.
 fn check_state(disk: &SimulatedFilesystem, last: Option<i64>) {
     let [text, json] = [false, true].map(|as_json| {
-        dump(disk, Form::State, |options| {
+        dump(disk, OutputFormat::State, |options| {
             options.filter.to = last;
             options.state_as_json = as_json;
         })

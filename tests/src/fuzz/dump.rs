@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use krabka_format_disks::dump::{Form, Options};
+use krabka_format_disks::dump::{Options, OutputFormat};
 use krabka_format_formatter::internal::records::crc32c;
 use serde_json::Value;
 
@@ -35,9 +35,9 @@ pub(super) fn check(bytes: &[u8]) {
     if choice & 4 != 0 {
         fix_checksums(&mut file);
     }
-    let text = CapturedDump::from_bytes(&file, name, Form::Text);
-    let json = CapturedDump::from_bytes(&file, name, Form::Json);
-    let verdict = CapturedDump::from_bytes(&file, name, Form::Verdict);
+    let text = CapturedDump::from_bytes(&file, name, OutputFormat::Text);
+    let json = CapturedDump::from_bytes(&file, name, OutputFormat::Json);
+    let verdict = CapturedDump::from_bytes(&file, name, OutputFormat::Verdict);
     for dumped in [&text, &json, &verdict] {
         assert_well_formed(dumped);
     }
@@ -61,7 +61,7 @@ pub(super) fn check(bytes: &[u8]) {
 /// Checks that both forms of the state can be printed, and report the same errors.
 fn check_state(file: &[u8], name: &str, choice: u8) {
     let mut options = Options {
-        form: Form::State,
+        form: OutputFormat::State,
         ..Options::default()
     };
     options.filter.to = (choice & 16 != 0).then_some(20);
@@ -132,7 +132,7 @@ fn check_single_batches(file: &[u8], text: &CapturedDump, objects: &[Value]) {
             .expect("a size");
         let begin = usize::try_from(position).expect("fits in usize");
         let batch = file.get(begin..begin + size).expect("in bounds");
-        let isolated = CapturedDump::from_bytes(batch, "alone.log", Form::Json);
+        let isolated = CapturedDump::from_bytes(batch, "alone.log", OutputFormat::Json);
         let isolated: Vec<Value> = isolated.lines.iter().map(|line| parse_json(line)).collect();
         let in_place = records.into_iter().map(|mut record| {
             record["file"] = "alone.log".into();
@@ -147,7 +147,7 @@ fn check_single_batches(file: &[u8], text: &CapturedDump, objects: &[Value]) {
 fn check_short_reads(file: &[u8], name: &str, expected: &CapturedDump, max_read_bytes: u8) {
     let mut reader =
         MemoryFile::new(file.to_vec()).with_max_read(usize::from(max_read_bytes).max(1));
-    let actual = CapturedDump::from_file(&mut reader, name, Form::Text);
+    let actual = CapturedDump::from_file(&mut reader, name, OutputFormat::Text);
     assert_eq!(&actual, expected);
 }
 
@@ -166,7 +166,7 @@ fn check_filters(
         .unwrap_or_default();
     let kind = middle.and_then(|object| object["type"].as_str());
     let mut options = Options {
-        form: Form::Json,
+        form: OutputFormat::Json,
         summary: choice & 64 != 0,
         ..Options::default()
     };

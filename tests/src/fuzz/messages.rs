@@ -1,6 +1,6 @@
 //! Fuzzes the decoder, encoder and JSON output of metadata records and control records.
 
-use krabka_format_disks::dump::Form;
+use krabka_format_disks::dump::OutputFormat;
 use krabka_format_formatter::internal::records::kafka::EncodeError;
 use krabka_format_formatter::internal::records::kafka::batch::{Attributes, Batch, Record};
 use krabka_format_formatter::internal::records::kafka::schema::{
@@ -59,10 +59,14 @@ fn check_undecoded(payload: &[u8]) {
     let file = batch.encode().expect("it is a batch");
     let decoded = decode_metadata(Some(payload)).ok();
     let is_valid = decoded.as_ref().is_some_and(Message::has_known_version);
-    for form in [Form::Text, Form::Json, Form::Verdict] {
+    for form in [
+        OutputFormat::Text,
+        OutputFormat::Json,
+        OutputFormat::Verdict,
+    ] {
         let dumped = CapturedDump::with_secrets(&file, "__cluster_metadata-0/0.log", form);
         assert_eq!(dumped.code == 0, is_valid, "{dumped:?}");
-        if let Some(message) = decoded.as_ref().filter(|_| form != Form::Verdict) {
+        if let Some(message) = decoded.as_ref().filter(|_| form != OutputFormat::Verdict) {
             let end = format!("\"data\":{}}}", json(message));
             assert!(dumped.lines.concat().ends_with(&end), "{dumped:?}");
         }

@@ -5,7 +5,7 @@ use std::error::Error as _;
 
 use krabka_format_formatter::filesystem::{Filesystem as _, Readers};
 use krabka_format_formatter::internal::boot::{self, BootError};
-use krabka_format_formatter::internal::log_directories::{Journal, Progress};
+use krabka_format_formatter::internal::log_directories::{Progress, ProgressListener};
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::CountingEntropy;
 
@@ -43,7 +43,7 @@ fn keeps_the_directory_id_that_another_boot_added() {
 /// A journal that replaces the temporary file of a directory right after the boot has written it.
 struct ReplacingJournal(SimulatedFilesystem, &'static str);
 
-impl Journal for ReplacingJournal {
+impl ProgressListener for ReplacingJournal {
     fn begins(&mut self, _progress: &Progress) {}
 
     fn fails_after(&self, name: &str) -> bool {
@@ -166,7 +166,7 @@ fn needs_no_lock_if_nothing_is_written() {
 /// A journal that lets another boot add a directory id, right after this boot has staged its file.
 struct OvertakingJournal(SimulatedFilesystem);
 
-impl Journal for OvertakingJournal {
+impl ProgressListener for OvertakingJournal {
     fn begins(&mut self, _progress: &Progress) {}
 
     fn fails_after(&self, _name: &str) -> bool {

@@ -7,7 +7,7 @@ use krabka_format_config::finding::Place;
 use krabka_format_config::image_table::Image;
 use krabka_format_config::images::{Container, Translation, Variable, run_script};
 use krabka_format_config::properties::{
-    Dialect, Review, ServerProperties, Sources, Surroundings, parse_version,
+    Dialect, NodeEnvironment, Review, ServerProperties, Sources, parse_version,
 };
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
@@ -138,7 +138,7 @@ fn reports_an_error_exactly_if_the_node_did_not_start() {
         let may_exit = is_warned(krabka_format_formatter::Code::StartScriptVaries);
         let file =
             ServerProperties::of_keys(Place::Defaults, actual.entries, run.dialect, &Secrets);
-        let review = Review::of(file, &Surroundings::default());
+        let review = Review::of(file, &NodeEnvironment::default());
         let is_refused = review.findings.iter().any(|one| !one.code().is_note());
         // If the builds of a version differ, a note replaces the error.
         let agrees = match run.outcome {

@@ -2,7 +2,7 @@
 //! compares the validation with Kafka's.
 
 use krabka_format_config::finding::ConfigFinding;
-use krabka_format_config::properties::{Review, Surroundings};
+use krabka_format_config::properties::{NodeEnvironment, Review};
 use krabka_format_formatter::Code;
 use krabka_format_tests::combined_node::{FORMAT, STATIC, node};
 use krabka_format_tests::random::Random;
@@ -129,16 +129,16 @@ fn check_finds_conflict_markers_and_repeated_keys() {
 /// Checks a node without the values of the `unknown` keys. The `omitted` keys are left out, as if a
 /// file that cannot be read set them.
 fn review_without(version: &str, keys: &Keys, unknown: &[&str], omitted: &[&str]) -> Review {
-    let surroundings = Surroundings {
+    let node_environment = NodeEnvironment {
         is_complete: omitted.is_empty(),
-        ..Surroundings::default()
+        ..NodeEnvironment::default()
     };
     let given = keys
         .iter()
         .map(|(key, value)| (key.as_str(), value.as_str()));
     let given = given.filter(|(key, _)| !omitted.contains(key));
     let given = given.map(|(key, value)| (key, (!unknown.contains(&key)).then_some(value)));
-    review_keys(version, given, &surroundings)
+    review_keys(version, given, &node_environment)
 }
 
 fn errors(review: &Review) -> Vec<&str> {

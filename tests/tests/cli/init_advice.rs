@@ -1,7 +1,7 @@
 //! Tests that the program for init containers advises only what it can do.
 
-use krabka_format_command::form::Inputs;
 use krabka_format_command::init::run_init;
+use krabka_format_command::system::Inputs;
 use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::SimulatedPlatform;
 use krabka_format_tests::suite::Suite;

@@ -1,7 +1,7 @@
 //! Files that change while they are read, and files whose reads fail. If a read fails, a dump
 //! prints no verdict on the bytes before it.
 
-use krabka_format_disks::dump::Form;
+use krabka_format_disks::dump::OutputFormat;
 use krabka_format_formatter::filesystem::{ErrorKind, Filesystem as _, Operation};
 use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
 use krabka_format_tests::memory::SimulatedFilesystem;
@@ -48,7 +48,7 @@ fn prints_one_line_for_a_file_that_fails() {
             let mut file = MemoryFile::new(bytes.clone())
                 .failing_at(at)
                 .with_max_read(50);
-            let output = CapturedDump::from_file(&mut file, SEGMENT, Form::Verdict);
+            let output = CapturedDump::from_file(&mut file, SEGMENT, OutputFormat::Verdict);
             assert_eq!(output.lines, [format!("{SEGMENT}: cannot be read")], "{at}");
             let error = format!("cannot read {SEGMENT}: input/output error");
             assert_eq!((output.code, output.diagnosis), (4, vec![error]), "{at}");
@@ -62,10 +62,12 @@ fn a_file_that_shrank_is_not_sound() {
     let size = u64::try_from(bytes.len() + 1000).expect("it fits");
     for length in 0..=bytes.len() {
         let file = MemoryFile::new(bytes[..length].to_vec());
-        let output = CapturedDump::from_file(&mut file.with_size(size), SEGMENT, Form::Verdict);
+        let output =
+            CapturedDump::from_file(&mut file.with_size(size), SEGMENT, OutputFormat::Verdict);
         assert_eq!((output.code, output.lines), (3, vec![changed(SEGMENT)]));
         let file = MemoryFile::new(bytes[..length].to_vec());
-        let output = CapturedDump::from_file(&mut file.with_size(size), SEGMENT, Form::Text);
+        let output =
+            CapturedDump::from_file(&mut file.with_size(size), SEGMENT, OutputFormat::Text);
         assert_eq!((output.code, output.diagnosis), (3, vec![changed(SEGMENT)]));
     }
     for (name, golden) in [
@@ -82,7 +84,7 @@ fn a_file_that_shrank_is_not_sound() {
         let size = u64::try_from(bytes.len() + 1).expect("it fits");
         for length in 0..=bytes.len() {
             let mut file = MemoryFile::new(bytes[..length].to_vec()).with_size(size);
-            let output = CapturedDump::from_file(&mut file, name, Form::Verdict);
+            let output = CapturedDump::from_file(&mut file, name, OutputFormat::Verdict);
             assert_eq!((output.code, output.lines), (3, vec![changed(name)]));
         }
     }
@@ -92,10 +94,10 @@ fn a_file_that_shrank_is_not_sound() {
 fn reports_a_growing_file_as_sound_up_to_its_first_size() {
     let mut bytes = log(METADATA_LOG);
     let size = u64::try_from(bytes.len()).expect("it fits");
-    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Verdict);
+    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, OutputFormat::Verdict);
     bytes.extend([0; 100]);
     let mut file = MemoryFile::new(bytes).with_size(size);
-    let output = CapturedDump::from_file(&mut file, SEGMENT, Form::Verdict);
+    let output = CapturedDump::from_file(&mut file, SEGMENT, OutputFormat::Verdict);
     let expected = format!(": sound up to byte {size} of a growing file, ");
     assert_eq!(output.code, 0);
     assert_eq!(
@@ -109,7 +111,7 @@ fn says_how_far_a_partly_read_file_is_sound() {
     let bytes = log(METADATA_LOG);
     let size = bytes.len();
     let verify_up_to = |limit: usize| {
-        let mut options = options_for(Form::Verdict);
+        let mut options = options_for(OutputFormat::Verdict);
         options.max_bytes = Some(limit.try_into().expect("it fits"));
         let mut file = MemoryFile::new(bytes.clone());
         let output = CapturedDump::with_options(&mut file, SEGMENT, &options);
@@ -142,7 +144,7 @@ fn a_partly_read_log_directory_is_not_damaged() {
             batch_at(3),
         );
     let verify_up_to = |disk: &SimulatedFilesystem, limit| {
-        let mut options = options_for(Form::Verdict);
+        let mut options = options_for(OutputFormat::Verdict);
         options.max_bytes = Some(limit);
         let output = dump_directory(disk, "/d", &options);
         assert_eq!(output.diagnosis, [] as [String; 0]);
@@ -202,7 +204,7 @@ fn partition() -> SimulatedFilesystem {
 /// Verifies the partition. Returns the exit code, and the outcome for each file and for the
 /// directory.
 fn verify_partition(disk: &SimulatedFilesystem) -> (u8, Vec<String>) {
-    let options = options_for(Form::Verdict);
+    let options = options_for(OutputFormat::Verdict);
     let output = dump_directory(disk, PARTITION, &options);
     let outcome = |line: &String| {
         let (_, outcome) = line.split_once(": ").expect("an outcome");
@@ -239,7 +241,7 @@ fn a_file_that_a_node_removes_is_not_missing() {
 fn dumps_the_other_files_if_a_node_removes_one() {
     let snapshot = golden::bytes("kafka-4.3.1/static/d2/bootstrap.checkpoint");
     let name = format!("{PARTITION}/00000000000000000002-0000000001.checkpoint");
-    for form in [Form::Text, Form::Json, Form::State] {
+    for form in [OutputFormat::Text, OutputFormat::Json, OutputFormat::State] {
         let options = options_for(form);
         let dump_during = |removal: Removal| {
             let disk = partition().file(&name, snapshot.as_slice());

@@ -2,7 +2,7 @@
 //! clients write them. `tests/data/compressed-logs/make` created the logs, and
 //! dumped each log with `kafka-dump-log` of 4.4.0.
 
-use krabka_format_disks::dump::{Form, Options};
+use krabka_format_disks::dump::{Options, OutputFormat};
 use krabka_format_formatter::internal::records::kafka::batch::HEADER_LENGTH;
 use krabka_format_formatter::internal::records::kafka::log::Log;
 use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
@@ -161,7 +161,7 @@ fn never_reports_a_log_as_sound_if_it_needs_too_much_memory(context: &Context) {
     }
 }
 
-fn options(form: Form) -> Options {
+fn options(form: OutputFormat) -> Options {
     let mut options = options_for(form);
     options.log = Log::Partition;
     options
@@ -169,7 +169,7 @@ fn options(form: Form) -> Options {
 
 fn reads_compressed_batches_in_parts_with_the_same_result() {
     for case in ["gzip", "lz4", "other-clients", "snappy", "zstd"] {
-        let options = options(Form::Text);
+        let options = options(OutputFormat::Text);
         for max_read in [1000, 4099] {
             let mut file = MemoryFile::new(read_log(case)).with_max_read(max_read);
             let in_parts = CapturedDump::with_options(&mut file, SEGMENT, &options);
@@ -183,7 +183,7 @@ fn reads_compressed_batches_in_parts_with_the_same_result() {
 /// Flips one bit in each byte of the compressed records. Checks that the checksum detects each
 /// flip, and that the other batches are still read.
 fn detects_every_flipped_bit_of_a_compressed_batch() {
-    let options = options(Form::Json);
+    let options = options(OutputFormat::Json);
     let bytes = read_log("other-clients");
     let intact = CapturedDump::with_options(&mut MemoryFile::new(bytes.clone()), SEGMENT, &options);
     for batch in batch_ranges(&bytes) {

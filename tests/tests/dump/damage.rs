@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use krabka_format_disks::dump::Form;
+use krabka_format_disks::dump::OutputFormat;
 use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::{cases, golden, plain_cases};
@@ -94,9 +94,9 @@ fn a_type_of_a_later_kafka_is_not_damage() {
     ] {
         let mut bytes = batch_of(&[payload(api_key, &[])]);
         bytes[17] ^= flip; // the checksum
-        let verdict = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Verdict);
+        let verdict = CapturedDump::from_bytes(&bytes, SEGMENT, OutputFormat::Verdict);
         assert!(verdict.lines[0].contains(expected), "{verdict:?}");
-        let text = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Text);
+        let text = CapturedDump::from_bytes(&bytes, SEGMENT, OutputFormat::Text);
         let kafka_message = format!("Unknown metadata id {api_key}");
         assert!(text.lines[3].ends_with(&kafka_message), "{text:?}");
         assert_eq!((verdict.code, text.code), (3, 3));
@@ -114,7 +114,7 @@ fn a_version_of_a_later_kafka_is_not_damage() {
     ] {
         let mut bytes = batch_of(&[[&[1, 20, version], fields].concat()]);
         bytes[17] ^= flip; // the checksum
-        let verdict = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Verdict);
+        let verdict = CapturedDump::from_bytes(&bytes, SEGMENT, OutputFormat::Verdict);
         assert!(verdict.lines[0].contains(expected), "{verdict:?}");
         assert_eq!(verdict.code, 3);
     }
@@ -130,7 +130,7 @@ fn a_wrong_leader_epoch_is_one_fault() {
     assert_eq!(read_i32(&bytes[third..], EPOCH.start), 1);
     bytes[second + EPOCH.start + 2] ^= 4;
     let offset = i64::from_be_bytes(bytes[third..][OFFSET].try_into().expect("8 bytes"));
-    let output = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Text);
+    let output = CapturedDump::from_bytes(&bytes, SEGMENT, OutputFormat::Text);
     let expected = format!(
         "{SEGMENT}: offset {offset}, position {third}: the leader epoch goes back from 1025 to 1: it \
          is wrong in this batch or in the one before"
@@ -148,7 +148,7 @@ fn reports_every_fault_with_kafkas_text() {
             continue;
         }
         let stored = golden::text(&stored);
-        let output = CapturedDump::from_bytes(&log(&name), &name, Form::Text);
+        let output = CapturedDump::from_bytes(&log(&name), &name, OutputFormat::Text);
         assert_eq!(output.code, 3, "{name}");
         let Some((exception, text)) = stored.trim_end().split_once(": ") else {
             continue;
@@ -238,7 +238,7 @@ fn reads_every_prefix_of_a_log_to_its_last_batch() {
     let ends = batch_ends(&expected);
     assert_eq!(ends.last(), Some(&(bytes.len(), expected.len())));
     for length in 0..=bytes.len() {
-        let output = CapturedDump::with_secrets(&bytes[..length], EVERY_TYPE, Form::Text);
+        let output = CapturedDump::with_secrets(&bytes[..length], EVERY_TYPE, OutputFormat::Text);
         let whole = ends.iter().rev().find(|(end, _)| *end <= length);
         let (end, lines) = *whole.expect("the first one ends at 0");
         let mut expected: Vec<String> = expected[..lines].iter().map(ToString::to_string).collect();
@@ -252,8 +252,8 @@ fn reads_every_prefix_of_a_log_to_its_last_batch() {
         assert_eq!(output.code, if end < length { 3 } else { 0 }, "{length}");
         // The size of a file that grows is unknown.
         let mut growing = MemoryFile::new(bytes[..length].to_vec()).with_size(u64::MAX);
-        let followed = CapturedDump::from_file(&mut growing, EVERY_TYPE, Form::Text);
-        let whole = CapturedDump::from_bytes(&bytes[..length], EVERY_TYPE, Form::Text);
+        let followed = CapturedDump::from_file(&mut growing, EVERY_TYPE, OutputFormat::Text);
+        let whole = CapturedDump::from_bytes(&bytes[..length], EVERY_TYPE, OutputFormat::Text);
         assert_eq!(followed, whole, "{length}");
     }
 }
@@ -264,7 +264,7 @@ fn detects_every_cut_snapshot() {
     let directory = "kafka-4.4-trunk/standalone/d1/__cluster_metadata-0";
     let bytes = golden::bytes(&format!("{directory}/{name}"));
     for length in 0..bytes.len() {
-        let output = CapturedDump::from_bytes(&bytes[..length], name, Form::Text);
+        let output = CapturedDump::from_bytes(&bytes[..length], name, OutputFormat::Text);
         assert_eq!(output.code, 3, "{length}");
         let last = output.diagnosis.last().expect("it is named");
         assert!(
@@ -272,7 +272,10 @@ fn detects_every_cut_snapshot() {
             "{last}"
         );
     }
-    assert_eq!(CapturedDump::from_bytes(&bytes, name, Form::Text).code, 0);
+    assert_eq!(
+        CapturedDump::from_bytes(&bytes, name, OutputFormat::Text).code,
+        0
+    );
 }
 
 /// Checks each flipped bit. Every record must be unchanged or marked as invalid, or a fault must be
@@ -298,7 +301,7 @@ fn slow_detects_every_flipped_bit() {
         ),
     ] {
         let bytes = golden::bytes(name);
-        let intact = CapturedDump::from_bytes(&bytes, name, Form::Json);
+        let intact = CapturedDump::from_bytes(&bytes, name, OutputFormat::Json);
         let records: BTreeSet<String> = intact
             .lines
             .iter()
@@ -307,7 +310,7 @@ fn slow_detects_every_flipped_bit() {
         for bit in 0..bytes.len() * 8 {
             let mut damaged = bytes.clone();
             damaged[bit / 8] ^= 1 << (bit % 8);
-            let output = CapturedDump::from_bytes(&damaged, name, Form::Json);
+            let output = CapturedDump::from_bytes(&damaged, name, OutputFormat::Json);
             let is_new = |line: &String| !intact.diagnosis.contains(line);
             let is_reported = output.diagnosis.iter().any(is_new);
             let is_valid = |line: &&String| !line.contains("\"valid\":false");
@@ -338,10 +341,10 @@ fn without_fields(object: &str, names: &[&str]) -> String {
 fn reads_a_log_in_parts_with_the_same_result() {
     for name in all_logs() {
         let bytes = log(&name);
-        let at_once = CapturedDump::from_bytes(&bytes, &name, Form::Text);
+        let at_once = CapturedDump::from_bytes(&bytes, &name, OutputFormat::Text);
         for max_read in [1, 7, 61, 100] {
             let mut file = MemoryFile::new(bytes.clone()).with_max_read(max_read);
-            let in_parts = CapturedDump::from_file(&mut file, &name, Form::Text);
+            let in_parts = CapturedDump::from_file(&mut file, &name, OutputFormat::Text);
             assert_eq!(in_parts.lines, at_once.lines, "{name}: {max_read}");
             assert_eq!(in_parts.diagnosis, at_once.diagnosis, "{name}: {max_read}");
         }
@@ -350,17 +353,17 @@ fn reads_a_log_in_parts_with_the_same_result() {
 
 fn a_file_that_shrinks_is_read_to_its_end() {
     let bytes = log(EVERY_TYPE);
-    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Text);
+    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, OutputFormat::Text);
     let mut file = MemoryFile::new(bytes).with_size(1 << 30);
-    let output = CapturedDump::from_file(&mut file, SEGMENT, Form::Text);
+    let output = CapturedDump::from_file(&mut file, SEGMENT, OutputFormat::Text);
     assert_eq!(output.lines, intact.lines);
 }
 
 fn dumps_a_file_up_to_a_failed_read() {
     let bytes = log(EVERY_TYPE);
-    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Text);
+    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, OutputFormat::Text);
     let mut file = MemoryFile::new(bytes).failing_at(2200).with_max_read(100);
-    let output = CapturedDump::from_file(&mut file, SEGMENT, Form::Text);
+    let output = CapturedDump::from_file(&mut file, SEGMENT, OutputFormat::Text);
     assert_eq!(output.code, 4);
     assert!(intact.lines.starts_with(&output.lines), "{output:?}");
     assert!(output.lines.len() > 40, "{output:?}");

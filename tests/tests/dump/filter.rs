@@ -1,6 +1,6 @@
 //! Tests the filters of `dump` by type, offset, time and topic, and its summary.
 
-use krabka_format_disks::dump::{Form, Options};
+use krabka_format_disks::dump::{Options, OutputFormat};
 use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::{cases, golden, plain_cases};
@@ -349,7 +349,7 @@ fn limits_the_memory_for_long_topic_names() {
         log.extend(&batch_of(&topics)[8..]);
     }
     let options = Options {
-        form: Form::Json,
+        form: OutputFormat::Json,
         summary: true,
         ..Options::default()
     };

@@ -7,7 +7,7 @@ use std::path::Path;
 
 use krabka_format::NativeFilesystem;
 use krabka_format::filesystem::Filesystem as _;
-use krabka_format_disks::dump::{Dump, Form};
+use krabka_format_disks::dump::{Dump, OutputFormat};
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_tests::dumped::CapturedDump;
 use krabka_format_tests::environment::temporary_directory;
@@ -117,7 +117,7 @@ fn follow_after(first: &[Step<'_>], later: &[Step<'_>]) -> (CapturedDump, Captur
 /// path of this file instead of the directory.
 fn follow_path(file: &str, first: &[Step<'_>], later: &[Step<'_>]) -> (CapturedDump, CapturedDump) {
     let temporary = temporary_directory();
-    let options = options_for(Form::Text);
+    let options = options_for(OutputFormat::Text);
     let path = temporary.path().to_str().expect("UTF-8").to_owned();
     for (name, bytes) in first {
         apply_step(&temporary.path().join(name), bytes);

@@ -1,7 +1,7 @@
 //! Tests that a dump on two cores prints the same lines and errors, in the same order, as on one.
 //! The other modules compare single-core output with Kafka's.
 
-use krabka_format_disks::dump::{Both, Dump, Form, Options, Output, Verdict};
+use krabka_format_disks::dump::{Both, Dump, Options, Output, OutputFormat, Verdict};
 use krabka_format_formatter::Note;
 use krabka_format_formatter::internal::records::kafka::batch::HEADER_LENGTH;
 use krabka_format_tests::dumped::MemoryFile;
@@ -158,7 +158,7 @@ fn two_cores_print_a_sound_log_as_one_does() {
     let log = batches().concat();
     for options in [
         Options::default(),
-        options(|options| options.form = Form::Json),
+        options(|options| options.form = OutputFormat::Json),
         options(|options| options.iso_time = true),
         options(|options| options.skip_record_metadata = true),
         options(|options| options.max_bytes = Some(2_500_000)),
@@ -186,9 +186,9 @@ fn two_cores_report_damage_as_one_does() {
         }
         let log = batches.concat();
         let form = if seed % 2 == 0 {
-            Form::Text
+            OutputFormat::Text
         } else {
-            Form::Json
+            OutputFormat::Json
         };
         let options = options(|options| options.form = form);
         assert_eq!(

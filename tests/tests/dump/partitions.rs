@@ -489,10 +489,10 @@ fn a_directory_that_cannot_be_listed_has_no_verdict(context: &Context) {
 fn no_dump_reads_a_directory_that_cannot_be_listed() {
     let disk = SimulatedFilesystem::new().fifo("/d/orders-0/\u{fffd}");
     for form in [
-        dump::Form::Text,
-        dump::Form::Json,
-        dump::Form::State,
-        dump::Form::Verdict,
+        dump::OutputFormat::Text,
+        dump::OutputFormat::Json,
+        dump::OutputFormat::State,
+        dump::OutputFormat::Verdict,
     ] {
         let options = options_for(form);
         let output = dump_directory(&disk, "/d/orders-0", &options);

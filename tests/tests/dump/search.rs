@@ -4,7 +4,7 @@
 
 use std::ops::Range;
 
-use krabka_format_disks::dump::{Form, Options};
+use krabka_format_disks::dump::{Options, OutputFormat};
 use krabka_format_formatter::internal::records::kafka::log::Log;
 use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
 use krabka_format_tests::suite::Suite;
@@ -46,7 +46,7 @@ fn batch_positions(bytes: &[u8]) -> Vec<usize> {
 /// to the size of one read, 64 KiB.
 fn reads_the_batches_after_a_hole() {
     let bytes = log(EVERY_TYPE);
-    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Json);
+    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, OutputFormat::Json);
     for (filler, length) in [
         (0, 18),
         (0, 100),
@@ -59,7 +59,7 @@ fn reads_the_batches_after_a_hole() {
         let mut damaged = bytes[..FIRST_BATCH_SIZE].to_vec();
         damaged.extend(vec![filler; length]);
         damaged.extend(&bytes[FIRST_BATCH_SIZE..]);
-        let output = CapturedDump::from_bytes(&damaged, SEGMENT, Form::Json);
+        let output = CapturedDump::from_bytes(&damaged, SEGMENT, OutputFormat::Json);
         assert_eq!(output.lines.len(), intact.lines.len(), "{filler} {length}");
         let expected = format!("skipped {length} bytes to the next valid batch");
         let is_reported = |line: &String| line.ends_with(&expected);
@@ -76,7 +76,7 @@ fn reads_the_batches_after_a_hole() {
 /// batches must be read unchanged.
 fn finds_the_other_batches_if_a_bit_of_a_length_is_flipped() {
     let bytes = log(EVERY_TYPE);
-    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Json);
+    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, OutputFormat::Json);
     for position in batch_positions(&bytes) {
         let field = format!(",\"position\":{position},");
         let is_other = |line: &&String| !line.contains(&field);
@@ -84,7 +84,7 @@ fn finds_the_other_batches_if_a_bit_of_a_length_is_flipped() {
         for bit in 0..32 {
             let mut damaged = bytes.clone();
             damaged[position + 8 + bit / 8] ^= 1 << (bit % 8);
-            let output = CapturedDump::from_bytes(&damaged, SEGMENT, Form::Json);
+            let output = CapturedDump::from_bytes(&damaged, SEGMENT, OutputFormat::Json);
             let is_valid = |line: &&String| line.contains("\"valid\":true");
             let valid: Vec<&String> = output.lines.iter().filter(is_valid).collect();
             assert_eq!(valid, others, "{position}: bit {bit}");
@@ -110,21 +110,21 @@ fn a_batch_is_truncated_only_if_no_other_batch_follows() {
         let expected = format!(
             "{SEGMENT}: damaged, 1 error, the first at offset {offset}, position {begin}: {fault}"
         );
-        let output = CapturedDump::from_bytes(&damaged, SEGMENT, Form::Verdict);
+        let output = CapturedDump::from_bytes(&damaged, SEGMENT, OutputFormat::Verdict);
         assert_eq!(output.lines, [expected]);
     }
 }
 
 fn reports_two_damaged_batches_in_a_row() {
     let bytes = log(EVERY_TYPE);
-    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Json);
+    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, OutputFormat::Json);
     let positions = batch_positions(&bytes);
     for pair in positions.windows(2) {
         let mut damaged = bytes.clone();
         for begin in pair {
             damaged[begin + 17] ^= 1; // a byte of the checksum
         }
-        let output = CapturedDump::from_bytes(&damaged, SEGMENT, Form::Json);
+        let output = CapturedDump::from_bytes(&damaged, SEGMENT, OutputFormat::Json);
         let is_damaged = |line: &String| {
             let is_at = |begin: &usize| line.contains(&format!(",\"position\":{begin},"));
             pair.iter().any(is_at)
@@ -146,7 +146,7 @@ fn reports_two_damaged_batches_in_a_row() {
 /// batches must still be found after a hole.
 fn finds_the_later_batches_after_a_wrong_offset() {
     let bytes = log(EVERY_TYPE);
-    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Json);
+    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, OutputFormat::Json);
     let positions = batch_positions(&bytes);
     let wrong_offset = positions[1];
     let hole = positions[2];
@@ -154,7 +154,7 @@ fn finds_the_later_batches_after_a_wrong_offset() {
     let mut damaged = bytes.clone();
     damaged[wrong_offset + 1] ^= 1;
     damaged[hole..after].fill(0);
-    let output = CapturedDump::from_bytes(&damaged, SEGMENT, Form::Json);
+    let output = CapturedDump::from_bytes(&damaged, SEGMENT, OutputFormat::Json);
     let field = format!(",\"position\":{after},");
     let first = intact.lines.iter().position(|line| line.contains(&field));
     let first = first.expect("it has records");
@@ -169,7 +169,7 @@ fn a_lost_batch_does_not_make_the_next_offset_wrong() {
     let begin = positions[1];
     let end = positions[2];
     bytes[begin..end].fill(0);
-    let output = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Text);
+    let output = CapturedDump::from_bytes(&bytes, SEGMENT, OutputFormat::Text);
     let expected = [
         "Found record size 0 smaller than minimum record overhead (14)".to_owned(),
         format!("skipped {} bytes to the next valid batch", end - begin),
@@ -180,12 +180,12 @@ fn a_lost_batch_does_not_make_the_next_offset_wrong() {
 
 fn recognises_zeros_up_to_the_end() {
     let bytes = log(EVERY_TYPE);
-    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Text);
+    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, OutputFormat::Text);
     let end = bytes.len();
     for length in [18, 61, 4096, 64 * 1024, 200_000] {
         let mut filled = bytes.clone();
         filled.resize(end + length, 0);
-        let output = CapturedDump::from_bytes(&filled, SEGMENT, Form::Text);
+        let output = CapturedDump::from_bytes(&filled, SEGMENT, OutputFormat::Text);
         assert_eq!(output.lines, intact.lines);
         let expected = [
             "Found record size 0 smaller than minimum record overhead (14)".to_owned(),
@@ -210,7 +210,7 @@ fn the_verdict_names_zeros_up_to_the_end() {
     let mut bytes = log(EVERY_TYPE);
     let end = bytes.len();
     bytes.resize(end + 4096, 0);
-    let output = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Verdict);
+    let output = CapturedDump::from_bytes(&bytes, SEGMENT, OutputFormat::Verdict);
     let expected = format!(
         "{SEGMENT}: damaged, 2 errors, the first at offset 45, position {end}: the last 4096 bytes \
          are zeros: the file was preallocated, or a crash lost the last writes"
@@ -225,7 +225,7 @@ fn counts_the_skipped_bytes() {
         let mut filled = bytes.clone();
         filled.resize(end + 4096, 0);
         filled[end + at] = 0x80; // in the first offset or later
-        let output = CapturedDump::from_bytes(&filled, SEGMENT, Form::Text);
+        let output = CapturedDump::from_bytes(&filled, SEGMENT, OutputFormat::Text);
         let last = output.diagnosis.last().expect("it is named");
         let expected = "no valid batch follows: skipped the last 4096 bytes";
         assert!(last.ends_with(expected), "{last}");
@@ -240,7 +240,7 @@ fn uses_no_memory_for_a_wrong_length() {
     bytes[8..12].copy_from_slice(&long.to_be_bytes());
     let name = "00000000000000000007.log";
     let mut short = MemoryFile::new(bytes.clone()).with_size(1 << 40);
-    let output = CapturedDump::from_file(&mut short, name, Form::Text);
+    let output = CapturedDump::from_file(&mut short, name, OutputFormat::Text);
     assert_eq!(output.code, 3);
     let too_long = "the batch length is 104857612 bytes; the limit is 8388608";
     let is_too_long = |line: &String| line.ends_with(too_long);
@@ -251,7 +251,7 @@ fn uses_no_memory_for_a_wrong_length() {
     let long: u32 = (8 << 20) + 1 - 12;
     bytes[8..12].copy_from_slice(&long.to_be_bytes());
     bytes.resize((8 << 20) + 1, 0);
-    let output = CapturedDump::from_bytes(&bytes, name, Form::Text);
+    let output = CapturedDump::from_bytes(&bytes, name, OutputFormat::Text);
     assert_eq!(output.code, 3);
     assert!(output.lines.join("\n").contains(second), "{output:?}");
     let too_long = "the batch length is 8388609 bytes; the limit is 8388608";
@@ -305,7 +305,7 @@ fn accepts_longer_batches_in_a_snapshot() {
     let end = 3 + u64::try_from(values.len()).expect("it fits");
     let footer = [&end.to_be_bytes(), &snapshot[footer + 8..]].concat();
     let bytes = [&snapshot[..data], &batch, &footer].concat();
-    let output = CapturedDump::from_bytes(&bytes, name, Form::Verdict);
+    let output = CapturedDump::from_bytes(&bytes, name, OutputFormat::Verdict);
     assert!(batch.len() > 32 << 20);
     let expected = "sound, 2104 records in 3 batches, offsets 0 to 2103";
     assert_eq!(output.lines, [format!("{name}: {expected}")]);
@@ -343,7 +343,7 @@ fn gives_up_on_bytes_that_only_look_like_batches() {
     for _ in 0..6000 {
         bytes.extend(&header);
     }
-    let output = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Text);
+    let output = CapturedDump::from_bytes(&bytes, SEGMENT, OutputFormat::Text);
     assert_eq!(output.code, 3);
     let is_reported = |line: &String| line.contains("gave up looking for a valid batch: ");
     assert!(
@@ -358,7 +358,7 @@ fn gives_up_on_bytes_that_only_look_like_batches() {
 /// unchanged.
 fn finds_the_later_batches_after_a_wrong_length() {
     let bytes = log(EVERY_TYPE);
-    let intact = CapturedDump::from_bytes(&bytes, EVERY_TYPE, Form::Json);
+    let intact = CapturedDump::from_bytes(&bytes, EVERY_TYPE, OutputFormat::Json);
     let positions = batch_positions(&bytes);
     assert!(positions.len() > 4, "{positions:?}");
     for batch in positions.windows(2) {
@@ -373,7 +373,7 @@ fn finds_the_later_batches_after_a_wrong_length() {
             let stored = u32::try_from(length).expect("it fits");
             let mut damaged = bytes.clone();
             damaged[begin + 8..begin + 12].copy_from_slice(&stored.to_be_bytes());
-            let output = CapturedDump::from_bytes(&damaged, EVERY_TYPE, Form::Json);
+            let output = CapturedDump::from_bytes(&damaged, EVERY_TYPE, OutputFormat::Json);
             let found: Vec<&String> = output.lines.iter().filter(follows).collect();
             let has_all = expected.iter().all(|line| found.contains(line));
             assert!(has_all, "{begin}: {length}\n{:#?}", output.diagnosis);

@@ -4,7 +4,7 @@ use std::fs;
 use std::ops::Range;
 use std::path::PathBuf;
 
-use krabka_format_disks::dump::{Dump, Form, Options};
+use krabka_format_disks::dump::{Dump, Options, OutputFormat};
 use krabka_format_formatter::filesystem::Filesystem as _;
 use krabka_format_tests::dumped::CapturedDump;
 use krabka_format_tests::golden;
@@ -33,7 +33,7 @@ pub(crate) const RELEASES: [&str; 8] = [
     "3.2.3", "3.3.2", "3.5.2", "3.7.2", "3.9.1", "4.0.0", "4.1.1", "4.2.0",
 ];
 
-pub(crate) fn options_for(form: Form) -> Options {
+pub(crate) fn options_for(form: OutputFormat) -> Options {
     Options {
         form,
         ..Options::default()

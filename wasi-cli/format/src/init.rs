@@ -4,20 +4,20 @@ use krabka_format_formatter::ExitCode;
 
 use crate::console::{Console, Stdout, Styled};
 use crate::exit::print_usage;
-use crate::form::{Form, Inputs};
 use crate::render::{Line, Stream};
+use crate::system::{Inputs, System};
 use crate::usage::Usage;
 use crate::{format, names};
 
 const OTHER_PROGRAMS: &str = "the native binary, or the .wasm without -init in its name";
 
 /// Runs the program that only formats, and returns its exit code.
-pub fn run_init(inputs: &Inputs, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
+pub fn run_init(inputs: &Inputs, system: &mut dyn System, console: &mut dyn Console) -> ExitCode {
     let usage = match format::parse(inputs) {
         Ok(Some(parsed)) => {
             let console = &mut InitConsole(Styled::new(console, parsed.global.codes));
-            let prepared = format::prepare(&parsed, form);
-            return format::run_prepared(&parsed, prepared, form, console).exit_code;
+            let prepared = format::prepare(&parsed, system);
+            return format::run_prepared(&parsed, prepared, system, console).exit_code;
         }
         Err(usage) => usage,
         Ok(None) => Usage::new(format!(

@@ -6,8 +6,8 @@
 
 use clap::ArgMatches;
 use krabka_format_check::discovery::FileKind;
-use krabka_format_command::form::{Form, MAX_INPUT_BYTES};
 use krabka_format_command::names;
+use krabka_format_command::system::{MAX_INPUT_BYTES, System};
 use krabka_format_command::usage::Usage;
 use krabka_format_command::usage::tips::shell_quoted;
 use krabka_format_disks::doctor::is_server_log;
@@ -37,9 +37,9 @@ struct Mistake {
 }
 
 /// Fails if the value of `-c` is Kafka's server log.
-pub(super) fn check_config(matches: &ArgMatches, form: &dyn Form) -> Result<(), Usage> {
+pub(super) fn check_config(matches: &ArgMatches, system: &dyn System) -> Result<(), Usage> {
     let config = matches.try_get_one::<String>("config").ok().flatten();
-    let Some(path) = config.filter(|path| has_log_content(path, form)) else {
+    let Some(path) = config.filter(|path| has_log_content(path, system)) else {
         return Ok(());
     };
     let corrected = shell_quoted([&path.into()].into_iter());
@@ -53,7 +53,7 @@ pub(super) fn check_config(matches: &ArgMatches, form: &dyn Form) -> Result<(), 
 pub(super) fn check_operands(
     command: &str,
     line: &CommandLine,
-    form: &dyn Form,
+    system: &dyn System,
 ) -> Result<(), Usage> {
     // The `repair` commands that `doctor` prints must run. They list every path as an operand, even
     // one that `doctor` accepted only because a flag named it.
@@ -62,16 +62,20 @@ pub(super) fn check_operands(
     }
     let paths = line.operands();
     if command == names::DOCTOR
-        && let Some(log) = paths.iter().find(|path| is_log_operand(path, form))
+        && let Some(log) = paths.iter().find(|path| is_log_operand(path, system))
     {
-        return reject_directories_beside(log, &paths, form);
+        return reject_directories_beside(log, &paths, system);
     }
-    require_log_directories(command, line, form)
+    require_log_directories(command, line, system)
 }
 
 /// `doctor` reads either server logs or log directories in one run.
-fn reject_directories_beside(log: &str, paths: &[String], form: &dyn Form) -> Result<(), Usage> {
-    let is_directory = |path: &&String| open_existing_directory(path, form).is_some();
+fn reject_directories_beside(
+    log: &str,
+    paths: &[String],
+    system: &dyn System,
+) -> Result<(), Usage> {
+    let is_directory = |path: &&String| open_existing_directory(path, system).is_some();
     let Some(directory) = paths.iter().find(is_directory) else {
         return Ok(());
     };
@@ -86,19 +90,19 @@ fn reject_directories_beside(log: &str, paths: &[String], form: &dyn Form) -> Re
 fn require_log_directories(
     command: &str,
     line: &CommandLine,
-    form: &dyn Form,
+    system: &dyn System,
 ) -> Result<(), Usage> {
     // If one path is formatted, the others are meant as log directories too, and `doctor` itself
     // reports what is nested in them.
     let is_formatted = |path: &String| {
-        open_existing_directory(path, form).is_some_and(|it| has_entry(it.as_ref(), FILE_NAME))
+        open_existing_directory(path, system).is_some_and(|it| has_entry(it.as_ref(), FILE_NAME))
     };
     let searches_subdirectories = command == names::QUORUM
         || command == names::DOCTOR && !line.operands().iter().any(is_formatted);
     let mut line = line.clone();
     let mut first_problem = None;
     line.replace_operands(|path| {
-        let mistake = detect(command, path, searches_subdirectories, form)?;
+        let mistake = detect(command, path, searches_subdirectories, system)?;
         first_problem.get_or_insert(format!("{} is {}", Shown(path), mistake.description));
         Some(mistake.replacement)
     });
@@ -125,7 +129,7 @@ fn detect(
     command: &str,
     path: &str,
     searches_subdirectories: bool,
-    form: &dyn Form,
+    system: &dyn System,
 ) -> Option<Mistake> {
     let (parent, name) = match path.trim_end_matches('/').rsplit_once('/') {
         Some(("", name)) => ("/", name),
@@ -139,13 +143,13 @@ fn detect(
             replacement,
         })
     };
-    let Some(directory) = open_existing_directory(path, form) else {
+    let Some(directory) = open_existing_directory(path, system) else {
         // Skip anything but a regular file: reading a pipe could block.
-        form.open_input_file(path).ok()?;
+        system.open_input_file(path).ok()?;
         if name == FILE_NAME {
             return use_parent("a file inside a log directory");
         }
-        return detect_configuration(command, path, form);
+        return detect_configuration(command, path, system);
     };
     let directory = directory.as_ref();
     if has_entry(directory, FILE_NAME)
@@ -163,7 +167,7 @@ fn detect(
         use_parent("a partition, not the log directory that contains it")
     } else if searches_subdirectories {
         let is_doctor = command == names::DOCTOR;
-        detect_nested_log_directories(path, directory, is_doctor, form).or_else(|| {
+        detect_nested_log_directories(path, directory, is_doctor, system).or_else(|| {
             (is_doctor && has_entry(directory, SERVER_LOG)).then(|| Mistake {
                 description: "the directory of Kafka's application logs, not one of log.dirs",
                 replacement: vec![join(path, SERVER_LOG)],
@@ -176,12 +180,12 @@ fn detect(
     }
 }
 
-fn detect_configuration(command: &str, path: &str, form: &dyn Form) -> Option<Mistake> {
+fn detect_configuration(command: &str, path: &str, system: &dyn System) -> Option<Mistake> {
     // `quorum` accepts files as operands: its own JSON reports.
     if command == names::QUORUM {
         return None;
     }
-    let bytes = zeroize::Zeroizing::new(form.read_input_file(path, MAX_INPUT_BYTES).ok()?);
+    let bytes = zeroize::Zeroizing::new(system.read_input_file(path, MAX_INPUT_BYTES).ok()?);
     let folder = if path.starts_with('-') { "./" } else { "" };
     (FileKind::detect(path, &bytes, &is_server_log) == Some(FileKind::Properties)).then(|| {
         Mistake {
@@ -204,7 +208,7 @@ fn detect_nested_log_directories(
     path: &str,
     directory: &dyn Directory,
     is_for_one_node: bool,
-    form: &dyn Form,
+    system: &dyn System,
 ) -> Option<Mistake> {
     let entries = directory.list(MAX_ENTRIES).ok()?.into_iter();
     let folders = entries.filter(|entry| entry.kind == EntryKind::Directory);
@@ -215,7 +219,7 @@ fn detect_nested_log_directories(
         let path = join(path, &entry.name);
         Some(NestedLogDirectory {
             node_id: properties.node_id(),
-            lacks_metadata_log: open_existing_directory(&join(&path, METADATA_PARTITION), form)
+            lacks_metadata_log: open_existing_directory(&join(&path, METADATA_PARTITION), system)
                 .is_none(),
             path,
         })

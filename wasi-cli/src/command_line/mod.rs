@@ -15,8 +15,8 @@ mod mistaken_paths;
 
 use std::borrow::Cow;
 
-use krabka_format_command::form::{Form, Inputs};
 use krabka_format_command::names;
+use krabka_format_command::system::{Inputs, System};
 use krabka_format_command::usage::Usage;
 
 use crate::invocation;
@@ -28,7 +28,7 @@ use crate::operands::CommandLine;
 /// A path is clearly not what the command needs.
 pub fn resolve_path_arguments<'a>(
     inputs: &'a Inputs,
-    form: &dyn Form,
+    system: &dyn System,
 ) -> Result<Cow<'a, Inputs>, Usage> {
     let mut inputs = Cow::Borrowed(inputs);
     if !matches!(
@@ -45,18 +45,18 @@ pub fn resolve_path_arguments<'a>(
     };
 
     let mut line = CommandLine::new(&inputs.arguments, &mut command);
-    line.split_lists(form);
+    line.split_lists(system);
     let mut expanded = line.clone();
     if name == names::QUORUM {
-        expanded.expand_report_folders(form);
+        expanded.expand_report_folders(system);
     }
     let arguments = expanded.arguments();
     if arguments != inputs.arguments {
         inputs.to_mut().arguments = arguments;
     }
 
-    mistaken_paths::check_config(&matches, form)
-        .and_then(|()| mistaken_paths::check_operands(&name, &line, form))
+    mistaken_paths::check_config(&matches, system)
+        .and_then(|()| mistaken_paths::check_operands(&name, &line, system))
         .map_err(|usage| usage.with_output_flags(&inputs))?;
     Ok(inputs)
 }

@@ -2,7 +2,7 @@
 
 use clap::{ArgMatches, Args, ValueHint};
 use krabka_format_command::console::Console;
-use krabka_format_command::form::{Form, Inputs};
+use krabka_format_command::system::{Inputs, System};
 use krabka_format_config::properties::Storage;
 use krabka_format_formatter::ExitCode;
 
@@ -70,18 +70,18 @@ impl ConfigFiles {
         &self,
         selection: Selection,
         is_json: bool,
-        form: &mut dyn Form,
+        system: &mut dyn System,
         console: &mut dyn Console,
     ) -> Result<Vec<String>, ExitCode> {
         let mut directories = Vec::new();
         if self.files.is_empty() {
             return Ok(directories);
         }
-        if let Some(directories) = directories_from_host(form) {
+        if let Some(directories) = directories_from_host(system) {
             return Ok(directories);
         }
         for file in &self.files {
-            let mut paths = self.read_storage(file, is_json, form, console)?.paths();
+            let mut paths = self.read_storage(file, is_json, system, console)?.paths();
             match selection {
                 // The metadata log directory comes first.
                 Selection::MetadataLogDirectory => paths.truncate(1),
@@ -96,7 +96,7 @@ impl ConfigFiles {
         &self,
         file: &str,
         is_json: bool,
-        form: &mut dyn Form,
+        system: &mut dyn System,
         console: &mut dyn Console,
     ) -> Result<Storage, ExitCode> {
         let node = NodeOptions {
@@ -109,7 +109,7 @@ impl ConfigFiles {
             Ok(ExitCode::Success)
         };
         let exit_code =
-            CommandContext::run_krabka_format(&self.program, node, is_json, form, console, read);
+            CommandContext::run_krabka_format(&self.program, node, is_json, system, console, read);
         found.ok_or(exit_code)
     }
 }
@@ -141,12 +141,12 @@ impl ConfiguredDirectories {
     }
 }
 
-fn directories_from_host(form: &dyn Form) -> Option<Vec<String>> {
+fn directories_from_host(system: &dyn System) -> Option<Vec<String>> {
     if !cfg!(target_os = "wasi") {
         return None;
     }
     shlex::split(&variable(
-        &form.variables(),
+        &system.variables(),
         ConfiguredDirectories::VARIABLE,
     )?)
 }

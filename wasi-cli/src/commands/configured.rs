@@ -2,9 +2,9 @@
 //! node's configuration supplies the log directories.
 
 use krabka_format_command::console::Console;
-use krabka_format_command::form::{Form, Inputs};
+use krabka_format_command::system::{Inputs, System};
 use krabka_format_config::properties::{Refusal, Sources as _};
-use krabka_format_disks::doctor::Question;
+use krabka_format_disks::doctor::DoctorOptions;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::Fault;
 
@@ -14,7 +14,7 @@ use super::info::{self, InfoInvocation};
 use super::repair::{self, RepairInvocation};
 use super::restore::{self, RestoreInvocation};
 use super::sandbox_inputs::SandboxInputs;
-use crate::commands::configuration::question;
+use crate::commands::configuration::doctor_options;
 use crate::render::SourceFiles;
 
 /// The command to run on the node.
@@ -49,25 +49,30 @@ impl ConfiguredInvocation {
 
     /// Collects the inputs for the sandbox guest. Returns `None` if the sandbox cannot run the
     /// command, because it changes a node or needs the whole environment.
-    pub fn sandbox_inputs(&self, form: &dyn Form) -> Option<Result<SandboxInputs, Fault>> {
+    pub fn sandbox_inputs(&self, system: &dyn System) -> Option<Result<SandboxInputs, Fault>> {
         let examines = match self.task {
             Task::Info => false,
             Task::Doctor => true,
             Task::Repair(_) | Task::Restore(_) => return None,
         };
         let shared =
-            SandboxInputs::for_node(self.node.config.as_ref()?, &self.node, &self.inputs, form);
+            SandboxInputs::for_node(self.node.config.as_ref()?, &self.node, &self.inputs, system);
         Some(shared.map(|shared| SandboxInputs {
             has_doctor_access: examines,
             ..shared
         }))
     }
 
-    pub(crate) fn run(&self, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
+    pub(crate) fn run(&self, system: &mut dyn System, console: &mut dyn Console) -> ExitCode {
         let node = self.node.clone();
-        CommandContext::run_krabka_format(&self.inputs, node, self.json, form, console, |context| {
-            run(&self.task, context)
-        })
+        CommandContext::run_krabka_format(
+            &self.inputs,
+            node,
+            self.json,
+            system,
+            console,
+            |context| run(&self.task, context),
+        )
     }
 }
 
@@ -78,41 +83,41 @@ pub(crate) fn run(task: &Task, context: &mut CommandContext<'_>) -> Result<ExitC
             let paths = load::storage(context)?.paths();
             info::run(
                 &InfoInvocation { paths, json },
-                context.form,
+                context.system,
                 context.console,
             )
         }
         Task::Doctor => {
-            let question = question(context)?;
+            let options = options(context)?;
             let sources = sources(context);
-            doctor::run_on_directories(&question, json, &sources, context.form, context.console)
+            doctor::run_on_directories(&options, json, &sources, context.system, context.console)
         }
         Task::Repair(repair) => repair::run(
-            &repair.for_node(question(context)?),
-            context.form,
+            &repair.for_node(options(context)?),
+            context.system,
             context.console,
         ),
         Task::Restore(step) => restore::run(
-            &step.for_node(question(context)?),
-            context.form,
+            &step.for_node(options(context)?),
+            context.system,
             context.console,
         ),
     })
 }
 
 /// Builds the input of `doctor` from the node's configuration.
-fn question(context: &mut CommandContext<'_>) -> Result<Question, Refusal> {
+fn options(context: &mut CommandContext<'_>) -> Result<DoctorOptions, Refusal> {
     let kafka = kafka_version::detect(context)?;
     let dialect = kafka.dialect;
     let (config, review) = load::reviewed_config(context, dialect)?;
-    let mut question = question::for_node(&config, review, &kafka);
+    let mut options = doctor_options::for_node(&config, review, &kafka);
     let cluster_id = environment::cluster_id(context, dialect)?.filter(|id| !id.is_default);
-    question.cluster_id = cluster_id.map(|id| id.text);
-    question.is_kafka_detected = context.node.kafka_version.is_none();
-    question.is_deep = context.node.is_deep;
-    question.ignored.clone_from(&context.node.ignored);
-    question.program = Some(context.program.clone());
-    Ok(question)
+    options.cluster_id = cluster_id.map(|id| id.text);
+    options.is_kafka_detected = context.node.kafka_version.is_none();
+    options.is_deep = context.node.is_deep;
+    options.ignored.clone_from(&context.node.ignored);
+    options.program = Some(context.program.clone());
+    Ok(options)
 }
 
 /// Rereads the configuration for excerpts on a terminal, unless it came from a pipe.
@@ -120,7 +125,7 @@ fn sources(context: &CommandContext<'_>) -> SourceFiles {
     let mut sources = SourceFiles::default();
     if let Some(path) = &context.node.config
         && context.console.screen().is_some()
-        && context.form.open_input_file(path).is_ok()
+        && context.system.open_input_file(path).is_ok()
     {
         sources.add_missing(path, || context.file(path).ok());
     }

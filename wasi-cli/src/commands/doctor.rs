@@ -4,10 +4,10 @@ use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use clap::{Parser, value_parser};
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::{finish, print_usage};
-use krabka_format_command::form::{Form, Inputs};
 use krabka_format_command::names;
+use krabka_format_command::system::{Inputs, System};
 use krabka_format_command::usage::Usage;
-use krabka_format_disks::doctor::{self, Examination, Question, examine};
+use krabka_format_disks::doctor::{self, DoctorOptions, Examination, examine};
 use krabka_format_formatter::internal::format::DiskEvidence;
 use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::internal::log_directories::Survey;
@@ -18,7 +18,7 @@ use super::directories::DirectoryArguments;
 use super::dump::Printer;
 use super::sandbox_inputs::SandboxInputs;
 use super::server_log;
-use crate::commands::configuration::question;
+use crate::commands::configuration::doctor_options;
 use crate::render::{self, SourceFiles};
 
 /// The arguments of `doctor`.
@@ -119,7 +119,7 @@ pub struct DoctorInvocation {
     #[debug(skip)]
     inputs: Inputs,
     /// The node to diagnose.
-    pub question: Question,
+    pub options: DoctorOptions,
     /// True if the answer is JSON.
     pub json: bool,
     /// True if no flag names a path as a log directory.
@@ -128,47 +128,47 @@ pub struct DoctorInvocation {
 
 impl DoctorInvocation {
     /// Collects the log directories and the installed Kafka version for the sandbox guest.
-    pub fn sandbox_inputs(&self, form: &dyn Form) -> SandboxInputs {
+    pub fn sandbox_inputs(&self, system: &dyn System) -> SandboxInputs {
         SandboxInputs {
-            log_directories: self.question.paths.clone(),
+            log_directories: self.options.paths.clone(),
             has_doctor_access: true,
-            ..SandboxInputs::with_variables(&[], &self.inputs, form)
+            ..SandboxInputs::with_variables(&[], &self.inputs, system)
         }
     }
 
-    /// Returns the question, with the installed Kafka version unless the flags name a server.
-    fn with_installed_version(&self, form: &dyn Form) -> Question {
-        let mut question = self.question.clone();
-        let is_named = question.kafka.is_some() || question.unknown_release.is_some();
-        if !is_named && question.broker != Some(Layout::Krabka) {
-            let environment = form.variables();
+    /// Returns the options, with the installed Kafka version unless the flags name a server.
+    fn with_installed_version(&self, system: &dyn System) -> DoctorOptions {
+        let mut options = self.options.clone();
+        let is_named = options.kafka.is_some() || options.unknown_release.is_some();
+        if !is_named && options.broker != Some(Layout::Krabka) {
+            let environment = system.variables();
             let variables = |name: &str| variable(&environment, name);
-            let kafka = kafka_version::installed(&self.inputs, &variables, form);
-            question::name_kafka(&kafka, &mut question);
-            question.is_kafka_detected = true;
+            let kafka = kafka_version::installed(&self.inputs, &variables, system);
+            doctor_options::name_kafka(&kafka, &mut options);
+            options.is_kafka_detected = true;
         }
-        question
+        options
     }
 
     /// Returns whether the paths are Kafka's server logs instead of log directories.
-    pub fn reads_server_logs(&self, form: &dyn Form) -> bool {
+    pub fn reads_server_logs(&self, system: &dyn System) -> bool {
         self.may_be_server_logs
             && self
-                .question
+                .options
                 .paths
                 .iter()
-                .any(|path| server_log::is_log_operand(path, form))
+                .any(|path| server_log::is_log_operand(path, system))
     }
 
     pub(crate) fn new(arguments: DoctorArguments, inputs: &Inputs) -> Result<Self, Usage> {
         let has_role = |role: &str| arguments.roles.iter().any(|given| given == role);
-        let mut question = Question::default();
+        let mut options = DoctorOptions::default();
         let directories = arguments.directories.resolve()?;
-        question.paths = directories.paths;
-        question.metadata_holds_partitions = directories.metadata_holds_partitions;
-        question.roles =
+        options.paths = directories.paths;
+        options.metadata_holds_partitions = directories.metadata_holds_partitions;
+        options.roles =
             (!arguments.roles.is_empty()).then(|| (has_role("broker"), has_role("controller")));
-        question.broker = arguments.broker;
+        options.broker = arguments.broker;
         if let Some(text) = &arguments.kafka_version {
             let refused = |why| Usage::invalid_value(text, "--kafka-version <VERSION>", why);
             let kafka = kafka_version::parse_flag(text).map_err(refused)?;
@@ -177,18 +177,18 @@ impl DoctorInvocation {
                     "--kafka-version cannot be used with --broker krabka",
                 ));
             }
-            question::name_kafka(&kafka, &mut question);
-            question.broker = Some(Layout::Kafka);
+            doctor_options::name_kafka(&kafka, &mut options);
+            options.broker = Some(Layout::Kafka);
         }
-        question.node_id = arguments.node_id;
-        question.cluster_id = arguments.cluster_id;
-        question.is_deep = arguments.deep;
-        question.ignored = arguments.ignore;
+        options.node_id = arguments.node_id;
+        options.cluster_id = arguments.cluster_id;
+        options.is_deep = arguments.deep;
+        options.ignored = arguments.ignore;
         let json = arguments.json;
-        let may_be_server_logs = question.metadata_holds_partitions.is_none();
+        let may_be_server_logs = options.metadata_holds_partitions.is_none();
         Ok(Self {
             inputs: inputs.without_arguments(),
-            question,
+            options,
             json,
             may_be_server_logs,
         })
@@ -198,50 +198,48 @@ impl DoctorInvocation {
 /// Prints the verdict and its reasons, and returns the exit code.
 pub(crate) fn run(
     invocation: &DoctorInvocation,
-    form: &dyn Form,
+    system: &dyn System,
     console: &mut dyn Console,
 ) -> ExitCode {
-    if !invocation.reads_server_logs(form) {
-        let question = &invocation.with_installed_version(form);
+    if !invocation.reads_server_logs(system) {
+        let options = &invocation.with_installed_version(system);
         return run_on_directories(
-            question,
+            options,
             invocation.json,
             &SourceFiles::default(),
-            form,
+            system,
             console,
         );
     }
     let json = invocation.json;
-    if has_disk_options(&invocation.question) {
+    if has_disk_options(&invocation.options) {
         let usage = Usage::new("with a server log, doctor accepts only --json and --kafka-version");
         return print_usage(&Usage { json, ..usage }, console);
     }
-    server_log::run(&invocation.question.paths, json, form, console)
+    server_log::run(&invocation.options.paths, json, system, console)
 }
 
-/// Returns whether the question sets an option that does not apply to a server log.
-fn has_disk_options(question: &Question) -> bool {
-    let mut allowed = Question::default();
-    allowed.paths.clone_from(&question.paths);
+/// Returns whether an option is set that does not apply to a server log.
+fn has_disk_options(options: &DoctorOptions) -> bool {
+    let mut allowed = DoctorOptions::default();
+    allowed.paths.clone_from(&options.paths);
     // The version is accepted but has no effect: the log patterns cover every Kafka version.
-    allowed.kafka = question.kafka;
-    allowed
-        .unknown_release
-        .clone_from(&question.unknown_release);
+    allowed.kafka = options.kafka;
+    allowed.unknown_release.clone_from(&options.unknown_release);
     let names_kafka = allowed.kafka.is_some() || allowed.unknown_release.is_some();
     allowed.broker = names_kafka.then_some(Layout::Kafka);
-    *question != allowed
+    *options != allowed
 }
 
 /// Diagnoses log directories and prints the result. Findings may quote lines of `files`.
 pub(crate) fn run_on_directories(
-    question: &Question,
+    options: &DoctorOptions,
     is_json: bool,
     files: &SourceFiles,
-    form: &dyn Form,
+    system: &dyn System,
     console: &mut dyn Console,
 ) -> ExitCode {
-    let answer = examine_node(question, form, console);
+    let answer = examine_node(options, system, console);
     if is_json {
         console.print(&render::data(answer.to_json()));
     } else if let Some(screen) = console.screen() {
@@ -254,53 +252,53 @@ pub(crate) fn run_on_directories(
 
 /// Diagnoses a node's log directories, and shows the progress on a terminal.
 pub fn examine_node(
-    question: &Question,
-    form: &dyn Form,
+    options: &DoctorOptions,
+    system: &dyn System,
     console: &mut dyn Console,
 ) -> Examination {
-    let open = |path: &str| form.open_input_file(path);
+    let open = |path: &str| system.open_input_file(path);
     examine(
-        question,
-        form.filesystem(),
+        options,
+        system.filesystem(),
         &open,
-        &mut Printer::new(form, console),
+        &mut Printer::new(system, console),
     )
 }
 
 /// Compares the directories of a format with the node's metadata log.
 pub(crate) fn compare_disks(
-    question: &Question,
+    options: &DoctorOptions,
     survey: &Survey,
-    form: &dyn Form,
+    system: &dyn System,
     console: &mut dyn Console,
 ) -> DiskEvidence {
-    let open = |path: &str| form.open_input_file(path);
-    let progress = &mut Printer::new(form, console);
-    doctor::compare_disks(question, survey, form.filesystem(), &open, progress)
+    let open = |path: &str| system.open_input_file(path);
+    let progress = &mut Printer::new(system, console);
+    doctor::compare_disks(options, survey, system.filesystem(), &open, progress)
 }
 
 /// Returns whether a metadata log in a data directory has the node as its only voter.
 pub(crate) fn is_only_voter_of_misplaced_log(
-    question: &Question,
+    options: &DoctorOptions,
     survey: &Survey,
-    form: &dyn Form,
+    system: &dyn System,
     console: &mut dyn Console,
 ) -> Option<bool> {
-    let open = |path: &str| form.open_input_file(path);
-    let progress = &mut Printer::new(form, console);
-    doctor::is_only_voter_of_misplaced_log(question, survey, form.filesystem(), &open, progress)
+    let open = |path: &str| system.open_input_file(path);
+    let progress = &mut Printer::new(system, console);
+    doctor::is_only_voter_of_misplaced_log(options, survey, system.filesystem(), &open, progress)
 }
 
 /// Completes the notes on a plan with what `doctor` predicts for its result.
 pub(crate) fn review_format(
-    question: &Question,
+    options: &DoctorOptions,
     format: doctor::PlannedFormat<'_>,
     notes: Vec<Note>,
-    form: &dyn Form,
+    system: &dyn System,
     console: &mut dyn Console,
 ) -> Vec<Note> {
-    let open = |path: &str| form.open_input_file(path);
-    let progress = &mut Printer::new(form, console);
-    let filesystem = form.filesystem();
-    doctor::review_format(question, format, notes, filesystem, &open, progress)
+    let open = |path: &str| system.open_input_file(path);
+    let progress = &mut Printer::new(system, console);
+    let filesystem = system.filesystem();
+    doctor::review_format(options, format, notes, filesystem, &open, progress)
 }

@@ -4,12 +4,12 @@
 //! examines the planned result, and each failure that it predicts becomes a warning (INV-14).
 
 use krabka_format_command::console::Console;
-use krabka_format_command::form::Form;
 use krabka_format_command::format::{ParsedFormat, Prepared, has_meta_properties, hint, prepare};
+use krabka_format_command::system::System;
 use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::properties::{
-    FormatCommand, Kafka, NodeConfig, ParsedConfig, Refusal, Review, ServerProperties, Storage,
-    Surroundings,
+    FormatCommand, Kafka, NodeConfig, NodeEnvironment, ParsedConfig, Refusal, Review,
+    ServerProperties, Storage,
 };
 use krabka_format_disks::doctor::PlannedFormat;
 use krabka_format_formatter::Note;
@@ -18,7 +18,7 @@ use krabka_format_formatter::internal::log_directories::Survey;
 use krabka_format_formatter::internal::pasted::is_garbled;
 use krabka_format_os::InputFiles;
 
-use super::configuration::question;
+use super::configuration::doctor_options;
 use super::doctor;
 use crate::render;
 
@@ -38,7 +38,7 @@ impl Configuration {
     pub(crate) fn new(
         file: ServerProperties<'_>,
         mut findings: Vec<ConfigFinding>,
-        surroundings: &Surroundings,
+        node_environment: &NodeEnvironment,
         files: &dyn InputFiles,
     ) -> Self {
         let parsed = ParsedConfig::of(&file);
@@ -51,7 +51,8 @@ impl Configuration {
         let has_new_paths = formatted.is_empty() || new.iter().any(is_mistaken);
         // The review opens key stores and JAAS files, which a restart must not depend on.
         let may_write = !new.is_empty();
-        let review = (may_write && parsed.config.is_ok()).then(|| Review::of(file, surroundings));
+        let review =
+            (may_write && parsed.config.is_ok()).then(|| Review::of(file, node_environment));
         Self {
             parsed,
             review,
@@ -74,9 +75,9 @@ pub(crate) fn validate(
     invocation: &ParsedFormat,
     command: &FormatCommand<'_>,
     config: &NodeConfig,
-    form: &dyn Form,
+    system: &dyn System,
 ) -> Result<Prepared, Refusal> {
-    let prepared = prepare(invocation, form).map_err(|error| {
+    let prepared = prepare(invocation, system).map_err(|error| {
         let mut refusal = command.refusal(&error);
         let hints = [
             note_on_refusal(&invocation.settings, &error),
@@ -106,7 +107,7 @@ impl DropInFormat<'_> {
     pub(crate) fn plan(
         self,
         run: &mut Run<'_>,
-        form: &mut dyn Form,
+        system: &mut dyn System,
         console: &mut dyn Console,
     ) -> Result<(Survey, Plan), FormatError> {
         let Self {
@@ -114,28 +115,28 @@ impl DropInFormat<'_> {
             configuration,
             ..
         } = self;
-        let mut survey = run.survey(form)?;
+        let mut survey = run.survey(system)?;
         let config = configuration.parsed.config.ok();
         if let Some(config) = config.as_ref().filter(|it| it.roles.is_controller) {
-            let question = question::for_metadata_log(config);
+            let options = doctor_options::for_metadata_log(config);
             run.add_vote_in_log(doctor::is_only_voter_of_misplaced_log(
-                &question, &survey, form, console,
+                &options, &survey, system, console,
             ));
         }
         let review = config.zip(configuration.review).map(|(config, review)| {
-            let question = question::for_node(&config, review, self.kafka);
-            (config, question)
+            let options = doctor_options::for_node(&config, review, self.kafka);
+            (config, options)
         });
-        if let Some((_, question)) = &review
+        if let Some((_, options)) = &review
             && survey.used_directory().is_some()
         {
-            let evidence = doctor::compare_disks(question, &survey, form, console);
+            let evidence = doctor::compare_disks(options, &survey, system, console);
             run.add_evidence(&mut survey, evidence);
         }
-        let plan = run.plan(&survey, form)?;
-        let mut notes = run.notes_on_plan(&plan, &survey, form);
+        let plan = run.plan(&survey, system)?;
+        let mut notes = run.notes_on_plan(&plan, &survey, system);
         if !plan.directories.is_empty()
-            && let Some((config, question)) = review
+            && let Some((config, options)) = review
         {
             let planned = PlannedFormat {
                 plan: &plan,
@@ -144,12 +145,12 @@ impl DropInFormat<'_> {
                 has_new_paths: configuration.has_new_paths,
             };
             notes.extend((self.installation_note)(&config, &plan));
-            notes = doctor::review_format(&question, planned, notes, form, console);
+            notes = doctor::review_format(&options, planned, notes, system, console);
             if plan.formats_metadata() {
                 notes.extend(config.notes_on_first_format(&prepared.request, &plan));
             }
         }
-        run.review(&plan, &survey, notes, form)?;
+        run.review(&plan, &survey, notes, system)?;
         Ok((survey, plan))
     }
 }

@@ -1,7 +1,7 @@
 //! Turns the arguments of `kafka-storage format` into the invocation of a format.
 
-use krabka_format_command::form::Inputs;
 use krabka_format_command::format::{ParsedFormat, found_until};
+use krabka_format_command::system::Inputs;
 use krabka_format_command::usage::Usage;
 use krabka_format_config::properties::{
     FormatCommand, FormatFlags, NodeConfig, QuorumFlag, Refusal,
@@ -71,9 +71,9 @@ pub(crate) fn without_bootstrap(
     let mut invocation = ParsedFormat::from_settings(settings, inputs).map_err(refusal)?;
     invocation.options.dry_run = arguments.has(Flag::DryRun);
     invocation.options.strict = arguments.has(Flag::Strict);
-    for slip in arguments.slips() {
+    for mistake in arguments.mistakes() {
         invocation
-            .add_swallowed(Some(slip), Usage::bare)
+            .add_swallowed(Some(mistake), Usage::bare)
             .map_err(refusal)?;
     }
     let version = arguments.get(Flag::KafkaVersion);

@@ -99,7 +99,7 @@ pub enum FeatureQuestion {
 }
 
 impl VersionMappingArguments {
-    pub(crate) fn question(&self) -> FeatureQuestion {
+    pub(crate) fn options(&self) -> FeatureQuestion {
         let release = self.release_version.clone();
         match &self.kafka_version {
             Some(Kafka {
@@ -116,7 +116,7 @@ impl VersionMappingArguments {
 }
 
 impl FeatureDependenciesArguments {
-    pub(crate) fn question(&self) -> FeatureQuestion {
+    pub(crate) fn options(&self) -> FeatureQuestion {
         let features = self.feature.clone();
         match &self.kafka_version {
             Some(kafka) => FeatureQuestion::KafkaDependencies {
@@ -129,17 +129,17 @@ impl FeatureDependenciesArguments {
 }
 
 /// Prints the answer or the error as text, and returns the exit code.
-pub(crate) fn run(question: &FeatureQuestion, console: &mut dyn Console) -> ExitCode {
-    print(question, false, console)
+pub(crate) fn run(options: &FeatureQuestion, console: &mut dyn Console) -> ExitCode {
+    print(options, false, console)
         .unwrap_or_else(|refusal| finish_with_error(refusal.code, &refusal.text, console))
 }
 
 pub(super) fn print(
-    question: &FeatureQuestion,
+    options: &FeatureQuestion,
     is_json: bool,
     console: &mut dyn Console,
 ) -> Result<ExitCode, Refusal> {
-    match question {
+    match options {
         FeatureQuestion::Refused(refusal) => Err(refusal.clone()),
         FeatureQuestion::Levels(release) => {
             print_levels(None, release.as_deref(), is_json, console)

@@ -3,8 +3,8 @@
 use clap::Parser;
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::finish;
-use krabka_format_command::form::Form;
 use krabka_format_command::names;
+use krabka_format_command::system::System;
 use krabka_format_command::usage::Usage;
 use krabka_format_disks::info::Info;
 use krabka_format_formatter::ExitCode;
@@ -86,10 +86,10 @@ impl InfoInvocation {
 /// Prints the state of the log directories, and returns the exit code.
 pub(crate) fn run(
     invocation: &InfoInvocation,
-    form: &dyn Form,
+    system: &dyn System,
     console: &mut dyn Console,
 ) -> ExitCode {
-    let info = Info::look(form.filesystem(), &invocation.paths);
+    let info = Info::look(system.filesystem(), &invocation.paths);
     for note in &info.notes {
         console.print(&render::note(note));
     }

@@ -4,8 +4,8 @@ use clap::{Parser, ValueHint};
 use krabka_format_check::cluster::InitialControllers;
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::finish;
-use krabka_format_command::form::{Form, Inputs};
 use krabka_format_command::names;
+use krabka_format_command::system::{Inputs, System};
 use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::filesystem::Fault;
 use krabka_format_formatter::internal::voters::{Voter, VoterSet};
@@ -67,13 +67,13 @@ impl InitialControllersInvocation {
     }
 
     /// Collects the inputs for the sandbox guest. Fails if standard input cannot be read.
-    pub fn sandbox_inputs(&self, form: &dyn Form) -> Result<SandboxInputs, Fault> {
+    pub fn sandbox_inputs(&self, system: &dyn System) -> Result<SandboxInputs, Fault> {
         let operands = self.controllers.iter();
         let paths = operands.filter(|operand| !InitialControllers::is_value(operand));
-        SandboxInputs::for_files(paths, &self.program, form)
+        SandboxInputs::for_files(paths, &self.program, system)
     }
 
-    pub(crate) fn run(&self, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
+    pub(crate) fn run(&self, system: &mut dyn System, console: &mut dyn Console) -> ExitCode {
         let node = NodeOptions {
             kafka_version: self.kafka_version.clone(),
             ..NodeOptions::default()
@@ -82,7 +82,7 @@ impl InitialControllersInvocation {
             &self.program,
             node,
             self.json,
-            form,
+            system,
             console,
             |context| {
                 let mut controllers = InitialControllers::default();
@@ -109,7 +109,7 @@ impl InitialControllersInvocation {
                 controllers.add_file(operand, load::properties(context, dialect)?.file)?;
             }
         }
-        controllers.finish(context.form)
+        controllers.finish(context.system)
     }
 }
 

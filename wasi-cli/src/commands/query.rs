@@ -2,7 +2,7 @@
 
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::finish_with_error;
-use krabka_format_command::form::Form;
+use krabka_format_command::system::System;
 use krabka_format_formatter::ExitCode;
 
 use super::explain::{self, Subject};
@@ -26,20 +26,20 @@ pub struct QueryInvocation {
 }
 
 impl QueryInvocation {
-    pub(crate) fn run(&self, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
+    pub(crate) fn run(&self, system: &mut dyn System, console: &mut dyn Console) -> ExitCode {
         match &self.query {
-            _ if self.json => self.print_json(form, console),
-            Query::RandomUuid(count) => random_uuid::run(*count, form, console),
-            Query::Features(question) => features::run(question, console),
+            _ if self.json => self.print_json(system, console),
+            Query::RandomUuid(count) => random_uuid::run(*count, system, console),
+            Query::Features(options) => features::run(options, console),
             Query::Explain(Subject::Code(code)) => explain::run(*code, console),
             Query::Explain(Subject::Rule(rule)) => explain::run_rule(rule, console),
         }
     }
 
-    fn print_json(&self, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
+    fn print_json(&self, system: &mut dyn System, console: &mut dyn Console) -> ExitCode {
         let printed = match &self.query {
-            Query::RandomUuid(count) => random_uuid::run_json(*count, form, console),
-            Query::Features(question) => features::print(question, true, console),
+            Query::RandomUuid(count) => random_uuid::run_json(*count, system, console),
+            Query::Features(options) => features::print(options, true, console),
             Query::Explain(subject) => Ok(explain::run_json(subject, console)),
         };
         printed.unwrap_or_else(|refusal| {

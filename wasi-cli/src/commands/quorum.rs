@@ -7,9 +7,9 @@ use clap::Parser;
 use clap::builder::NonEmptyStringValueParser;
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::{finish, print_usage};
-use krabka_format_command::form::Form;
 use krabka_format_command::format::directories::log_directories;
 use krabka_format_command::names;
+use krabka_format_command::system::System;
 use krabka_format_command::usage::Usage;
 use krabka_format_disks::quorum::describe;
 use krabka_format_formatter::ExitCode;
@@ -94,13 +94,13 @@ impl QuorumInvocation {
     /// printed.
     pub fn with_directories(
         &self,
-        form: &mut dyn Form,
+        system: &mut dyn System,
         console: &mut dyn Console,
     ) -> Result<WithDirectories<Self>, ExitCode> {
         let mut invocation = self.clone();
         let configs = mem::take(&mut invocation.configs);
         let directories =
-            configs.read_directories(Selection::AllDirectories, self.json, form, console)?;
+            configs.read_directories(Selection::AllDirectories, self.json, system, console)?;
         // A configuration lists all directories of its node, as `--log-dir` does.
         if configs.files().len() == 1 && self.directories.is_empty() {
             invocation.log_dir.clone_from(&directories);
@@ -130,21 +130,21 @@ impl QuorumInvocation {
 /// Prints the description, and returns the exit code.
 pub(crate) fn run(
     invocation: &QuorumInvocation,
-    form: &mut dyn Form,
+    system: &mut dyn System,
     console: &mut dyn Console,
 ) -> ExitCode {
-    let invocation = &match invocation.with_directories(form, console) {
+    let invocation = &match invocation.with_directories(system, console) {
         Ok(complete) => complete.invocation,
         Err(exit_code) => return exit_code,
     };
-    let open = |path: &str| form.open_input_file(path);
+    let open = |path: &str| system.open_input_file(path);
     let is_one_node = !invocation.log_dir.is_empty();
     let paths = &invocation.directories;
     let answer = describe(
         paths,
         is_one_node,
         invocation.json,
-        form.filesystem(),
+        system.filesystem(),
         &open,
     );
     if invocation.json {

@@ -3,8 +3,8 @@
 use clap::Parser;
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::{finish, finish_with_format_error};
-use krabka_format_command::form::Form;
 use krabka_format_command::names;
+use krabka_format_command::system::System;
 use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::ids::Uuid;
@@ -35,9 +35,9 @@ pub(crate) struct RandomUuidArguments {
 }
 
 /// Prints `count` new ids, and returns the exit code.
-pub(crate) fn run(count: u16, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
+pub(crate) fn run(count: u16, system: &mut dyn System, console: &mut dyn Console) -> ExitCode {
     for _ in 0..count {
-        match Uuid::generate(form, &|_| false) {
+        match Uuid::generate(system, &|_| false) {
             Ok(id) => console.print(&render::data(id.to_string())),
             Err(error) => return finish_with_format_error(&error.into(), console),
         }
@@ -53,11 +53,11 @@ struct Ids {
 /// Prints `count` ids for `--json`.
 pub(crate) fn run_json(
     count: u16,
-    form: &mut dyn Form,
+    system: &mut dyn System,
     console: &mut dyn Console,
 ) -> Result<ExitCode, Refusal> {
     let ids = (0..count)
-        .map(|_| Ok(Uuid::generate(form, &|_| false)?.to_string()))
+        .map(|_| Ok(Uuid::generate(system, &|_| false)?.to_string()))
         .collect::<Result<Vec<String>, FormatError>>()
         .map_err(|error| Refusal::new(error.code(), error))?;
     Ok(print_json(&Ids { ids }, console))

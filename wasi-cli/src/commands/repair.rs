@@ -4,10 +4,10 @@ use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use clap::{ArgGroup, Parser, value_parser};
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::{finish, finish_with_error, print_usage};
-use krabka_format_command::form::Form;
 use krabka_format_command::names;
+use krabka_format_command::system::System;
 use krabka_format_command::usage::Usage;
-use krabka_format_disks::doctor::Question;
+use krabka_format_disks::doctor::DoctorOptions;
 use krabka_format_disks::repair::{self, FindingId, Request};
 use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::{Code, ExitCode};
@@ -16,7 +16,7 @@ use super::configuration::{ConfigurationArguments, NodeOptions, kafka_version};
 use super::directories::DirectoryArguments;
 use super::doctor::parse_ignored_code;
 use super::machine;
-use crate::commands::configuration::question;
+use crate::commands::configuration::doctor_options;
 use crate::render;
 
 const DIAGNOSIS: &str = "Diagnosis";
@@ -150,9 +150,9 @@ impl RepairArguments {
 
 impl RepairInvocation {
     /// Returns a copy that repairs the node in `question`, which comes from a configuration.
-    pub(crate) fn for_node(&self, question: Question) -> Self {
+    pub(crate) fn for_node(&self, options: DoctorOptions) -> Self {
         let mut invocation = self.clone();
-        invocation.request.question = question;
+        invocation.request.options = options;
         invocation
     }
 
@@ -170,25 +170,25 @@ impl RepairInvocation {
             ));
         };
         let has_role = |role: &str| arguments.roles.iter().any(|given| given == role);
-        let mut question = Question::default();
+        let mut options = DoctorOptions::default();
         let directories = arguments.directories.resolve()?;
-        question.paths = directories.paths;
-        question.metadata_holds_partitions = directories.metadata_holds_partitions;
+        options.paths = directories.paths;
+        options.metadata_holds_partitions = directories.metadata_holds_partitions;
         if !arguments.roles.is_empty() {
-            question.roles = Some((has_role("broker"), has_role("controller")));
+            options.roles = Some((has_role("broker"), has_role("controller")));
         }
-        question.broker = arguments.broker;
+        options.broker = arguments.broker;
         if let Some(version) = &arguments.kafka_version {
             let kafka = kafka_version::parse_flag(version).map_err(Usage::new)?;
-            question::name_kafka(&kafka, &mut question);
-            question.broker.get_or_insert(Layout::Kafka);
+            doctor_options::name_kafka(&kafka, &mut options);
+            options.broker.get_or_insert(Layout::Kafka);
         }
-        question.node_id = arguments.node_id;
-        question.cluster_id = arguments.cluster_id;
-        question.voters = arguments.voters;
-        question.is_deep = arguments.deep;
-        question.ignored = arguments.ignore;
-        let mut request = Request::new(question, id);
+        options.node_id = arguments.node_id;
+        options.cluster_id = arguments.cluster_id;
+        options.voters = arguments.voters;
+        options.is_deep = arguments.deep;
+        options.ignored = arguments.ignore;
+        let mut request = Request::new(options, id);
         request.is_mounted = arguments.mounted.as_deref() == Some("yes");
         request.is_stopped = arguments.stopped.as_deref() == Some("yes");
         request.accepts_loss = arguments.accept_loss.is_some();
@@ -202,14 +202,14 @@ impl RepairInvocation {
 /// Repairs the node, prints what was done and how to undo it, and returns the exit code.
 pub(crate) fn run(
     invocation: &RepairInvocation,
-    form: &dyn Form,
+    system: &dyn System,
     console: &mut dyn Console,
 ) -> ExitCode {
     // This keeps the code of a repair out of every .wasm.
     if cfg!(target_family = "wasm") {
         return print_usage(&Usage::new(NATIVE_ONLY), console);
     }
-    let report = machine::with_machine(form, console, |machine| {
+    let report = machine::with_machine(system, console, |machine| {
         repair::run(&invocation.request, machine)
     });
     if invocation.json {

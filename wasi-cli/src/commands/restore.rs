@@ -7,11 +7,11 @@ use clap::builder::NonEmptyStringValueParser;
 use clap::{Args, Parser, Subcommand, value_parser};
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::{finish, finish_with_lines, print_usage};
-use krabka_format_command::form::Form;
 use krabka_format_command::format::directories::log_directories;
 use krabka_format_command::names;
+use krabka_format_command::system::System;
 use krabka_format_command::usage::Usage;
-use krabka_format_disks::doctor::Question;
+use krabka_format_disks::doctor::DoctorOptions;
 use krabka_format_disks::restore::{self, Node, PlanOptions, Step};
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::internal::voters::Addresses;
@@ -262,11 +262,11 @@ impl RestoreInvocation {
     }
 
     /// Returns the same command for the node that a configuration describes.
-    pub(crate) fn for_node(&self, question: Question) -> Self {
+    pub(crate) fn for_node(&self, options: DoctorOptions) -> Self {
         let mut invocation = self.clone();
         if let Step::Collect { node, .. } | Step::Apply { node, .. } = &mut invocation.step {
-            node.id = question.node_id;
-            node.paths = question.paths;
+            node.id = options.node_id;
+            node.paths = options.paths;
             node.has_explicit_metadata_dir = true;
         }
         invocation
@@ -276,14 +276,14 @@ impl RestoreInvocation {
 /// Runs the command, prints its result and the next step, and returns the exit code.
 pub(crate) fn run(
     invocation: &RestoreInvocation,
-    form: &dyn Form,
+    system: &dyn System,
     console: &mut dyn Console,
 ) -> ExitCode {
     // This keeps the code of `restore` out of every .wasm.
     if cfg!(target_family = "wasm") {
         return print_usage(&Usage::new(NATIVE_ONLY), console);
     }
-    let answer = machine::with_machine(form, console, |machine| {
+    let answer = machine::with_machine(system, console, |machine| {
         restore::run(&invocation.kit, &invocation.step, machine)
     });
     let layout = render::RestoreLayout {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use krabka_format_check::compose::implied_files;
 use krabka_format_check::discovery::{MAX_FILE_BYTES, list_tracked_files};
-use krabka_format_command::form::{Form, Inputs, MAX_INPUT_BYTES};
+use krabka_format_command::system::{Inputs, MAX_INPUT_BYTES, System};
 use krabka_format_config::properties::{
     Entry, JAVA_OPTIONS, Kafka, ParsedConfig, ServerProperties, Sources, parse_version,
 };
@@ -47,10 +47,10 @@ impl SandboxInputs {
         paths: &[String],
         is_tracked_only: bool,
         inputs: &Inputs,
-        form: &dyn Form,
+        system: &dyn System,
     ) -> Result<Self, Fault> {
-        let mut shared = Self::with_variables(&[], inputs, form);
-        let names = form
+        let mut shared = Self::with_variables(&[], inputs, system);
+        let names = system
             .variables()
             .into_iter()
             .filter_map(|(name, _)| name.into_string().ok());
@@ -64,7 +64,7 @@ impl SandboxInputs {
             if shared.files.contains_key(path) || (path == "-" && shared.stdin.is_some()) {
                 continue;
             }
-            match form.read_checked_file(path, MAX_FILE_BYTES) {
+            match system.read_checked_file(path, MAX_FILE_BYTES) {
                 Err(fault) if fault.kind == ErrorKind::IsADirectory && path != "-" => {
                     shared.directories.push(path.clone());
                 }
@@ -79,9 +79,9 @@ impl SandboxInputs {
         } else {
             &shared.directories
         };
-        let environment = form.variables();
+        let environment = system.variables();
         let value = |name: &str| variable(&environment, name);
-        let listing = list_tracked_files(listed.iter(), form.filesystem(), &value);
+        let listing = list_tracked_files(listed.iter(), system.filesystem(), &value);
         if !listing.is_empty() {
             shared.add_file(TRACKED_LISTING, Ok(listing))?;
         }
@@ -93,10 +93,10 @@ impl SandboxInputs {
         path: &str,
         node: &NodeOptions,
         inputs: &Inputs,
-        form: &dyn Form,
+        system: &dyn System,
     ) -> Result<Self, Fault> {
-        let mut shared = Self::with_variables(&JAVA_OPTIONS, inputs, form);
-        let read = form.read_input_file(path, MAX_INPUT_BYTES);
+        let mut shared = Self::with_variables(&JAVA_OPTIONS, inputs, system);
+        let read = system.read_input_file(path, MAX_INPUT_BYTES);
         if let Ok(bytes) = &read {
             shared.log_directories = shared.log_directories_of(bytes.clone(), node);
         }
@@ -108,24 +108,29 @@ impl SandboxInputs {
     pub(super) fn for_files<'a>(
         paths: impl Iterator<Item = &'a String>,
         inputs: &Inputs,
-        form: &dyn Form,
+        system: &dyn System,
     ) -> Result<Self, Fault> {
-        let mut shared = Self::with_variables(&[], inputs, form);
+        let mut shared = Self::with_variables(&[], inputs, system);
         for path in paths {
-            shared.add_file(path, form.read_input_file(path, MAX_INPUT_BYTES))?;
+            shared.add_file(path, system.read_input_file(path, MAX_INPUT_BYTES))?;
         }
         Ok(shared)
     }
 
     /// Starts with the variables in `names`, and those that identify the Kafka version.
-    pub(crate) fn with_variables(names: &[&'static str], inputs: &Inputs, form: &dyn Form) -> Self {
-        let environment = form.variables();
+    pub(crate) fn with_variables(
+        names: &[&'static str],
+        inputs: &Inputs,
+        system: &dyn System,
+    ) -> Self {
+        let environment = system.variables();
         let mut shared = Self::default();
         let value = |name: &str| variable(&environment, name);
         for &name in names.iter().chain(&["KAFKA_VERSION"]) {
             (shared.variables).extend(value(name).map(|text| (name, Zeroizing::new(text))));
         }
-        let installed = kafka_version::installed_version(inputs, &value, form).unwrap_or_default();
+        let installed =
+            kafka_version::installed_version(inputs, &value, system).unwrap_or_default();
         shared
             .variables
             .insert(HOST_KAFKA_VERSION, installed.into());

@@ -3,7 +3,7 @@
 
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::finish;
-use krabka_format_command::form::Form;
+use krabka_format_command::system::System;
 use krabka_format_disks::doctor::{HEAD_BYTES, examine_logs, is_server_log, matches_known_cause};
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::{ErrorKind, ReadFile};
@@ -17,15 +17,15 @@ use crate::render;
 const PIPES: [&str; 3] = ["/dev/fd/", "/proc/self/fd/", "/dev/stdin"];
 
 /// Returns whether an operand is a server log, by its name or its first bytes.
-pub(crate) fn is_log_operand(path: &str, form: &dyn Form) -> bool {
-    if open_existing_directory(path, form).is_some() {
+pub(crate) fn is_log_operand(path: &str, system: &dyn System) -> bool {
+    if open_existing_directory(path, system).is_some() {
         return false;
     }
     if path == "-" || PIPES.iter().any(|pipe| path.starts_with(pipe)) {
         return true;
     }
     let extension = path.rsplit_once('.').map_or("", |(_, extension)| extension);
-    let head = match form.open_input_file(path) {
+    let head = match system.open_input_file(path) {
         Ok(mut file) => head(file.as_mut()),
         // Classify a missing file by its name, so that a mistyped log does not get the advice to
         // format it.
@@ -43,8 +43,8 @@ pub(crate) fn is_log_operand(path: &str, form: &dyn Form) -> bool {
 }
 
 /// Returns whether a regular file contains server log lines, whatever its name is.
-pub(crate) fn has_log_content(path: &str, form: &dyn Form) -> bool {
-    let file = form.open_input_file(path);
+pub(crate) fn has_log_content(path: &str, system: &dyn System) -> bool {
+    let file = system.open_input_file(path);
     file.is_ok_and(|mut file| is_server_log(&head(file.as_mut())))
 }
 
@@ -64,10 +64,10 @@ fn head(file: &mut dyn ReadFile) -> Zeroizing<Vec<u8>> {
 pub(crate) fn run(
     paths: &[String],
     json: bool,
-    form: &dyn Form,
+    system: &dyn System,
     console: &mut dyn Console,
 ) -> ExitCode {
-    let answer = examine_logs(paths, &|path| form.open_stream(path));
+    let answer = examine_logs(paths, &|path| system.open_stream(path));
     if json {
         console.print(&render::data(answer.to_json()));
     } else {

@@ -4,9 +4,9 @@ pub(crate) mod parser;
 
 use std::cmp::Reverse;
 
+use krabka_format_command::argument_mistakes::{KnownFlags, Swallowed};
 use krabka_format_command::names;
 use krabka_format_command::secret_arguments::{HiddenArgument, is_secret_setting};
-use krabka_format_command::slips::{KnownFlags, Swallowed};
 use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::internal::flags::{self, Flag};
@@ -140,11 +140,11 @@ impl Arguments {
     }
 
     /// Lists the flags that values have swallowed, and the long flags that were read as short ones.
-    pub(crate) fn slips(&self) -> Vec<Swallowed> {
+    pub(crate) fn mistakes(&self) -> Vec<Swallowed> {
         let flags = self.command.known_flags();
         let given = self.given.iter();
         let swallowed = given.filter_map(|given| flags.check_value(given.flag, &given.value));
-        let mut slips: Vec<Swallowed> = swallowed.collect();
+        let mut mistakes: Vec<Swallowed> = swallowed.collect();
         // `-strict` is `-s -t rict`. Kafka's tool reads `-standalone` so too, which does no harm if
         // the real cluster id follows.
         let is_harmless = |word: &str| {
@@ -152,8 +152,9 @@ impl Arguments {
         };
         let words = self.single_dash_words.iter();
         let harmful = words.filter(|word| !is_harmless(word));
-        slips.extend(harmful.filter_map(|word| flags.describe_dashes(word).map(Swallowed::Error)));
-        slips
+        mistakes
+            .extend(harmful.filter_map(|word| flags.describe_dashes(word).map(Swallowed::Error)));
+        mistakes
     }
 
     /// Replaces each value that may be a secret by its position. Kafka's messages repeat the values

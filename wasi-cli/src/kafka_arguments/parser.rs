@@ -4,11 +4,11 @@
 use std::collections::VecDeque;
 use std::ffi::OsString;
 
-use krabka_format_command::form::MAX_INPUT_BYTES;
 use krabka_format_command::names;
 use krabka_format_command::secret_arguments::{
     HiddenArgument, check_no_credential, check_split_credential, first_secret, may_contain_secret,
 };
+use krabka_format_command::system::MAX_INPUT_BYTES;
 use krabka_format_formatter::internal::flags::Flag;
 use krabka_format_formatter::internal::pasted::{Artifact, stray_character};
 use krabka_format_formatter::internal::shown::{Shown, needs_terminal_escape};
@@ -60,17 +60,17 @@ pub(crate) fn parse(words: &[OsString], files: &dyn InputFiles) -> Parsed {
     };
     let parsed = match (parsed, checked) {
         (Err(text), Err(advice)) => Err(format!("{text}\nNote: {advice}.")),
-        (Err(text), Ok(())) => Err(with_slip(text, parser.command, &words)),
+        (Err(text), Ok(())) => Err(with_mistake(text, parser.command, &words)),
         (Ok(parsed), checked) => checked.map(|()| parsed),
     };
     parsed.unwrap_or_else(|text| Parsed::Refused(parser.command, text))
 }
 
-/// Adds a slip that may explain a usage error.
-fn with_slip(text: String, command: Option<Command>, words: &[&str]) -> String {
+/// Adds a mistake that may explain a usage error.
+fn with_mistake(text: String, command: Option<Command>, words: &[&str]) -> String {
     let flags = command.map(Command::known_flags);
-    match flags.and_then(|flags| words.iter().find_map(|word| flags.describe_slip(word))) {
-        Some(slip) => format!("{text}\nNote: {slip}."),
+    match flags.and_then(|flags| words.iter().find_map(|word| flags.describe_mistake(word))) {
+        Some(mistake) => format!("{text}\nNote: {mistake}."),
         None => text,
     }
 }

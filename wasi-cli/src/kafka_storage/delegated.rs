@@ -1,8 +1,8 @@
 //! `krabka-format kafka-storage …`: runs the drop-in replacement as a subcommand.
 
 use krabka_format_command::console::Console;
-use krabka_format_command::form::{Form, Inputs};
 use krabka_format_command::names;
+use krabka_format_command::system::{Inputs, System};
 use krabka_format_formatter::ExitCode;
 
 use super::program::run_with;
@@ -39,20 +39,20 @@ impl Delegated {
     /// Does the host's part of a run with `--sandbox`.
     pub fn prepare_for_sandbox(
         &self,
-        form: &mut dyn Form,
+        system: &mut dyn System,
         console: &mut dyn Console,
     ) -> SandboxStart {
-        sandbox::prepare(&self.inputs, form, console)
+        sandbox::prepare(&self.inputs, system, console)
     }
 
-    pub(crate) fn run(&self, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
-        let environment = form.variables();
+    pub(crate) fn run(&self, system: &mut dyn System, console: &mut dyn Console) -> ExitCode {
+        let environment = system.variables();
         let number = run_with(
             &self.inputs,
             "krabka-format".into(),
             &|name: &str| variable(&environment, name),
             Some(&environment),
-            form,
+            system,
             console,
         );
         ExitCode::from_number(number).unwrap_or(ExitCode::Write)

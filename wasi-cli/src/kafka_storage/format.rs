@@ -3,10 +3,10 @@
 use std::ffi::OsString;
 use std::ops::ControlFlow;
 
-use krabka_format_command::form::{Form, MAX_INPUT_BYTES};
 use krabka_format_command::format::{Prepared, finish_success, prepare};
+use krabka_format_command::system::{MAX_INPUT_BYTES, System};
 use krabka_format_config::properties::{
-    Dialect, FormatCommand, Kafka, NodeConfig, ParsedConfig, Refusal, Sources, Surroundings,
+    Dialect, FormatCommand, Kafka, NodeConfig, NodeEnvironment, ParsedConfig, Refusal, Sources,
 };
 use krabka_format_formatter::filesystem::Fault;
 use krabka_format_formatter::format::{Event, Report};
@@ -40,7 +40,7 @@ pub(super) fn print_missing_flags(arguments: &Arguments, context: &mut CommandCo
         return;
     };
     // Read only a regular file, because a pipe could block forever.
-    let is_file = |path: &str| context.form.open_input_file(path).is_ok();
+    let is_file = |path: &str| context.system.open_input_file(path).is_ok();
     let parsed = (arguments.get(Flag::Config).is_some_and(is_file))
         .then(|| load::parsed_config(context, kafka.dialect).ok())
         .flatten();
@@ -61,7 +61,7 @@ pub(super) fn run(
     };
     let prepared = &validated.prepared;
     let emit = &mut |_: Event<'_>| ();
-    let mut run = Run::start(&prepared.request, &prepared.options, context.form, emit);
+    let mut run = Run::start(&prepared.request, &prepared.options, context.system, emit);
     // A restart has no review, and does not look for the jars again.
     let installation = configuration
         .review
@@ -73,8 +73,8 @@ pub(super) fn run(
         kafka: &kafka,
         installation_note: &|config, plan| installation.as_ref()?.note(config, plan, prepared),
     };
-    let result = planned.plan(&mut run, context.form, context.console);
-    let result = result.and_then(|(survey, plan)| run.apply(&plan, &survey, context.form));
+    let result = planned.plan(&mut run, context.system, context.console);
+    let result = result.and_then(|(survey, plan)| run.apply(&plan, &survey, context.system));
     let (report, error) = match run.finish(result) {
         Ok(report) => (report, None),
         Err(failed) => (failed.report, Some(failed.error)),
@@ -102,11 +102,11 @@ pub(super) fn prepare_for_sandbox(
     refusals.retain(|note| options.refuses(note.code, note.severity()));
     let checked = if refusals.is_empty() {
         let access = GuestAccess::Everything;
-        check_outside(request, options, access, context.form, &mut |_| ())
+        check_outside(request, options, access, context.system, &mut |_| ())
     } else {
         let mut options = options.clone();
         options.argument_notes.extend(refusals);
-        check_on_host(request, &options, context.form, &mut |_| ())
+        check_on_host(request, &options, context.system, &mut |_| ())
     };
     let Err(failed) = checked else {
         return Ok(ControlFlow::Continue(validated.prepared));
@@ -127,8 +127,11 @@ fn literal_passwords(
     let (Ok(config), Some(_)) = (&configuration.parsed.config, &configuration.review) else {
         return Ok(Vec::new());
     };
-    let form = &*context.form;
-    let host = HostSources { environment, form };
+    let system = &*context.system;
+    let host = HostSources {
+        environment,
+        system,
+    };
     let file = load::properties(context, dialect)?.file.with_sources(&host);
     let findings = config.check_passwords(&file).into_iter();
     Ok(findings
@@ -139,7 +142,7 @@ fn literal_passwords(
 /// All variables and files of the sandbox's host.
 struct HostSources<'a> {
     environment: &'a [(OsString, OsString)],
-    form: &'a dyn Form,
+    system: &'a dyn System,
 }
 
 impl Sources for HostSources<'_> {
@@ -148,11 +151,11 @@ impl Sources for HostSources<'_> {
     }
 
     fn file(&self, path: &str) -> Result<Vec<u8>, Fault> {
-        self.form.read_input_file(path, MAX_INPUT_BYTES)
+        self.system.read_input_file(path, MAX_INPUT_BYTES)
     }
 
     fn real_path(&self, path: &str) -> Option<Result<String, Fault>> {
-        self.form.real_path(path)
+        self.system.real_path(path)
     }
 }
 
@@ -170,8 +173,8 @@ fn read_and_validate(
         Configuration::new(
             loaded.file,
             loaded.notes,
-            &format_surroundings(context),
-            context.form,
+            &format_node_environment(context),
+            context.system,
         )
     });
     let configuration =
@@ -230,13 +233,13 @@ fn with_hint(mut refusal: Refusal) -> Refusal {
 
 /// Describes the node's environment. A provisioning script does not have the Java options of the
 /// node's service (INV-16), unless the variables are the node's configuration.
-fn format_surroundings(context: &CommandContext<'_>) -> Surroundings {
-    let mut surroundings = load::surroundings(context);
-    surroundings.may_lack_mounts = true;
-    surroundings
+fn format_node_environment(context: &CommandContext<'_>) -> NodeEnvironment {
+    let mut node_environment = load::node_environment(context);
+    node_environment.may_lack_mounts = true;
+    node_environment
         .java_options
         .take_if(|_| !context.node.is_from_environment);
-    surroundings
+    node_environment
 }
 
 /// The reason why a format is invalid, and the flags that it lacks.
@@ -285,7 +288,7 @@ fn validate(
         settings.map(|it| drop_in_options::without_bootstrap(it, arguments, context.inputs));
     let prepared = invocation
         .transpose()?
-        .and_then(|it| prepare(&it, context.form).ok());
+        .and_then(|it| prepare(&it, context.system).ok());
     let Some(prepared) = prepared else {
         return Err(ValidationError {
             refusal,
@@ -308,7 +311,7 @@ fn validate_all_values(
     let chosen = command.choose(config)?;
     let invocation = drop_in_options::invocation(chosen.settings, arguments, context.inputs)?;
     Ok(ValidatedFormat {
-        prepared: drop_in_format::validate(&invocation, command, config, context.form)?,
+        prepared: drop_in_format::validate(&invocation, command, config, context.system)?,
         has_levels: chosen.has_levels,
         waived: Vec::new(),
     })
@@ -332,7 +335,7 @@ impl Installation {
             return Self::Overridden { named, jars };
         }
         let installed =
-            kafka_version::installed_version(context.inputs, context.variables, context.form);
+            kafka_version::installed_version(context.inputs, context.variables, context.system);
         Self::Detected(installed.or_else(|| (context.variables)("KAFKA_VERSION")))
     }
 

@@ -17,7 +17,7 @@ use crate::commands::configuration::{CommandContext, kafka_version};
 
 /// Reads the state of one directory.
 pub(super) fn inspect(context: &CommandContext<'_>, path: &str) -> Info {
-    let mut info = Info::look(context.form.filesystem(), &[path.to_owned()]);
+    let mut info = Info::look(context.system.filesystem(), &[path.to_owned()]);
     let is_unread = |code| matches!(code, Code::MetaPropertiesLinked | Code::MetaProperties);
     if !info.problems.iter().any(|problem| is_unread(problem.code)) {
         return info;
@@ -27,7 +27,7 @@ pub(super) fn inspect(context: &CommandContext<'_>, path: &str) -> Info {
         .iter()
         .any(|problem| problem.code == Code::MetaPropertiesLinked);
     let Ok(bytes) = context
-        .form
+        .system
         .read_input_file(&join(path, FILE_NAME), MOST_BYTES)
     else {
         return info;

@@ -4,8 +4,8 @@ use std::ffi::OsString;
 
 use krabka_format_command::console::{Console, Styled};
 use krabka_format_command::exit::{finish, print_usage};
-use krabka_format_command::form::{Form, Inputs};
 use krabka_format_command::names;
+use krabka_format_command::system::{Inputs, System};
 use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::internal::flags::Flag;
@@ -30,7 +30,7 @@ fn print_help(text: &str, console: &mut dyn Console) -> ExitCode {
 pub fn run(
     inputs: &Inputs,
     environment: &[(OsString, OsString)],
-    form: &mut dyn Form,
+    system: &mut dyn System,
     console: &mut dyn Console,
 ) -> u8 {
     let variables = |name: &str| variable(environment, name);
@@ -39,7 +39,7 @@ pub fn run(
         program_name(inputs),
         &variables,
         Some(environment),
-        form,
+        system,
         console,
     )
 }
@@ -60,7 +60,7 @@ pub(super) fn run_with(
     program: String,
     variables: Variables<'_>,
     environment: Option<&[(OsString, OsString)]>,
-    form: &mut dyn Form,
+    system: &mut dyn System,
     console: &mut dyn Console,
 ) -> u8 {
     let console = &mut Styled::new(console, inputs.has_switch("--codes"));
@@ -72,15 +72,15 @@ pub(super) fn run_with(
         program,
         variables,
         environment,
-        form,
+        system,
         console,
     };
-    if let Some(parsed) = super::repair::parse(inputs, context.form) {
+    if let Some(parsed) = super::repair::parse(inputs, context.system) {
         let node = parsed.as_ref().ok().and_then(RepairArguments::node_options);
         let parsed = parsed.and_then(|parsed| RepairInvocation::new(parsed, false));
         let exit_code = match (parsed, node) {
             (Err(usage), _) => print_usage(&usage.with_output_flags(inputs), context.console),
-            (Ok(invocation), None) => repair::run(&invocation, context.form, context.console),
+            (Ok(invocation), None) => repair::run(&invocation, context.system, context.console),
             (Ok(invocation), Some(node)) => {
                 context.node = node;
                 context.is_json = invocation.json;
@@ -99,7 +99,7 @@ pub(super) fn parse_and_run(
     execute: impl FnOnce(&Arguments, &mut CommandContext<'_>) -> Result<ExitCode, Refusal>,
 ) -> ExitCode {
     let inputs = context.inputs;
-    let arguments = match parser::parse(&inputs.arguments, context.form) {
+    let arguments = match parser::parse(&inputs.arguments, context.system) {
         Parsed::Command(arguments) => arguments,
         Parsed::Help(command) => return print_help(&help::help(command), context.console),
         Parsed::Version => return print_help(help::VERSION, context.console),
@@ -120,8 +120,8 @@ pub(super) fn parse_and_run(
     let without_secrets = |mut refusal: Refusal| {
         refusal.text = arguments.hide_secrets(&refusal.text);
         // A swallowed flag makes a value invalid, or a required flag absent, before it is reported.
-        for slip in arguments.slips() {
-            let text = slip.to_string();
+        for mistake in arguments.mistakes() {
+            let text = mistake.to_string();
             if !refusal.text.contains(&text) {
                 refusal.text = format!("{}\nNote: {text}", refusal.text);
             }
@@ -139,9 +139,9 @@ fn execute(arguments: &Arguments, context: &mut CommandContext<'_>) -> Result<Ex
         Command::VersionMapping => features::version_mapping(arguments, context),
         Command::FeatureDependencies => features::dependencies(arguments, context),
         Command::RandomUuid if context.is_json => {
-            random_uuid::run_json(1, context.form, context.console)
+            random_uuid::run_json(1, context.system, context.console)
         }
-        Command::RandomUuid => Ok(random_uuid::run(1, context.form, context.console)),
+        Command::RandomUuid => Ok(random_uuid::run(1, context.system, context.console)),
         Command::Doctor => {
             context.node.ignored = arguments.ignored(doctor::parse_ignored_code)?;
             configured::run(&Task::Doctor, context)

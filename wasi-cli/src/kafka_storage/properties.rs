@@ -50,7 +50,7 @@ fn write_atomically(
         Some(parts) => parts,
         None => (".", path),
     };
-    let opened = context.form.filesystem().open(folder).map_err(failed)?;
+    let opened = context.system.filesystem().open(folder).map_err(failed)?;
     if !opened.missing.is_empty() {
         let text = format!("--output: create the directory {} first", Shown(folder));
         return Err(Refusal::new(Code::Usage, text));
@@ -66,12 +66,12 @@ fn write_atomically(
         return Err(Refusal::new(Code::Usage, text));
     }
     let unavailable = |error| Refusal::new(Code::NoEntropy, error);
-    let random = u128::from_be_bytes(context.form.draw().map_err(unavailable)?);
+    let random = u128::from_be_bytes(context.system.draw().map_err(unavailable)?);
     let temporary = format!(".{random:032x}.tmp");
     // Only its owner may read the file, and the node must be able to (INV-16). But a user who has
     // merely created the directory first must not get a password.
     let owner = opened.directory.inherit_owner();
-    let filesystem = context.form.filesystem();
+    let filesystem = context.system.filesystem();
     let is_withheld = has_secret && owner.is_some() && filesystem.could_be_planted(folder);
     let directory = if is_withheld {
         filesystem.open(folder).map_err(failed)?.directory
@@ -88,7 +88,7 @@ fn write_atomically(
         );
         context.console.print(&render::note(&note));
     }
-    if !context.form.filesystem().sets_modes() {
+    if !context.system.filesystem().sets_modes() {
         let text = format!(
             "{path} may hold secrets, but this runtime sets no file mode. Run it with umask 077."
         );

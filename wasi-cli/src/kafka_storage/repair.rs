@@ -3,8 +3,8 @@
 use std::ffi::OsString;
 
 use clap::{Arg, ArgAction, CommandFactory as _, FromArgMatches as _};
-use krabka_format_command::form::{Form, Inputs};
 use krabka_format_command::names;
+use krabka_format_command::system::{Inputs, System};
 use krabka_format_command::usage::Usage;
 
 use crate::commands::repair::RepairArguments;
@@ -12,7 +12,10 @@ use crate::operands::CommandLine;
 
 /// Parses the command line of `kafka-storage`, if it is for `repair`. Kafka's tool has no such
 /// command, so the flags and the exit codes are those of `krabka-format`.
-pub(super) fn parse(inputs: &Inputs, form: &dyn Form) -> Option<Result<RepairArguments, Usage>> {
+pub(super) fn parse(
+    inputs: &Inputs,
+    system: &dyn System,
+) -> Option<Result<RepairArguments, Usage>> {
     let (before, rest) = inputs.arguments.split_at_checked(inputs.command_index()?)?;
     let flags_before = before.iter().skip(1);
     // clap takes the first word for the name of the program.
@@ -33,7 +36,7 @@ pub(super) fn parse(inputs: &Inputs, form: &dyn Form) -> Option<Result<RepairArg
         .bin_name("kafka-storage repair")
         .override_usage("kafka-storage repair --finding <ID> [OPTIONS] <DIR>...");
     let mut line = CommandLine::new(&words, &mut command);
-    line.split_lists(form);
+    line.split_lists(system);
     let matches = command.try_get_matches_from(line.arguments());
     let arguments = matches.and_then(|matches| RepairArguments::from_arg_matches(&matches));
     Some(arguments.map_err(|error| Usage::from_clap(error, inputs)))

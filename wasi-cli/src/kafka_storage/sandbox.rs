@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
 use krabka_format_command::console::{Console, Styled};
-use krabka_format_command::form::{Form, Inputs};
 use krabka_format_command::format::Prepared;
+use krabka_format_command::system::{Inputs, System};
 use krabka_format_config::properties::Sources as _;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::{Fault, Filesystem, ReadFile};
@@ -50,14 +50,14 @@ type ReadFiles = RefCell<BTreeMap<String, Result<Zeroizing<Vec<u8>>, Fault>>>;
 
 pub(super) fn prepare(
     inputs: &Inputs,
-    form: &mut dyn Form,
+    system: &mut dyn System,
     console: &mut dyn Console,
 ) -> SandboxStart {
-    if repair::parse(inputs, form).is_some() {
+    if repair::parse(inputs, system).is_some() {
         return SandboxStart::Unsupported;
     }
-    let shared = SandboxInputs::with_variables(&[], inputs, form);
-    let environment = form.variables();
+    let shared = SandboxInputs::with_variables(&[], inputs, system);
+    let environment = system.variables();
     // These two only find the jars, so that jars of several versions get their usual refusal.
     let variables = |name: &str| match name {
         "KAFKA_HOME" | "PATH" => variable(&environment, name),
@@ -72,7 +72,7 @@ pub(super) fn prepare(
         program: "krabka-format".into(),
         variables: &variables,
         environment: None,
-        form: &mut RecordingForm { form, files },
+        system: &mut RecordingSystem { system, files },
         console: &mut Styled::new(console, inputs.has_switch("--codes")),
     };
     let mut start = None;
@@ -96,7 +96,7 @@ pub(super) fn prepare(
             }
         }
         let credentials = arguments.get(Flag::AddScramFile);
-        if let Some(path) = credentials.filter(|path| context.form.is_input_file_exposed(path)) {
+        if let Some(path) = credentials.filter(|path| context.system.is_input_file_exposed(path)) {
             (inputs.variables).insert(HOST_EXPOSED_FILE, Zeroizing::new(path.into()));
         }
         let format = SandboxedFormat { prepared, inputs };
@@ -112,15 +112,15 @@ fn named_files(arguments: &Arguments) -> impl Iterator<Item = String> {
 }
 
 /// A platform that keeps each file that it reads. A file may be a pipe, which can be read only once.
-struct RecordingForm<'a> {
-    form: &'a mut dyn Form,
+struct RecordingSystem<'a> {
+    system: &'a mut dyn System,
     files: &'a ReadFiles,
 }
 
-impl InputFiles for RecordingForm<'_> {
+impl InputFiles for RecordingSystem<'_> {
     fn read_input_file(&self, path: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {
         let read = || {
-            self.form
+            self.system
                 .read_input_file(path, max_bytes)
                 .map(Zeroizing::new)
         };
@@ -130,34 +130,34 @@ impl InputFiles for RecordingForm<'_> {
     }
 
     fn is_input_file_exposed(&self, path: &str) -> bool {
-        self.form.is_input_file_exposed(path)
+        self.system.is_input_file_exposed(path)
     }
 
     fn real_path(&self, path: &str) -> Option<Result<String, Fault>> {
-        self.form.real_path(path)
+        self.system.real_path(path)
     }
 
     fn open_input_file(&self, path: &str) -> Result<Box<dyn ReadFile>, Fault> {
-        self.form.open_input_file(path)
+        self.system.open_input_file(path)
     }
 }
 
-impl Platform for RecordingForm<'_> {
+impl Platform for RecordingSystem<'_> {
     fn filesystem(&self) -> &dyn Filesystem {
-        self.form.filesystem()
+        self.system.filesystem()
     }
 
     fn now_ms(&self) -> i64 {
-        self.form.now_ms()
+        self.system.now_ms()
     }
 
     fn is_clock_set(&self) -> bool {
-        self.form.is_clock_set()
+        self.system.is_clock_set()
     }
 }
 
-impl Entropy for RecordingForm<'_> {
+impl Entropy for RecordingSystem<'_> {
     fn draw(&mut self) -> Result<[u8; 16], EntropyError> {
-        self.form.draw()
+        self.system.draw()
     }
 }

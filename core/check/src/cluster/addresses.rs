@@ -130,7 +130,7 @@ fn check_duplicate_addresses(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
             let may_be_local = is_own_machine(&listener.host) && !is_same_machine;
             // A Kubernetes Service sends each connection to any of its pods, and clients retry.
             let may_be_load_balanced = node
-                .surroundings
+                .node_environment
                 .container
                 .as_ref()
                 .is_some_and(|container| container.runner.has_pods());

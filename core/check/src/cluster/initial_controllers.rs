@@ -12,10 +12,10 @@ use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::properties::address::Address;
 use krabka_format_config::properties::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
 use krabka_format_config::properties::node::NodeConfig;
+use krabka_format_config::properties::node_environment::NodeEnvironment;
 use krabka_format_config::properties::refusal::Refusal;
 use krabka_format_config::properties::review::Review;
 use krabka_format_config::properties::server_properties::ServerProperties;
-use krabka_format_config::properties::surroundings::Surroundings;
 use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::ids::{Entropy, NodeId, Uuid};
 use krabka_format_formatter::internal::diagnostics::Detail;
@@ -106,7 +106,7 @@ impl InitialControllers {
         let mut read_findings = file.findings().into_iter();
         let read_error = read_findings.find(|found| !found.severity().is_note());
         let config = read_error.map_or(config, Err);
-        let review = Review::from_borrowed(&mut file, &Surroundings::default());
+        let review = Review::from_borrowed(&mut file, &NodeEnvironment::default());
         let others = review
             .findings
             .iter()

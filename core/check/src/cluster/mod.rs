@@ -24,9 +24,9 @@ use crate::cluster::outside::OutsideNames;
 use crate::report::result::Checked;
 pub use initial_controllers::InitialControllers;
 pub(crate) use krabka_format_config::cluster::node::ClusterNode;
+use krabka_format_config::properties::node_environment::NodeEnvironment;
 use krabka_format_config::properties::review::Review;
 use krabka_format_config::properties::server_properties::ServerProperties;
-use krabka_format_config::properties::surroundings::Surroundings;
 pub use outside::OutsideName;
 use report::ClusterReport;
 
@@ -47,12 +47,12 @@ impl Cluster {
         self.report.register_file(path);
         match file {
             Ok(file) => {
-                let surroundings = Surroundings {
+                let node_environment = NodeEnvironment {
                     is_complete: file.is_complete,
-                    ..Surroundings::default()
+                    ..NodeEnvironment::default()
                 };
-                let review = Review::of(file, &surroundings);
-                let node = self.add_review(None, review, surroundings);
+                let review = Review::of(file, &node_environment);
+                let node = self.add_review(None, review, node_environment);
                 self.nodes.extend(node);
             }
             Err(refused) => self.report.add(&refused),
@@ -99,7 +99,7 @@ impl Cluster {
         &mut self,
         service: Option<Arc<str>>,
         review: Review,
-        surroundings: Surroundings,
+        node_environment: NodeEnvironment,
     ) -> Option<ClusterNode> {
         let has_error = review
             .findings
@@ -126,7 +126,7 @@ impl Cluster {
         self.count_node();
         Some(ClusterNode {
             service,
-            surroundings,
+            node_environment,
             ..ClusterNode::from_config(config)
         })
     }

@@ -100,7 +100,7 @@ fn is_local(node: &ClusterNode) -> bool {
         .values()
         .chain(&quorum.bootstrap_servers)
         .peekable();
-    node.surroundings.container.is_none()
+    node.node_environment.container.is_none()
         && controllers.peek().is_some()
         && controllers.all(|controller| is_own_machine(&controller.host))
 }

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use krabka_format_config::cluster::node::ClusterNode;
 use krabka_format_config::properties::NoSources;
-use krabka_format_config::properties::surroundings::Surroundings;
+use krabka_format_config::properties::node_environment::NodeEnvironment;
 use krabka_format_config::properties::{NodeConfig, ServerProperties, parse_version};
 
 use super::{Cluster, rules};
@@ -194,9 +194,9 @@ fn codes_on_machines(brokers: &[[&str; 3]]) -> Vec<&'static str> {
             "advertised.listeners",
         ];
         ClusterNode {
-            surroundings: Surroundings {
+            node_environment: NodeEnvironment {
                 machine: Some(machine.into()),
-                ..Surroundings::default()
+                ..NodeEnvironment::default()
             },
             ..ClusterNode::from_config(accepted(&[&shared[..], lines].concat()))
         }

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use krabka_format_config::finding::Place;
 use krabka_format_config::image_table::traits::{ImageUser, Writers};
-use krabka_format_config::properties::surroundings::Runner;
+use krabka_format_config::properties::node_environment::Runner;
 
 /// A value, and the line that sets it.
 #[derive(Clone)]

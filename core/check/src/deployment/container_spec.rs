@@ -20,12 +20,12 @@ use krabka_format_config::properties::edit_mistakes;
 use krabka_format_config::properties::entry::Entry;
 use krabka_format_config::properties::identity::is_legacy;
 use krabka_format_config::properties::keys::{ROLES, ZOOKEEPER};
+use krabka_format_config::properties::node_environment::{
+    ContainerDetails, JAVA_OPTIONS, NodeEnvironment,
+};
 use krabka_format_config::properties::providers::Sources;
 use krabka_format_config::properties::review::{Review, UNCHECKED_INITIAL_CONTROLLERS};
 use krabka_format_config::properties::server_properties::ServerProperties;
-use krabka_format_config::properties::surroundings::{
-    ContainerDetails, JAVA_OPTIONS, Surroundings,
-};
 use krabka_format_config::rule::{StaticText, declare_rules};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::internal::diagnostics::Detail;
@@ -169,7 +169,7 @@ pub(crate) fn has_node_variables(variables: &Variables) -> bool {
 /// The result for a container that runs a node.
 pub(crate) struct CheckedContainer {
     pub(crate) review: Review,
-    pub(crate) surroundings: Surroundings,
+    pub(crate) node_environment: NodeEnvironment,
     /// The id with which the node is formatted.
     pub(crate) cluster_id: Option<Variable>,
     /// True if the node is formatted with a random id of its own.
@@ -473,13 +473,13 @@ impl ContainerSpec {
             self.not_checked_notes
                 .push(ConfigFinding::new(&self.place, problem));
         }
-        let surroundings = Surroundings {
+        let node_environment = NodeEnvironment {
             java_options: keys.java_options,
             is_complete: keys.is_complete,
-            ..self.surroundings(machine, start.config_source)
+            ..self.node_environment(machine, start.config_source)
         };
         let has_roles = file.has(ROLES);
-        let mut review = Review::of(file, &surroundings);
+        let mut review = Review::of(file, &node_environment);
         skip_overridable_errors(&mut review, &keys.overridable);
         review
             .findings
@@ -523,7 +523,7 @@ impl ContainerSpec {
         self.list_missing_inputs(&mut review);
         Ok(CheckedContainer {
             review,
-            surroundings,
+            node_environment,
             cluster_id: keys.cluster_id,
             generates_cluster_id: keys.generates_cluster_id,
             initial_voters,
@@ -644,13 +644,13 @@ impl ContainerSpec {
         words
     }
 
-    fn surroundings(&self, machine: &str, source: ConfigSource) -> Surroundings {
-        Surroundings {
+    fn node_environment(&self, machine: &str, source: ConfigSource) -> NodeEnvironment {
+        NodeEnvironment {
             volumes: (!self.mounts.may_be_incomplete)
                 .then(|| self.mounts.targets_where(|it| it.is_persistent)),
             machine: Some(machine.into()),
             container: Some(self.in_container(source)),
-            ..Surroundings::default()
+            ..NodeEnvironment::default()
         }
     }
 

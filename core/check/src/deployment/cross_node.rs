@@ -111,7 +111,7 @@ impl Deployment {
             Err(found) => return self.add_unread(&found.omitting_node().in_service(name.as_ref())),
         };
         let mut review = reviewed.review;
-        let surroundings = reviewed.surroundings;
+        let node_environment = reviewed.node_environment;
         // `initial_voters` is set exactly if a format container runs before this node.
         let unformatted_note = reviewed
             .unformatted_note
@@ -125,10 +125,10 @@ impl Deployment {
         // An unread variable may open any port.
         let auxiliary_ports = candidate
             .auxiliary_ports
-            .filter(|_| surroundings.is_complete || surroundings.java_options.is_some());
+            .filter(|_| node_environment.is_complete || node_environment.java_options.is_some());
         let partial_node = partial.map(|partial| ClusterNode {
             service: name.clone(),
-            surroundings: surroundings.clone(),
+            node_environment: node_environment.clone(),
             ..ClusterNode::from_config(partial.config)
         });
         let members = if partial_node.is_some() {
@@ -138,7 +138,7 @@ impl Deployment {
         };
         let Some(mut node) = self
             .cluster
-            .add_review(name, review, surroundings)
+            .add_review(name, review, node_environment)
             .or(partial_node)
         else {
             self.has_unknown_nodes = true;

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_config::properties::surroundings::Runner;
+use krabka_format_config::properties::node_environment::Runner;
 use krabka_format_config::rule::declare_rules;
 
 use super::chart::{InitContainer, is_chart_init_container};

@@ -4,7 +4,7 @@ use alloc::sync::Arc;
 
 use crate::finding::{ConfigFinding, ConfigProblem, Place};
 use crate::properties::node::NodeConfig;
-use crate::properties::surroundings::Surroundings;
+use crate::properties::node_environment::NodeEnvironment;
 
 /// A node, and where it runs.
 #[derive(Debug, Clone)]
@@ -16,7 +16,7 @@ pub struct ClusterNode {
     /// True if other nodes may reach the container through a port mapping.
     pub may_have_forwarded_port: bool,
     pub config: NodeConfig,
-    pub surroundings: Surroundings,
+    pub node_environment: NodeEnvironment,
 }
 
 impl ClusterNode {
@@ -27,7 +27,7 @@ impl ClusterNode {
             workload: None,
             may_have_forwarded_port: false,
             config,
-            surroundings: Surroundings::default(),
+            node_environment: NodeEnvironment::default(),
         }
     }
 
@@ -51,7 +51,7 @@ impl ClusterNode {
     }
 
     pub fn machine(&self) -> Option<&str> {
-        self.surroundings.machine.as_deref()
+        self.node_environment.machine.as_deref()
     }
 }
 

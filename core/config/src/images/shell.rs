@@ -20,7 +20,7 @@ use crate::java::properties::loads_unchanged;
 use crate::mask::masked;
 use crate::properties::dialect::Dialect;
 use crate::properties::entry::Entry;
-use crate::properties::surroundings::JAVA_OPTIONS;
+use crate::properties::node_environment::JAVA_OPTIONS;
 use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {

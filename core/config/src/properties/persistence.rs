@@ -12,9 +12,9 @@ use krabka_format_formatter::internal::filesystem::{components, is_below, join};
 
 use super::findings::NodeFindings;
 use super::keys;
+use super::node_environment::{ContainerDetails, NodeEnvironment, Runner};
 use super::server_properties::ServerProperties;
 use super::storage::{NamedPath, Storage};
-use super::surroundings::{ContainerDetails, Runner, Surroundings};
 use crate::finding::{ConfigFinding, ConfigProblem};
 use crate::image_table::image::Image;
 use crate::image_table::traits::DATA;
@@ -168,7 +168,7 @@ declare_rules! {
 pub(crate) fn review(
     file: &ServerProperties<'_>,
     storage: &Storage,
-    surroundings: &Surroundings,
+    node_environment: &NodeEnvironment,
     findings: &mut NodeFindings,
 ) {
     // Relative paths are skipped, because the working directory is unknown.
@@ -177,8 +177,8 @@ pub(crate) fn review(
             .named_paths()
             .filter(|named| named.path.starts_with('/'))
     };
-    let Some(volumes) = &surroundings.volumes else {
-        if surroundings.container.is_none()
+    let Some(volumes) = &node_environment.volumes else {
+        if node_environment.container.is_none()
             && let Some(NamedPath { key, path }) = paths().find(|named| is_temporary(named.path))
         {
             let problem = if file.has(key) {
@@ -191,7 +191,7 @@ pub(crate) fn review(
         return;
     };
     let defaults = ContainerDetails::default();
-    let details = surroundings.container.as_ref().unwrap_or(&defaults);
+    let details = node_environment.container.as_ref().unwrap_or(&defaults);
     let container = MountedContainer {
         details,
         volumes,
@@ -416,12 +416,12 @@ mod tests {
         ] {
             let file = file("4.3.1", &[line]);
             let mut findings = NodeFindings::default();
-            let surroundings = Surroundings {
+            let node_environment = NodeEnvironment {
                 volumes: Some(["/tmp/kafka/".into()].into()),
-                ..Surroundings::default()
+                ..NodeEnvironment::default()
             };
             let storage = Storage::read_leniently(&file).unwrap();
-            review(&file, &storage, &surroundings, &mut findings);
+            review(&file, &storage, &node_environment, &mut findings);
             let codes = findings.reported.iter().map(ConfigFinding::code);
             assert_eq!(codes.collect::<Vec<_>>(), expected, "{line}");
         }

@@ -202,10 +202,10 @@ mod tests {
     use core::cell::RefCell;
 
     use super::*;
+    use crate::properties::node_environment::NodeEnvironment;
     use crate::properties::release::parse_version;
     use crate::properties::review::Review;
     use crate::properties::server_properties::ServerProperties;
-    use crate::properties::surroundings::Surroundings;
     use krabka_format_formatter::filesystem::Operation;
 
     /// Records the names of the variables that are read.
@@ -258,9 +258,9 @@ log.dirs=${env:DATA}
     }
 
     fn assert_only_asked_for(reads_files: bool, asked: Option<&str>) {
-        let surroundings = Surroundings {
+        let node_environment = NodeEnvironment {
             reads_files,
-            ..Surroundings::default()
+            ..NodeEnvironment::default()
         };
         let dialect = parse_version("4.3.1", "test").unwrap();
         for prefix in [
@@ -272,7 +272,11 @@ log.dirs=${env:DATA}
                 let sources = RecordingSources::default();
                 let text = format!("{NODE}{prefix}{key}=${{env:SECRET}}");
                 let file = ServerProperties::of_file("test", text.into(), dialect, &sources);
-                assert!(Review::of(file.unwrap(), &surroundings).config.is_some());
+                assert!(
+                    Review::of(file.unwrap(), &node_environment)
+                        .config
+                        .is_some()
+                );
                 let is_asked = sources.0.into_inner().iter().any(|name| name == "SECRET");
                 let key = format!("{prefix}{key}");
                 assert_eq!(is_asked, asked == Some(&key), "{key}");

@@ -13,11 +13,11 @@ use krabka_format_formatter::internal::features::KafkaRelease;
 use super::dialect::{Dialect, OLDEST_ASSUMED_RELEASE, refusing_since};
 use super::findings::{NeededFiles, NodeFindings};
 use super::node::NodeConfig;
+use super::node_environment::NodeEnvironment;
 use super::partial::{ComparableConfig, NodeView, PartialConfig};
 use super::security::voter_access::VoterAccess;
 use super::server_properties::ServerProperties;
 use super::storage::Storage;
-use super::surroundings::Surroundings;
 use super::{migration, own_addresses, persistence, security, values};
 use crate::finding::{ConfigFinding, Place, PlannedBootstrap, Suspicion};
 
@@ -47,16 +47,19 @@ pub struct Review {
 
 impl Review {
     /// Applies every rule whose keys are known.
-    pub fn of(mut file: ServerProperties<'_>, surroundings: &Surroundings) -> Self {
-        Self::from_borrowed(&mut file, surroundings)
+    pub fn of(mut file: ServerProperties<'_>, node_environment: &NodeEnvironment) -> Self {
+        Self::from_borrowed(&mut file, node_environment)
     }
 
     /// Like [`Self::of`], but borrows the file. Moves the file's notes into the result.
-    pub fn from_borrowed(file: &mut ServerProperties<'_>, surroundings: &Surroundings) -> Self {
+    pub fn from_borrowed(
+        file: &mut ServerProperties<'_>,
+        node_environment: &NodeEnvironment,
+    ) -> Self {
         let mut findings = NodeFindings::default();
         let dialect = file.dialect;
         findings.mark_unchecked("the network");
-        file.is_complete = surroundings.is_complete;
+        file.is_complete = node_environment.is_complete;
         let mut config = None;
         let mut partial = None;
         match file
@@ -83,22 +86,22 @@ impl Review {
             .all(|finding| finding.severity().is_note());
         let view = config.as_ref().map(NodeConfig::view);
         let view = view.or_else(|| partial.as_ref().map(PartialConfig::view));
-        values::review(file, view, surroundings, &mut findings);
-        security::check(file, view, surroundings, &mut findings);
+        values::review(file, view, node_environment, &mut findings);
+        security::check(file, view, node_environment, &mut findings);
         let storage = view.and_then(|node| node.storage).cloned();
         if let Some(node) = view {
-            check_runtime_requirements(file, node, surroundings, &mut findings);
+            check_runtime_requirements(file, node, node_environment, &mut findings);
         }
         if let Some(config) = &mut config {
             config.voter_access = VoterAccess::read(file, config.view());
             config.plain_logins = security::sasl::plain_logins(file, config.view());
             findings.suspicions.extend(config.voter_expectations());
             findings.suspicions.extend(config.expect_no_acls());
-            for finding in config.review_passwords(file, surroundings) {
+            for finding in config.review_passwords(file, node_environment) {
                 findings.add(finding);
             }
             // The rules about a deployment know which ports of a container are forwarded.
-            if surroundings.container.is_none() {
+            if node_environment.container.is_none() {
                 findings.extend(own_addresses::check_static_voters(file, config));
                 findings.extend(own_addresses::check_advertised_port(file, config));
             }
@@ -202,17 +205,17 @@ fn refuses(options: &RunOptions, finding: &ConfigFinding) -> bool {
 fn check_runtime_requirements(
     file: &ServerProperties<'_>,
     node: NodeView<'_>,
-    surroundings: &Surroundings,
+    node_environment: &NodeEnvironment,
     findings: &mut NodeFindings,
 ) {
     findings.ok_or_report(node.listeners.check_port_range(file, node.roles));
     findings.extend(node.listeners.check_older_version_rules(file, node.roles));
     if let Some(storage) = node.storage {
-        persistence::review(file, storage, surroundings, findings);
+        persistence::review(file, storage, node_environment, findings);
     }
     findings.suspicions.extend(migration::check(file, node));
     let is_dynamic = node.quorum.is_some_and(|quorum| !quorum.is_static());
-    if node.roles.is_controller && is_dynamic && !surroundings.reads_files {
+    if node.roles.is_controller && is_dynamic && !node_environment.reads_files {
         findings.mark_unchecked(UNCHECKED_INITIAL_CONTROLLERS);
     }
 }

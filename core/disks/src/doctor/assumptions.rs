@@ -6,48 +6,48 @@ use alloc::vec::Vec;
 use krabka_format_formatter::internal::features::KafkaVersion;
 use krabka_format_formatter::internal::layout::Layout;
 
-use super::Question;
+use super::DoctorOptions;
 use super::examination::Assumed;
 use crate::startup::settings::{Acceptors, newest_acceptor};
 use crate::startup::{CheckScope, GivenConfig, LogDir, Roles, Startup, release};
 use krabka_format_config::definitions::Definitions;
 
 /// Converts the user's options into the input of the startup checks.
-pub(super) fn given(question: &Question) -> GivenConfig<'_> {
+pub(super) fn given(options: &DoctorOptions) -> GivenConfig<'_> {
     GivenConfig {
-        roles: question.roles.map(|(is_broker, is_controller)| Roles {
+        roles: options.roles.map(|(is_broker, is_controller)| Roles {
             is_broker,
             is_controller,
         }),
-        node_id: question.node_id,
-        cluster_id: question.cluster_id.as_deref(),
-        voters: &question.voters,
-        metadata_holds_partitions: question.metadata_holds_partitions,
-        kafka: question.kafka,
+        node_id: options.node_id,
+        cluster_id: options.cluster_id.as_deref(),
+        voters: &options.voters,
+        metadata_holds_partitions: options.metadata_holds_partitions,
+        kafka: options.kafka,
         owner: None,
         scope: CheckScope::OneNode,
     }
 }
 
 /// Describes the node as the checks saw it, and lists which values came from the user.
-pub(super) fn describe(question: &Question, start: &Startup<'_>) -> Assumed {
+pub(super) fn describe(options: &DoctorOptions, start: &Startup<'_>) -> Assumed {
     let roles = [
         start.is_broker.then_some("broker"),
         (start.is_controller == Some(true)).then_some("controller"),
     ];
     let given = [
-        ("broker", question.broker.is_some()),
-        ("roles", question.roles.is_some()),
-        ("nodeId", question.node_id.is_some()),
-        ("clusterId", question.cluster_id.is_some()),
+        ("broker", options.broker.is_some()),
+        ("roles", options.roles.is_some()),
+        ("nodeId", options.node_id.is_some()),
+        ("clusterId", options.cluster_id.is_some()),
     ];
     let given = given.into_iter().filter(|(_, is_given)| *is_given);
     let shows_locks = start
         .log_dirs()
         .any(|directory| directory.disk.shows_access);
     let lacks_version = start.node.broker == Layout::Kafka
-        && question.kafka.is_none()
-        && question.unknown_release.is_none();
+        && options.kafka.is_none()
+        && options.unknown_release.is_none();
     let oldest_kafka = lacks_version.then(|| release::oldest_reader(start));
     Assumed {
         broker: start.node.broker,
@@ -56,7 +56,7 @@ pub(super) fn describe(question: &Question, start: &Startup<'_>) -> Assumed {
         cluster_id: start.cluster_id().map(String::from),
         voters: start.voters.clone(),
         dedicated_metadata_directory: !start.metadata_holds_partitions,
-        kafka_version: question.kafka.map(KafkaVersion::name),
+        kafka_version: options.kafka.map(KafkaVersion::name),
         oldest_kafka_version: oldest_kafka.flatten().map(|release| release.name().into()),
         newest_kafka_version: match lacks_version.then(|| newest_acceptor(start)) {
             Some(Acceptors::UpTo(release)) => Some(release.name().into()),
@@ -69,13 +69,13 @@ pub(super) fn describe(question: &Question, start: &Startup<'_>) -> Assumed {
 }
 
 /// Lists what the verdict does not cover.
-pub(super) fn not_read(question: &Question, start: &Startup<'_>) -> Vec<String> {
+pub(super) fn not_read(options: &DoctorOptions, start: &Startup<'_>) -> Vec<String> {
     let is_krabka = start.node.broker == Layout::Krabka;
     let has_partitions = start.has_partitions();
     let shows_access = start
         .log_dirs()
         .all(|directory| directory.disk.shows_access);
-    let configuration = question.configuration.as_ref();
+    let configuration = options.configuration.as_ref();
     let unchecked_settings = configuration
         .into_iter()
         .flat_map(|config| &config.not_checked);
@@ -86,15 +86,15 @@ pub(super) fn not_read(question: &Question, start: &Startup<'_>) -> Vec<String> 
         ),
         (configuration.is_some(), "the other nodes"),
         (
-            !is_krabka && question.kafka.is_none() && question.unknown_release.is_none(),
+            !is_krabka && options.kafka.is_none() && options.unknown_release.is_none(),
             "whether your Kafka version accepts these disks (pass --kafka-version)",
         ),
         (
-            (question.kafka).is_some_and(|kafka| Definitions::of(kafka.release).is_none()),
+            (options.kafka).is_some_and(|kafka| Definitions::of(kafka.release).is_none()),
             "the stored settings, whose keys are known only from Kafka 3.5 on",
         ),
         (
-            has_partitions && question.kafka.is_some(),
+            has_partitions && options.kafka.is_some(),
             "whether that Kafka version can read the stored groups and transactions",
         ),
         (
@@ -113,7 +113,7 @@ pub(super) fn not_read(question: &Question, start: &Startup<'_>) -> Vec<String> 
             has_partitions && is_krabka,
             "records outside the segments of partitions",
         ),
-        (has_partitions && !question.is_deep, unread_segments(start)),
+        (has_partitions && !options.is_deep, unread_segments(start)),
         (
             has_partitions,
             "the records within batches, and producer snapshots",

@@ -8,12 +8,12 @@ use krabka_format_formatter::filesystem::Filesystem;
 use krabka_format_formatter::internal::Severity;
 use krabka_format_formatter::internal::diagnostics::{Depth, DirectoryFacts, NodeFacts};
 use krabka_format_formatter::internal::format::{DiskEvidence, Plan, Unproven};
-use krabka_format_formatter::internal::log_directories::{Survey, Usage};
+use krabka_format_formatter::internal::log_directories::{DirectoryHistory, Survey};
 use krabka_format_formatter::{Code, Note};
 
 use super::examination::{Effect, Entry};
 use super::preview::Preview;
-use super::{OpenLinked, Question, assumptions, examine};
+use super::{DoctorOptions, OpenLinked, assumptions, examine};
 use crate::metadata_log::Output;
 use crate::node::{NodeFiles, NodeOnDisk, OpenNode, ReplayScope};
 use crate::startup::{Startup, disk_evidence};
@@ -30,7 +30,7 @@ pub struct PlannedFormat<'a> {
 
 /// Reads the node's metadata log, and compares it with the directories of a format's survey.
 pub fn compare_disks(
-    question: &Question,
+    options: &DoctorOptions,
     survey: &Survey,
     filesystem: &dyn Filesystem,
     open_linked: OpenLinked<'_>,
@@ -41,10 +41,11 @@ pub fn compare_disks(
     let mut directories = facts.directories.iter();
     let old_log = directories.position(DirectoryFacts::holds_metadata_log);
     let metadata = survey.directories.first();
-    let old_log = old_log.filter(|_| metadata.is_some_and(|it| it.usage == Usage::Unused));
+    let old_log =
+        old_log.filter(|_| metadata.is_some_and(|it| it.history == DirectoryHistory::Unused));
     let log_disk = old_log.unwrap_or(0);
     let (open, node) = read_node(facts, log_disk, filesystem, open_linked, output);
-    let startup = Startup::infer(&node, assumptions::given(question));
+    let startup = Startup::infer(&node, assumptions::given(options));
     match disk_evidence::compare(&startup, &open) {
         Ok(mut evidence) => {
             evidence.former_ids.swap(0, log_disk);
@@ -60,7 +61,7 @@ pub fn compare_disks(
 /// Returns whether a metadata log in a data directory has the node as its only voter. Returns `None`
 /// if there is no such log, or it shows no voters.
 pub fn is_only_voter_of_misplaced_log(
-    question: &Question,
+    options: &DoctorOptions,
     survey: &Survey,
     filesystem: &dyn Filesystem,
     open_linked: OpenLinked<'_>,
@@ -69,7 +70,7 @@ pub fn is_only_voter_of_misplaced_log(
     let log_disk = survey.misplaced_log_index()?;
     let facts = NodeFacts::observe(survey, Depth::Names);
     let (_open, node) = read_node(facts, log_disk, filesystem, open_linked, output);
-    let startup = Startup::infer(&node, assumptions::given(question));
+    let startup = Startup::infer(&node, assumptions::given(options));
     (!startup.voters.is_empty()).then(|| startup.is_only_voter())
 }
 
@@ -97,7 +98,7 @@ fn read_node<'a>(
 ///
 /// Adds a warning for each new prediction that the node fails or loses data.
 pub fn review_format(
-    question: &Question,
+    options: &DoctorOptions,
     format: PlannedFormat<'_>,
     mut notes: Vec<Note>,
     filesystem: &dyn Filesystem,
@@ -110,7 +111,7 @@ pub fn review_format(
         notes.push(note.into_warning());
         return notes;
     };
-    let findings = examine(question, &preview, open_linked, output).findings;
+    let findings = examine(options, &preview, open_linked, output).findings;
     let warnings: Vec<Note> = findings
         .iter()
         .filter_map(|entry| warning(entry, format, &notes))

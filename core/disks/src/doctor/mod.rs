@@ -66,7 +66,7 @@ pub(crate) use unlocked::may_run_unlocked;
 /// values are inferred from the disks.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Question {
+pub struct DoctorOptions {
     /// The log directories, the metadata log directory first.
     pub paths: Vec<String>,
     /// Whether the metadata log directory is among `log.dirs`.
@@ -98,7 +98,7 @@ pub struct Question {
     pub unknown_release: Option<Problem>,
 }
 
-impl Question {
+impl DoctorOptions {
     /// Drops an installed Kafka's version for a node that runs krabka.
     fn for_broker(&self, broker: Layout) -> Cow<'_, Self> {
         if !self.is_kafka_detected || broker == Layout::Kafka {
@@ -151,12 +151,12 @@ pub fn enters_other(name: &str) -> bool {
 
 /// Reads the disks of a node, and predicts its next start. `output` receives only progress.
 pub fn examine(
-    question: &Question,
+    options: &DoctorOptions,
     filesystem: &dyn Filesystem,
     open_linked: OpenLinked<'_>,
     output: &mut dyn Output,
 ) -> Examination {
-    examine_for_repair(question, filesystem, open_linked, output).examination
+    examine_for_repair(options, filesystem, open_linked, output).examination
 }
 
 /// The result of `doctor`, and the repairs that its commands stand for.
@@ -167,19 +167,19 @@ pub(crate) struct ExaminationWithRepairs {
 
 /// Like [`examine`], but also returns the repairs.
 pub(crate) fn examine_for_repair(
-    question: &Question,
+    options: &DoctorOptions,
     filesystem: &dyn Filesystem,
     open_linked: OpenLinked<'_>,
     output: &mut dyn Output,
 ) -> ExaminationWithRepairs {
-    let survey = match survey(question, filesystem) {
+    let survey = match survey(options, filesystem) {
         Ok(survey) => survey,
         Err(error) => {
-            return stop_early(question, &identity::survey_failure(&error));
+            return stop_early(options, &identity::survey_failure(&error));
         }
     };
     if let Some(finding) = identity::unfinished_restore(&survey) {
-        return stop_early(question, &finding);
+        return stop_early(options, &finding);
     }
     let mut directories = NodeFacts::observe(&survey, Depth::Copies).directories;
     // Kafka does not depend on the order of the other log directories, so no tie between two
@@ -199,61 +199,60 @@ pub(crate) fn examine_for_repair(
     let open = OpenNode::open(files, &mut directories);
     let has_krabka_run = open.has_krabka_run();
     if let (true, Some(Layout::Kafka), Some(first)) =
-        (has_krabka_run, question.broker, directories.first())
+        (has_krabka_run, options.broker, directories.first())
     {
-        return stop_early(question, &krabka::refuse_kafkas_rules(&first.path));
+        return stop_early(options, &krabka::refuse_kafkas_rules(&first.path));
     }
     let inferred = has_krabka_run.then_some(Layout::Krabka);
     let inferred = inferred.or_else(|| open.detect_kafka_on_krabka_layout());
     let inferred = inferred.unwrap_or_else(|| NodeFacts::infer_broker(&directories));
-    let broker = question.broker.unwrap_or(inferred);
-    let question = &question.for_broker(broker);
+    let broker = options.broker.unwrap_or(inferred);
+    let options = &options.for_broker(broker);
     let mut facts = NodeFacts::for_broker(directories, Some(broker));
-    if question.configuration.is_some() {
+    if options.configuration.is_some() {
         facts.path_source = PathSource::Configuration;
     }
     let node = open.read(facts, ReplayScope::All, output);
     if let Some(finding) = node.other_product() {
-        return stop_early(question, &finding);
+        return stop_early(options, &finding);
     }
     let owner = node_user.map(|user| user.owner.user);
     let start = &Startup::infer(
         &node,
         GivenConfig {
             owner,
-            ..assumptions::given(question)
+            ..assumptions::given(options)
         },
     );
-    let reader = &mut SegmentReader::new(question.is_deep, output);
-    let search = &Search::new(&open, files, question.is_deep);
+    let reader = &mut SegmentReader::new(options.is_deep, output);
+    let search = &Search::new(&open, files, options.is_deep);
     let findings = match node.facts.broker {
-        Layout::Kafka => walk::check_kafka(start, &question.ignored, &open, reader, search),
+        Layout::Kafka => walk::check_kafka(start, &options.ignored, &open, reader, search),
         Layout::Krabka => walk::check_krabka(start, &open, reader),
     };
-    let mut collector = collect_entries(question, start, aliases, findings, filesystem);
-    let stopped_node =
-        StoppedNode::new(question, start, RepairFlags::new(question, &node, inferred));
+    let mut collector = collect_entries(options, start, aliases, findings, filesystem);
+    let stopped_node = StoppedNode::new(options, start, RepairFlags::new(options, &node, inferred));
     let offered =
         stopped_node.map(|stopped_node| collector.add_repair_commands(&stopped_node, filesystem));
     collector.append(readable_keys::check(start, filesystem));
-    let assumed = assumptions::describe(question, start);
-    let not_read = assumptions::not_read(question, start);
+    let assumed = assumptions::describe(options, start);
+    let not_read = assumptions::not_read(options, start);
     ExaminationWithRepairs {
-        examination: collector.finish(&question.ignored, Some(assumed), not_read),
+        examination: collector.finish(&options.ignored, Some(assumed), not_read),
         offers: repairs::offers(start, offered.unwrap_or_default()),
     }
 }
 
 /// Joins the findings about the disks with those about their paths and the configuration.
 fn collect_entries(
-    question: &Question,
+    options: &DoctorOptions,
     start: &Startup<'_>,
     aliases: Vec<Finding>,
     findings: Vec<Guarded>,
     filesystem: &dyn Filesystem,
 ) -> Collector {
     let mut collector = Collector::default();
-    for volume in filesystem.unmounted_volumes(&question.paths) {
+    for volume in filesystem.unmounted_volumes(&options.paths) {
         collector.add(&Guarded::without_actions(mounts::check(&volume)));
     }
     if start.is_broker {
@@ -264,34 +263,34 @@ fn collect_entries(
     for finding in findings {
         collector.add(&finding);
     }
-    if let Some(configuration) = &question.configuration
+    if let Some(configuration) = &options.configuration
         && let Some(finding) = stored_quorum::check(&configuration.quorum, start)
     {
         collector.add(&Guarded::without_actions(finding));
     }
-    collector.prepend(question.entries(Some(start)));
+    collector.prepend(options.entries(Some(start)));
     // With a named version, the question is whether the running node can be upgraded.
-    let is_upgrade_check = question.kafka.is_some() && !question.is_kafka_detected;
+    let is_upgrade_check = options.kafka.is_some() && !options.is_kafka_detected;
     if start.is_running && start.is_broker && start.has_partitions() && !is_upgrade_check {
-        collector.doubt_running_node(&question.ignored);
+        collector.doubt_running_node(&options.ignored);
     }
     collector
 }
 
 /// Surveys the log directories. Unless a known Kafka version is given, newer file versions are
 /// accepted.
-fn survey(question: &Question, filesystem: &dyn Filesystem) -> Result<Survey, SurveyError> {
-    let observe = |nesting| observe(filesystem, &question.paths, Layout::Kafka, nesting);
-    let mut survey = observe(nesting(question)).or_else(|error| {
+fn survey(options: &DoctorOptions, filesystem: &dyn Filesystem) -> Result<Survey, SurveyError> {
+    let observe = |nesting| observe(filesystem, &options.paths, Layout::Kafka, nesting);
+    let mut survey = observe(nesting(options)).or_else(|error| {
         // krabka starts with any log directory inside another.
         let survey = observe(Nesting::ANY)?;
         let directories = NodeFacts::observe(&survey, Depth::Names).directories;
-        match (question.broker).unwrap_or_else(|| NodeFacts::infer_broker(&directories)) {
+        match (options.broker).unwrap_or_else(|| NodeFacts::infer_broker(&directories)) {
             Layout::Krabka => Ok(survey),
             Layout::Kafka => Err(error),
         }
     })?;
-    if question.kafka.is_none() {
+    if options.kafka.is_none() {
         survey.accept_newer_versions();
     }
     Ok(survey)
@@ -310,24 +309,24 @@ fn surveyed_node_user(survey: &Survey) -> Option<NodeUser> {
 }
 
 /// Returns the result for a finding that keeps the directories from being read.
-fn stop_early(question: &Question, finding: &Finding) -> ExaminationWithRepairs {
+fn stop_early(options: &DoctorOptions, finding: &Finding) -> ExaminationWithRepairs {
     let mut collector = Collector::default();
     collector.add(&Guarded::without_actions(finding.clone()));
     let mut not_read = Vec::from(["the content of the log directories".into()]);
-    collector.prepend(question.entries(None));
-    if let Some(configuration) = &question.configuration {
+    collector.prepend(options.entries(None));
+    if let Some(configuration) = &options.configuration {
         not_read.extend_from_slice(&configuration.not_checked);
     }
     ExaminationWithRepairs {
-        examination: collector.finish(&question.ignored, None, not_read),
+        examination: collector.finish(&options.ignored, None, not_read),
         offers: Offers::default(),
     }
 }
 
 /// Returns which log directories may contain another. A broker fails only if the outer directory is
 /// one from which it loads partitions.
-fn nesting(question: &Question) -> Nesting {
-    let given = assumptions::given(question);
+fn nesting(options: &DoctorOptions) -> Nesting {
+    let given = assumptions::given(options);
     Nesting {
         outer: AllowedParents::for_kafka(
             given.roles.is_none_or(|roles| roles.is_broker),

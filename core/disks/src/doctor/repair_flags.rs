@@ -11,14 +11,14 @@ use krabka_format_formatter::internal::layout::{BOOTSTRAP_CHECKPOINT, Layout, OL
 use krabka_format_formatter::internal::log_directories::AllowedParents;
 
 use super::group::Group;
-use super::{Question, assumptions, nesting};
+use super::{DoctorOptions, assumptions, nesting};
 use crate::node::NodeOnDisk;
 use crate::remedy::{Flag, Offer, RepairCommand, Work};
 use crate::startup::{GivenConfig, Roles, Startup};
 
 /// The options of `doctor` that `repair` cannot infer.
 pub(super) struct RepairFlags<'a> {
-    question: &'a Question,
+    options: &'a DoctorOptions,
     given: GivenConfig<'a>,
     broker: Option<Layout>,
     /// True if a repair folder has its 0.3.0 name. Whether it is renamed depends on the Kafka
@@ -28,8 +28,8 @@ pub(super) struct RepairFlags<'a> {
 
 impl<'a> RepairFlags<'a> {
     /// Drops each option that makes no difference. `inferred` is the broker that the files suggest.
-    pub(super) fn new(question: &'a Question, node: &NodeOnDisk, inferred: Layout) -> Self {
-        let mut given = assumptions::given(question);
+    pub(super) fn new(options: &'a DoctorOptions, node: &NodeOnDisk, inferred: Layout) -> Self {
+        let mut given = assumptions::given(options);
         let assumed = Startup::infer(node, given);
         let mut omit_if_redundant = |clear: fn(&mut GivenConfig<'a>)| {
             let mut reduced = given;
@@ -42,11 +42,11 @@ impl<'a> RepairFlags<'a> {
         omit_if_redundant(|given| given.node_id = None);
         // These two options also decide which directories may be nested, and that happens before
         // anything is inferred.
-        let outer = nesting(question).outer;
+        let outer = nesting(options).outer;
         if outer != AllowedParents::All {
             omit_if_redundant(|given| given.roles = None);
         }
-        if outer != AllowedParents::Metadata || question.paths.len() == 1 {
+        if outer != AllowedParents::Metadata || options.paths.len() == 1 {
             omit_if_redundant(|given| given.metadata_holds_partitions = None);
         }
         // If the directories disagree on the cluster id, only the given id says which one is right.
@@ -57,19 +57,19 @@ impl<'a> RepairFlags<'a> {
             given.cluster_id = None;
         }
         Self {
-            question,
+            options,
             given,
             has_old_repair_folder: assumed
                 .log_dirs()
                 .any(|directory| directory.disk.listing.has(OLD_ASIDE)),
-            broker: question.broker.filter(|named| *named != inferred),
+            broker: options.broker.filter(|named| *named != inferred),
         }
     }
 
     /// Returns the command line for one repair. `ignored` has the codes for `--ignore`.
     pub(super) fn line(&self, offer: &Offer, ignored: &[String]) -> Option<String> {
         let work = &offer.work;
-        let paths = self.question.paths.as_slice();
+        let paths = self.options.paths.as_slice();
         let first = paths.first().map(String::as_str);
         let (metadata_directory, directories) = match self.given.metadata_holds_partitions {
             None => (None, paths),
@@ -77,7 +77,7 @@ impl<'a> RepairFlags<'a> {
             Some(false) => (first, paths.get(1..)?),
         };
         let line = RepairCommand {
-            program: self.question.program.as_deref().unwrap_or("krabka-format"),
+            program: self.options.program.as_deref().unwrap_or("krabka-format"),
             id: offer.id,
             consent: offer.consent,
             flags: &self.flags(work, ignored),
@@ -91,7 +91,7 @@ impl<'a> RepairFlags<'a> {
     fn flags(&self, work: &Work, ignored: &[String]) -> Vec<Flag> {
         let given = self.given;
         let mut flags = Vec::new();
-        if self.question.is_deep {
+        if self.options.is_deep {
             flags.push(Flag {
                 long: "deep",
                 short: 'd',
@@ -123,8 +123,8 @@ impl<'a> RepairFlags<'a> {
 
 /// Lists the `--ignore` codes that occur in the result. `repair` needs them, because ignoring a
 /// finding can reveal further ones.
-pub(super) fn ignored_codes_found(question: &Question, groups: &[Group]) -> Vec<String> {
-    let codes = question.ignored.iter();
+pub(super) fn ignored_codes_found(options: &DoctorOptions, groups: &[Group]) -> Vec<String> {
+    let codes = options.ignored.iter();
     let found = codes.filter(|code| groups.iter().any(|group| group.entry.code == **code));
     found.map(|code| code.name().into()).collect()
 }

@@ -16,7 +16,7 @@ use super::group::Group;
 use super::repair_flags::{self, RepairFlags};
 use super::saved_copies::SavedCopies;
 use super::work_planner::WorkPlanner;
-use super::{Entry, Question, may_run_unlocked};
+use super::{DoctorOptions, Entry, may_run_unlocked};
 use crate::node::names::is_auxiliary;
 use crate::remedy::{ChownCommand, Consent, FindingIdInputs, LastSegment, Offer, Offers, Work};
 use crate::startup::Startup;
@@ -29,7 +29,7 @@ const COVERED: &str = "The command of another finding covers this too.";
 
 /// A stopped node with a known id. Only such a node gets commands that change its disks.
 pub(super) struct StoppedNode<'a> {
-    question: &'a Question,
+    options: &'a DoctorOptions,
     start: &'a Startup<'a>,
     node_id: i32,
     flags: RepairFlags<'a>,
@@ -43,7 +43,7 @@ pub(super) struct RepairCommands {
 
 impl<'a> StoppedNode<'a> {
     pub(super) fn new(
-        question: &'a Question,
+        options: &'a DoctorOptions,
         start: &'a Startup<'a>,
         flags: RepairFlags<'a>,
     ) -> Option<Self> {
@@ -51,7 +51,7 @@ impl<'a> StoppedNode<'a> {
             return None;
         }
         Some(Self {
-            question,
+            options,
             start,
             node_id: start.node_id?,
             flags,
@@ -65,8 +65,8 @@ impl<'a> StoppedNode<'a> {
         groups: &mut [Group],
         filesystem: &dyn Filesystem,
     ) -> RepairCommands {
-        let paths = &self.question.paths;
-        let ignored = repair_flags::ignored_codes_found(self.question, groups);
+        let paths = &self.options.paths;
+        let ignored = repair_flags::ignored_codes_found(self.options, groups);
         let is_unlocked = LazyCell::new(|| may_run_unlocked(filesystem, paths));
         let saved_copies = LazyCell::new(|| {
             SavedCopies::find(filesystem, paths, last_segment(self.start).as_ref())
@@ -110,7 +110,7 @@ impl<'a> StoppedNode<'a> {
             }
             if offer.consent.is_none()
                 && !offer.work.needs_mount
-                && !entry.is_ignored(&self.question.ignored)
+                && !entry.is_ignored(&self.options.ignored)
             {
                 safe.push(offer.work.clone());
             }

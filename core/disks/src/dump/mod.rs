@@ -1,11 +1,11 @@
 //! Reads a metadata log offline, prints the lines of `kafka-dump-log --cluster-metadata-decoder`,
 //! and reports the damage in the log.
 //!
-//! [`Dump`] reads files in turn, and prints each to an [`Output`]. [`Form::Text`] has the lines of
+//! [`Dump`] reads files in turn, and prints each to an [`Output`]. [`OutputFormat::Text`] has the lines of
 //! Kafka 4.4's tool; `docs/reference/dump.md` lists the differences. Unlike that tool, which may
 //! end in a stack trace, [`Dump`] continues after damage.
 //!
-//! The memory of a dump is bounded, except that [`Form::State`] holds the state that it prints.
+//! The memory of a dump is bounded, except that [`OutputFormat::State`] holds the state that it prints.
 
 mod data_disks;
 mod directory_checks;
@@ -33,7 +33,7 @@ pub use crate::metadata_log::verdict::{Contents, Extent, Findings, NotRead, Stat
 pub use filter::{Filter, GivenTime};
 pub(crate) use krabka_format_formatter::internal::date_time::IsoTime;
 pub use krabka_format_formatter::internal::date_time::parse_time;
-pub use options::{Form, Options, reads_directory};
+pub use options::{Options, OutputFormat, reads_directory};
 pub use verified::{FileState, Verified, VerifiedFile};
 
 /// A dump of several files.
@@ -116,7 +116,7 @@ impl<'a> Dump<'a> {
 
     /// Reads a log directory: `meta.properties`, the bootstrap records, the snapshots, and
     /// then the segments, each in the order of their names. Then it reads the same files in
-    /// `__cluster_metadata-0`. With [`Form::Verdict`], it also reads all other partitions.
+    /// `__cluster_metadata-0`. With [`OutputFormat::Verdict`], it also reads all other partitions.
     pub fn directory(&mut self, path: &str, directory: &dyn Directory, output: &mut dyn Output) {
         match self.purpose {
             Purpose::Verify => {

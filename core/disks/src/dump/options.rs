@@ -11,7 +11,7 @@ use super::filter::Filter;
 #[expect(clippy::struct_excessive_bools, reason = "each is a separate flag")]
 pub struct Options {
     /// The form of the output.
-    pub form: Form,
+    pub form: OutputFormat,
     /// The kind of records to print: metadata or, with `--deep-iteration`, the records of a topic.
     pub log: Log,
     /// The records to print.
@@ -22,19 +22,19 @@ pub struct Options {
     pub max_bytes: Option<u64>,
     /// True if the dump ends with a summary of the records that were shown.
     pub summary: bool,
-    /// True if [`Form::Text`] prints times in the format of RFC 3339.
+    /// True if [`OutputFormat::Text`] prints times in the format of RFC 3339.
     pub iso_time: bool,
     /// True if keys of credentials and configured secrets are printed (`--no-redact`).
     pub shows_secrets: bool,
-    /// True if [`Form::State`] prints one JSON object.
+    /// True if [`OutputFormat::State`] prints one JSON object.
     pub state_as_json: bool,
-    /// True if [`Form::State`] prints only the names of the topics, one in each line.
+    /// True if [`OutputFormat::State`] prints only the names of the topics, one in each line.
     pub topic_names: bool,
 }
 
 /// The output format of a dump.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum Form {
+pub enum OutputFormat {
     /// The lines of `kafka-dump-log`.
     #[default]
     Text,
@@ -48,11 +48,11 @@ pub enum Form {
 }
 
 /// Returns whether a dump in this form reads the sub-directories with this name.
-pub fn reads_directory(name: &str, form: Form) -> bool {
+pub fn reads_directory(name: &str, form: OutputFormat) -> bool {
     match form {
         _ if name == METADATA_PARTITION => true,
-        Form::Verdict => !is_aside(name) && PartitionName::parse(name).is_some(),
-        Form::State => name == OBSERVER,
-        Form::Text | Form::Json => false,
+        OutputFormat::Verdict => !is_aside(name) && PartitionName::parse(name).is_some(),
+        OutputFormat::State => name == OBSERVER,
+        OutputFormat::Text | OutputFormat::Json => false,
     }
 }

@@ -19,7 +19,7 @@ use krabka_format_formatter::internal::records::kafka::log::{Log, ReadEnd};
 use krabka_format_formatter::{Code, meta_properties};
 
 use super::directory_checks;
-use super::options::{Form, reads_directory};
+use super::options::{OutputFormat, reads_directory};
 use crate::metadata_log::Scan;
 use crate::metadata_log::damage::Damage;
 use crate::metadata_log::file_name::{file_name, is_segment};
@@ -142,7 +142,7 @@ impl Entries {
 /// or a symbolic link with such a name. An entry named `__cluster_metadata-0` counts whatever its
 /// kind is.
 fn may_be_partition(entry: &Entry) -> bool {
-    reads_directory(&entry.name, Form::Verdict)
+    reads_directory(&entry.name, OutputFormat::Verdict)
         && (entry.name == METADATA_PARTITION
             || matches!(entry.kind, EntryKind::Directory | EntryKind::SymbolicLink))
 }

@@ -55,7 +55,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::filesystem::Filesystem;
 use krabka_format_formatter::ids::Entropy;
 
-use crate::doctor::{OpenLinked, Question, examine_for_repair, may_run_unlocked};
+use crate::doctor::{DoctorOptions, OpenLinked, examine_for_repair, may_run_unlocked};
 use crate::metadata_log::Output;
 use crate::remedy::Work;
 use disks::Disks;
@@ -76,7 +76,7 @@ pub use report::{Outcome, RepairStep, RepairStepKind, Report};
 #[expect(clippy::struct_excessive_bools, reason = "they are independent flags")]
 pub struct Request {
     /// The node, as it was described to `doctor`.
-    pub question: Question,
+    pub options: DoctorOptions,
     /// The id in the printed command.
     pub id: FindingId,
     /// True if the user confirms that the disk of a new log directory is mounted.
@@ -93,9 +93,9 @@ pub struct Request {
 
 impl Request {
     /// Creates the request for a finding of `doctor`.
-    pub const fn new(question: Question, id: FindingId) -> Self {
+    pub const fn new(options: DoctorOptions, id: FindingId) -> Self {
         Self {
-            question,
+            options,
             id,
             is_mounted: false,
             is_stopped: false,
@@ -135,7 +135,7 @@ fn repair(
     machine: &mut Machine<'_>,
     report: &mut Report,
 ) -> Result<(), RepairError> {
-    let mut disks = Disks::open(machine.filesystem, &request.question.paths)?;
+    let mut disks = Disks::open(machine.filesystem, &request.options.paths)?;
     if !request.dry_run {
         disks.lock()?;
     }
@@ -186,7 +186,7 @@ fn decide(
 ) -> Result<Decision, RepairError> {
     // The same disks give the same ids, so a repair can do nothing that `doctor` has not offered.
     let offers = examine_for_repair(
-        &request.question,
+        &request.options,
         machine.filesystem,
         machine.open_linked,
         machine.output,
@@ -202,13 +202,13 @@ fn decide(
     let mut decision = plan::decide(request, &offers, previous)?;
     let (Decision::Apply(plan) | Decision::AlreadyDone(plan)) = &mut decision;
     plan.undo_script =
-        UndoScript::prepare(disks, &plan.attempt, &plan.record, &request.question.paths)?;
+        UndoScript::prepare(disks, &plan.attempt, &plan.record, &request.options.paths)?;
     if let Decision::Apply(plan) = &decision {
         check_remaining_steps(disks, plan)?;
         // A matching id does not prove that the node is stopped: its metadata log may be idle or
         // unreadable.
         let needs_confirmation = !request.dry_run && !request.is_stopped;
-        if needs_confirmation && may_run_unlocked(machine.filesystem, &request.question.paths) {
+        if needs_confirmation && may_run_unlocked(machine.filesystem, &request.options.paths) {
             return Err(RepairError::StopNotConfirmed);
         }
     }

@@ -61,7 +61,7 @@ pub(super) fn decide(
     let work = &plan.record.work;
     if work.needs_mount && !request.is_mounted {
         let first = work.entry_paths().next();
-        let path = first.and_then(|entry_path| request.question.paths.get(entry_path.disk));
+        let path = first.and_then(|entry_path| request.options.paths.get(entry_path.disk));
         return Err(RepairError::NotMounted(path.cloned().unwrap_or_default()));
     }
     Ok(Decision::Apply(plan))
@@ -197,7 +197,7 @@ mod tests {
     use alloc::vec::Vec;
 
     use super::*;
-    use crate::doctor::Question;
+    use crate::doctor::DoctorOptions;
     use crate::remedy::{EntryPath, FindingId, Offer, Work};
     use crate::repair::progress::Progress;
     use krabka_format_formatter::internal::diagnostics::Transfer;
@@ -339,7 +339,7 @@ mod tests {
         let finished = || PreviousRun::Finished(recorded([Stage::Done; 2]));
         let gone = || Verdict::Refuse(RepairError::FindingGone(id()));
         let changed = || Verdict::Refuse(RepairError::ChangedSince(id()));
-        let request = Request::new(Question::default(), id());
+        let request = Request::new(DoctorOptions::default(), id());
         let cases = [
             (first_run(), finding_present(), Verdict::Start),
             (first_run(), finding_gone(), gone()),
@@ -361,7 +361,7 @@ mod tests {
     fn a_loss_needs_consent() {
         let mut offers = finding_present();
         offers.all[0].consent = Some(Consent::Loss);
-        let mut request = Request::new(Question::default(), id());
+        let mut request = Request::new(DoctorOptions::default(), id());
         for (accepts_loss, expected) in [
             (false, Verdict::Refuse(RepairError::LossNotAccepted(id()))),
             (true, Verdict::Start),

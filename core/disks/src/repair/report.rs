@@ -133,7 +133,7 @@ impl Report {
     pub(super) fn describe(&mut self, result: Outcome, plan: &Plan, request: &Request) {
         let attempt = &plan.attempt;
         let work = &plan.record.work;
-        let paths = &request.question.paths;
+        let paths = &request.options.paths;
         let disk = |number: usize| paths.get(number).map_or("", String::as_str);
         self.result = result;
         for entry_path in &work.copies {

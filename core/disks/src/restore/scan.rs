@@ -22,7 +22,7 @@ use super::refusal::PlanRefusal;
 use super::schema::{NodeReport, ReplicaDetails};
 use super::{damage, files};
 use crate::cluster::restore_safety::UnsafeRestore;
-use crate::doctor::{self, Effect, Entry, Question, walk};
+use crate::doctor::{self, DoctorOptions, Effect, Entry, walk};
 use crate::node::search::Search;
 use crate::node::{
     NodeOnDisk, OpenNode, PartitionFacts, ReplayScope, SegmentReader, observe_directory,
@@ -326,13 +326,13 @@ fn check_misplaced_records(
     machine: &mut Machine<'_>,
 ) -> Result<(), KitError> {
     let log = join(paths.first().map_or("", String::as_str), METADATA_PARTITION);
-    let question = Question {
+    let options = DoctorOptions {
         paths,
         node_id: Some(report.node_id),
-        ..Question::default()
+        ..DoctorOptions::default()
     };
     let answer = doctor::examine(
-        &question,
+        &options,
         machine.filesystem,
         machine.open_linked,
         machine.output,

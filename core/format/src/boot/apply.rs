@@ -9,7 +9,8 @@ use super::findings::Findings;
 use crate::filesystem::{Durability, ErrorKind};
 use crate::ids::{ClusterId, DirectoryId, NodeId};
 use crate::log_directories::{
-    Executor, Journal, Progress, StepError, classify_concurrent_change, sync_formatted_directory,
+    Executor, Progress, ProgressListener, StepError, classify_concurrent_change,
+    sync_formatted_directory,
 };
 
 /// A node whose log directories are ready.
@@ -56,7 +57,7 @@ impl Boot {
 /// Makes the log directories ready for the broker.
 ///
 /// Writes each missing `meta.properties`, and replaces each one that lacks a `directory.id`. The
-/// others are synced, since the run that wrote them may have failed at its last sync. `journal` is
+/// others are synced, since the run that wrote them may have failed at its last sync. `listener` is
 /// notified before each file is written.
 ///
 /// If a write or a sync fails in a data directory, the node starts without that directory. If the
@@ -71,7 +72,7 @@ impl Boot {
 pub fn apply(
     boot: &Boot,
     findings: &Findings,
-    journal: &mut dyn Journal,
+    listener: &mut dyn ProgressListener,
 ) -> Result<Node, BootError> {
     let mut executor = Executor::new(&findings.survey, &boot.places);
     let mut node = Node {
@@ -82,7 +83,7 @@ pub fn apply(
         durability: Durability::Durable,
     };
     for directory in &boot.directories {
-        match make_ready(directory, findings, &mut executor, journal) {
+        match make_ready(directory, findings, &mut executor, listener) {
             Ok(Durability::BestEffort) => node.durability = Durability::BestEffort,
             Ok(Durability::Durable) => {}
             Err(StepError::File(error)) if error.fault.kind.is_process_level() => {
@@ -120,12 +121,12 @@ fn make_ready<'a>(
     directory: &'a UsableDirectory,
     findings: &Findings,
     executor: &mut Executor<'a>,
-    journal: &mut dyn Journal,
+    listener: &mut dyn ProgressListener,
 ) -> Result<Durability, StepError> {
     if let Some(change) = &directory.change {
         for step in &change.steps {
             executor
-                .execute(step, &[], journal)
+                .execute(step, &[], listener)
                 .map_err(classify_concurrent_change)?;
         }
         return Ok(executor.durability());

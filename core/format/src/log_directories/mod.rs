@@ -23,7 +23,7 @@ pub(crate) use apply::{Executor, classify_concurrent_change, sync_formatted_dire
 pub use apply::{Foresight, StepError, Walk, apply, confirm, rehearse};
 pub use ensemble::EnsembleError;
 pub use ensemble::node_id_mismatch;
-pub use progress::{Journal, Progress};
+pub use progress::{Progress, ProgressListener};
 pub use steps::{Place, PlaceOrigin, Step};
 pub(crate) use steps::{Route, Steps};
 pub use survey::PathSource;
@@ -34,7 +34,7 @@ pub(crate) use survey::{
 };
 pub use survey::{AllowedParents, Nesting, observe_unmarked, refuse_nested_paths};
 pub use survey::{
-    BrokerData, DirectoryState, EnclosingLogDirectory, ForeignDirectory, FormerId, Leftovers,
-    LogRemedy, MisplacedLog, State, Survey, SurveyError, SurveyedDirectory, Unreadable, Usage,
-    observe,
+    BrokerData, DirectoryHistory, DirectoryState, EnclosingLogDirectory, ForeignDirectory,
+    FormerId, Leftovers, LogRemedy, MisplacedLog, State, Survey, SurveyError, SurveyedDirectory,
+    Unreadable, observe,
 };

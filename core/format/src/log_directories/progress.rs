@@ -41,7 +41,7 @@ pub enum Progress {
 }
 
 /// A listener for the progress of a run. Closures implement it.
-pub trait Journal {
+pub trait ProgressListener {
     /// Reports a change that is about to begin.
     fn begins(&mut self, progress: &Progress);
 
@@ -52,7 +52,7 @@ pub trait Journal {
     }
 }
 
-impl<F: FnMut(&Progress)> Journal for F {
+impl<F: FnMut(&Progress)> ProgressListener for F {
     fn begins(&mut self, progress: &Progress) {
         self(progress);
     }

@@ -2,7 +2,7 @@
 //! only read.
 
 use krabka_format_disks::doctor;
-use krabka_format_disks::dump::{Form, reads_directory, reads_file};
+use krabka_format_disks::dump::{OutputFormat, reads_directory, reads_file};
 use krabka_format_formatter::internal::filesystem::NodeUser;
 use krabka_format_formatter::internal::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, FIRST_SEGMENT, METADATA_PARTITION,
@@ -122,7 +122,7 @@ pub(crate) fn for_info() -> Grant {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum ReadRule {
     /// A directory that the user named, such as a log directory, dumped in this form.
-    LogDirectory(Form),
+    LogDirectory(OutputFormat),
     /// The directory of a partition, in a log directory.
     Partition,
     /// The metadata log's directory, for `dump --state`. krabka keeps snapshots in a subdirectory.
@@ -142,7 +142,7 @@ impl ReadRule {
         match self {
             Self::Doctor(_) => self,
             Self::Node => Self::NodePartition,
-            Self::LogDirectory(Form::State) => Self::StateLog,
+            Self::LogDirectory(OutputFormat::State) => Self::StateLog,
             _ => Self::Partition,
         }
     }
@@ -156,7 +156,9 @@ impl ReadRule {
             Self::Doctor(_) | Self::Node if name == ITSELF => &[List, Probe, QuerySpace],
             Self::Doctor(_) => &[Inspect, Enter, Read, Probe],
             Self::NodePartition if name == ITSELF => &[List, Probe],
-            Self::Node if reads_directory(name, Form::Verdict) || doctor::enters_other(name) => {
+            Self::Node
+                if reads_directory(name, OutputFormat::Verdict) || doctor::enters_other(name) =>
+            {
                 &[Inspect, Enter, Probe]
             }
             Self::Node | Self::NodePartition if doctor::reads_file(name) => &[Inspect, Read, Probe],
@@ -164,7 +166,9 @@ impl ReadRule {
             _ if name == ITSELF => &[List],
             _ if reads_file(name) => &FILE_TO_READ,
             Self::LogDirectory(form) if reads_directory(name, form) => &[Inspect, Enter],
-            Self::StateLog if name != METADATA_PARTITION && reads_directory(name, Form::State) => {
+            Self::StateLog
+                if name != METADATA_PARTITION && reads_directory(name, OutputFormat::State) =>
+            {
                 &[Inspect, Enter]
             }
             _ => &[],

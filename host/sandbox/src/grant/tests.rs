@@ -1,6 +1,6 @@
 //! Tests that each grant allows exactly the documented operations.
 
-use krabka_format_disks::dump::Form;
+use krabka_format_disks::dump::OutputFormat;
 
 use super::*;
 
@@ -203,7 +203,10 @@ fn a_rule_selects_the_entries_that_a_dump_may_read() {
     use Operation::{Enter, Inspect, List, Read};
     const SEGMENT: &str = "00000000000000000000.log";
     let read = [Inspect, Read];
-    for (form, partition) in [(Form::Text, &[][..]), (Form::Verdict, &[Inspect, Enter])] {
+    for (form, partition) in [
+        (OutputFormat::Text, &[][..]),
+        (OutputFormat::Verdict, &[Inspect, Enter]),
+    ] {
         let grant = Grant::from_rule(ReadRule::LogDirectory(form));
         for (name, expected) in [
             (".", &[List][..]),

@@ -3,12 +3,12 @@
 
 use cap_fs_ext::DirExt as _;
 use cap_std::fs::Dir;
-use krabka_format_disks::dump::{Form, reads_directory, reads_file};
+use krabka_format_disks::dump::{OutputFormat, reads_directory, reads_file};
 
 /// Returns the total size of the files that a dump in this form reads in a directory
 /// and in its partitions. Entries that cannot be inspected do not count: the guest
 /// cannot read them either.
-pub(super) fn bytes_to_dump(directory: &Dir, form: Form) -> u64 {
+pub(super) fn bytes_to_dump(directory: &Dir, form: OutputFormat) -> u64 {
     let mut bytes = bytes_of_files(directory);
     for name in names(directory).filter(|name| reads_directory(name, form)) {
         if let Ok(partition) = directory.open_dir_nofollow(name) {

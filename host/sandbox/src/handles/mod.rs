@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use cap_std::fs::Dir;
 use krabka_format_disks::doctor::node_user;
-use krabka_format_disks::dump::Form;
+use krabka_format_disks::dump::OutputFormat;
 use krabka_format_formatter::filesystem::{
     Directory, ErrorKind, Fault, Identity, Operation, Owner,
 };
@@ -135,7 +135,7 @@ fn open_with_rule(log_directories: &[String], rule: ReadRule) -> Preopens {
             && found.missing.is_empty()
         {
             *grant = Grant::from_rule(rule);
-            let bytes = bytes_to_dump(&found.directory, Form::Verdict);
+            let bytes = bytes_to_dump(&found.directory, OutputFormat::Verdict);
             opened.bytes_to_read = opened.bytes_to_read.saturating_add(bytes);
         }
     }
@@ -151,7 +151,7 @@ pub(crate) fn open_for_quorum(paths: &[String]) -> Preopens {
     for path in paths {
         let name = guest_name(path);
         if matches!(opened.named.get(&name), Some(Preopen::Refused(_)))
-            && let Ok(report @ Preopen::Input(_)) = opened.input(path, Form::Verdict)
+            && let Ok(report @ Preopen::Input(_)) = opened.input(path, OutputFormat::Verdict)
         {
             add(&mut opened.named, &name, report);
         }
@@ -184,7 +184,7 @@ fn merge_aliased_grants(named: &mut BTreeMap<String, Preopen>) {
 /// Opens files and log directories that are only read. In a directory, the guest may read
 /// the files that a dump in this form reads. The name of each handle is the user's spelling
 /// without trailing slashes.
-pub(crate) fn open_to_read(paths: &[String], form: Form) -> Preopens {
+pub(crate) fn open_to_read(paths: &[String], form: OutputFormat) -> Preopens {
     let mut opened = Preopens {
         extra_handles: paths.len(),
         ..Preopens::default()
@@ -202,7 +202,7 @@ pub(crate) fn open_to_read(paths: &[String], form: Form) -> Preopens {
 /// Opens Kafka's server logs for `doctor`. Directories are refused.
 pub(crate) fn open_server_logs(paths: &[String]) -> Preopens {
     let files: Vec<String> = paths.iter().filter(|path| *path != "-").cloned().collect();
-    let mut opened = open_to_read(&files, Form::Verdict);
+    let mut opened = open_to_read(&files, OutputFormat::Verdict);
     for preopened in opened.named.values_mut() {
         if matches!(preopened, Preopen::Granted(..)) {
             *preopened = Preopen::Refused(RefusedDirectory(ErrorKind::IsADirectory));
@@ -258,7 +258,7 @@ impl Preopens {
                 && ambient::identity(&found.directory).is_ok_and(|it| identities.contains(&it))
             {
                 grant.add_rule(rule);
-                let bytes = bytes_to_dump(&found.directory, Form::Verdict);
+                let bytes = bytes_to_dump(&found.directory, OutputFormat::Verdict);
                 self.bytes_to_read = self.bytes_to_read.saturating_add(bytes);
             }
         }
@@ -291,7 +291,7 @@ impl Preopens {
         Ok((found, grant))
     }
 
-    fn input(&mut self, path: &str, form: Form) -> Result<Preopen, Fault> {
+    fn input(&mut self, path: &str, form: OutputFormat) -> Result<Preopen, Fault> {
         let file = ambient::open_input_file(path)?;
         let metadata = file
             .metadata()

@@ -1,7 +1,7 @@
 //! Tests that a guest with the grant of `dump` can only read. Other attempts fail with an error
 //! number, and change nothing.
 
-use krabka_format_disks::dump::Form;
+use krabka_format_disks::dump::OutputFormat;
 
 use super::fixture::Fixture;
 use super::*;
@@ -21,11 +21,11 @@ const FORBIDDEN_ATTEMPTS: [&str; 16] = [
 /// nothing in the folder.
 #[track_caller]
 fn intrude(fixture: &Fixture, name: &str, attempt: &[&str]) -> u8 {
-    intrude_on(fixture, name, Form::Text, attempt)
+    intrude_on(fixture, name, OutputFormat::Text, attempt)
 }
 
 #[track_caller]
-fn intrude_on(fixture: &Fixture, name: &str, form: Form, attempt: &[&str]) -> u8 {
+fn intrude_on(fixture: &Fixture, name: &str, form: OutputFormat, attempt: &[&str]) -> u8 {
     let before = fixture.snapshot();
     let opened = handles::open_to_read(&[fixture.path(name)], form);
     let arguments = [&["intruder"], attempt].concat();
@@ -137,7 +137,8 @@ fn in_a_directory_only_the_files_of_a_dump_are_read() {
 #[test]
 fn for_a_verdict_the_guest_may_enter_the_partitions() {
     let fixture = Fixture::new();
-    let try_attempt = |attempt: &[&str]| intrude_on(&fixture, "node", Form::Verdict, attempt);
+    let try_attempt =
+        |attempt: &[&str]| intrude_on(&fixture, "node", OutputFormat::Verdict, attempt);
     for listed in [".", "__cluster_metadata-0", "orders-0"] {
         assert_eq!(try_attempt(&["l", listed]), SUCCESS, "{listed}");
         for how in FORBIDDEN_ATTEMPTS.into_iter().filter(|how| *how != "l") {

@@ -8,7 +8,7 @@ use std::process::Stdio;
 
 use krabka_format_config::definitions::Scope;
 use krabka_format_config::properties::{
-    Review, ServerProperties, Sources, Surroundings, parse_version,
+    NodeEnvironment, Review, ServerProperties, Sources, parse_version,
 };
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
@@ -79,7 +79,7 @@ impl<'a> Trial<'a> {
         }
         let text = [&BASE[..], &self.settings].concat().join("\n");
         let file = ServerProperties::of_file("test", text.into(), dialect, &EmptySources).unwrap();
-        let found = Review::of(file, &Surroundings::default()).findings;
+        let found = Review::of(file, &NodeEnvironment::default()).findings;
         let errors = found
             .iter()
             .filter(|found| found.code() == Code::ServerProperties);

@@ -3,6 +3,7 @@
 //!
 //! The invariants (INV-1 to INV-6) are those of `docs/internals/invariants.md`.
 
+mod argument_mistakes;
 mod concurrent;
 mod crash;
 mod dry_run;
@@ -13,5 +14,4 @@ mod refused;
 mod runs;
 mod second_crash;
 mod skipped_syncs;
-mod slips;
 mod swapped_steps;

@@ -3,10 +3,10 @@
 use clap::{Arg, ArgMatches, Command};
 use krabka_format_formatter::internal::flags::Flag;
 
-use super::values::{Values, describe_slip};
+use super::values::{Values, describe_mistake};
 use super::{flags, help};
-use crate::form::Inputs;
 use crate::names;
+use crate::system::Inputs;
 use crate::usage::Usage;
 use crate::usage::tips::{self, Program};
 
@@ -96,9 +96,9 @@ pub fn matches(
         {
             return usage;
         }
-        let slip = || describe_slip(inputs);
-        let slip = (!may_name_another_command(inputs)).then(slip).flatten();
-        match slip {
+        let mistake = || describe_mistake(inputs);
+        let mistake = (!may_name_another_command(inputs)).then(mistake).flatten();
+        match mistake {
             Some(text) if error.use_stderr() => Usage::new(text),
             _ => {
                 let advice = tips::for_error(&error, inputs, program);

@@ -22,8 +22,8 @@ use krabka_format_formatter::{ExitCode, Note};
 
 use crate::console::{Console, Stdout, Styled};
 use crate::exit::{Ended, finish, finish_with_format_error, print_usage};
-use crate::form::{Form, Inputs, MAX_INPUT_BYTES};
 use crate::render;
+use crate::system::{Inputs, MAX_INPUT_BYTES, System};
 use crate::usage::Usage;
 use crate::usage::tips::Program;
 use arguments::for_init;
@@ -64,23 +64,23 @@ pub fn parse_as(program: Program, inputs: &Inputs) -> Result<Option<ParsedFormat
 pub fn run(
     parsed: &ParsedFormat,
     records: Vec<MetadataRecord>,
-    form: &mut dyn Form,
+    system: &mut dyn System,
     console: &mut dyn Console,
 ) -> Ended {
-    let prepared = prepare(parsed, form).and_then(|mut prepared| {
+    let prepared = prepare(parsed, system).and_then(|mut prepared| {
         if !records.is_empty() {
             prepared.request = prepared.request.with_records(records)?;
         }
         Ok(prepared)
     });
-    run_prepared(parsed, prepared, form, console)
+    run_prepared(parsed, prepared, system, console)
 }
 
 /// Formats the log directories, or prints why the arguments are invalid.
 pub(crate) fn run_prepared(
     parsed: &ParsedFormat,
     prepared: Result<Prepared, FormatError>,
-    form: &mut dyn Form,
+    system: &mut dyn System,
     console: &mut dyn Console,
 ) -> Ended {
     let Prepared {
@@ -95,7 +95,7 @@ pub(crate) fn run_prepared(
     let is_json = parsed.json;
     let console = &mut Styled::quiet(console, parsed.is_quiet());
     let mut shows_progress = false;
-    let run = run_checked(&request, &options, form, &mut |event| {
+    let run = run_checked(&request, &options, system, &mut |event| {
         let progress = render::progress(&event);
         if shows_progress || !progress.is_empty() {
             shows_progress = console.show_progress(&progress) && !progress.is_empty();

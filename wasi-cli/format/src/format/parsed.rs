@@ -25,9 +25,9 @@ use super::flags::NegativeNumber;
 use super::secret::SecretText;
 use super::values::{InvalidArgument, TypedValues, Values, parse_warning};
 use super::{found_until, kafka_version};
-use crate::form::Inputs;
+use crate::argument_mistakes::{KnownFlags, Swallowed, may_have_mistake};
 use crate::secret_arguments::check_split_credential;
-use crate::slips::{KnownFlags, Swallowed, may_have_slip};
+use crate::system::Inputs;
 use crate::usage::Usage;
 
 /// The command line of a format, with each value parsed by itself.
@@ -174,8 +174,12 @@ impl ParsedFormat {
             values.text(Flag::AddScramFile),
         );
         parsed.acls = values.strings(Flag::AddAcl);
-        if inputs.typed_words().iter().any(|word| may_have_slip(word)) {
-            parsed.check_slips(values, inputs)?;
+        if inputs
+            .typed_words()
+            .iter()
+            .any(|word| may_have_mistake(word))
+        {
+            parsed.check_mistakes(values, inputs)?;
         }
         let version = values
             .text(Flag::KafkaVersion)
@@ -194,7 +198,7 @@ impl ParsedFormat {
         Ok(parsed)
     }
 
-    fn check_slips(&mut self, values: &Values<'_>, inputs: &Inputs) -> Result<(), Usage> {
+    fn check_mistakes(&mut self, values: &Values<'_>, inputs: &Inputs) -> Result<(), Usage> {
         let flags = KnownFlags::FORMAT;
         for flag in flags.0.flags().filter(|flag| flag.takes_value()) {
             if values.invalid.iter().any(|(invalid, _)| *invalid == flag) {
@@ -207,8 +211,8 @@ impl ParsedFormat {
         // clap reads `-strict` as `-s -t rict`.
         let words = inputs.typed_words();
         let mut short = words.iter().filter(|word| word.starts_with('-'));
-        let slip = short.find_map(|word| flags.describe_dashes(word));
-        self.add_swallowed(slip.map(Swallowed::Error), Usage::new)
+        let mistake = short.find_map(|word| flags.describe_dashes(word));
+        self.add_swallowed(mistake.map(Swallowed::Error), Usage::new)
     }
 
     /// Records the warning about a swallowed flag, or defers its error.

@@ -18,7 +18,7 @@ use krabka_format_os::InputFiles;
 use zeroize::Zeroizing;
 
 use super::parsed::ParsedFormat;
-use crate::form::{Form, MAX_INPUT_BYTES};
+use crate::system::{MAX_INPUT_BYTES, System};
 
 /// The inputs of a run.
 #[derive(Debug)]
@@ -54,9 +54,9 @@ struct Validated {
 ///
 /// # Errors
 /// The first invalid value that is not deferred.
-pub fn prepare(parsed: &ParsedFormat, form: &dyn Form) -> Result<Prepared, FormatError> {
-    let files: &dyn InputFiles = form;
-    let first_run = if parsed.options.is_past_deadline(form) {
+pub fn prepare(parsed: &ParsedFormat, system: &dyn System) -> Result<Prepared, FormatError> {
+    let files: &dyn InputFiles = system;
+    let first_run = if parsed.options.is_past_deadline(system) {
         RunKind::Join
     } else {
         RunKind::FirstFormat

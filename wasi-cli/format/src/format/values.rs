@@ -21,9 +21,9 @@ use krabka_format_formatter::voters::{ControllerListener, ListenerName};
 
 use super::flags;
 use super::found_until::{self, ReplacedNodes};
-use crate::form::Inputs;
+use crate::argument_mistakes::{KnownFlags, may_have_mistake};
 use crate::secret_arguments::check_split_credential;
-use crate::slips::{KnownFlags, may_have_slip};
+use crate::system::Inputs;
 use crate::usage::Usage;
 
 /// The most invalid values of one flag that a rerun reports. Each message scans the whole command line
@@ -143,7 +143,7 @@ impl<'a> Values<'a> {
     }
 
     fn refuse(&mut self, flag: Flag, text: &str, cause: Cause) -> Result<(), Usage> {
-        if self.count_errors(flag) >= MAX_ERRORS_OF_FLAG && !may_have_slip(text) {
+        if self.count_errors(flag) >= MAX_ERRORS_OF_FLAG && !may_have_mistake(text) {
             return Ok(());
         }
         let mut command = flags::command();
@@ -153,7 +153,7 @@ impl<'a> Values<'a> {
             .find(|arg| arg.get_id() == flag.id());
         let usage = || Usage::from_clap(clap_error(&command, arg, text, cause), self.inputs);
         let Some(needed_for) = self.needed_for(flag, text).filter(|_| self.is_rerun) else {
-            return Err(describe_slip(self.inputs).map_or_else(usage, Usage::new));
+            return Err(describe_mistake(self.inputs).map_or_else(usage, Usage::new));
         };
         let invalid = match KnownFlags::FORMAT.check_value(flag, text) {
             // The swallowed flag may be `--dry-run`, so no directory may be formatted without it.
@@ -218,11 +218,11 @@ pub(super) fn parse_warning(name: &str) -> Result<Code, &'static str> {
     Code::of_format_note(name).ok_or("it must be the code of a warning, which --codes shows")
 }
 
-/// Describes the first slip among the arguments that are certainly no piece of a split credential.
-pub(super) fn describe_slip(inputs: &Inputs) -> Option<String> {
+/// Describes the first mistake among the arguments that are certainly no piece of a split credential.
+pub(super) fn describe_mistake(inputs: &Inputs) -> Option<String> {
     let words = inputs.typed_words();
     check_split_credential(&words).ok()?;
     words
         .iter()
-        .find_map(|word| KnownFlags::FORMAT.describe_slip(word))
+        .find_map(|word| KnownFlags::FORMAT.describe_mistake(word))
 }

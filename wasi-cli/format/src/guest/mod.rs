@@ -20,18 +20,18 @@ mod windows_path;
 
 use std::process::ExitCode;
 
-use crate::form::{Form, Inputs};
+use crate::system::{Inputs, System};
 
 /// The work of a WASI program.
-pub type Run = fn(&Inputs, &mut dyn Form) -> krabka_format_formatter::ExitCode;
+pub type Run = fn(&Inputs, &mut dyn System) -> krabka_format_formatter::ExitCode;
 
 /// Calls `run` with the arguments of this process and its preopened directories.
 #[cfg(target_os = "wasi")]
 pub fn main(_program: &str, run: Run) -> ExitCode {
     let inputs = Inputs::of_this_process().with_krabka_version();
     let filesystem = filesystem::PreopenedFilesystem::new();
-    let mut form = krabka_format_os::ThisProcess::new(filesystem);
-    exit::with_code(run(&inputs, &mut form).number())
+    let mut system = krabka_format_os::ThisProcess::new(filesystem);
+    exit::with_code(run(&inputs, &mut system).number())
 }
 
 /// Reports that `program` runs only under WASI.

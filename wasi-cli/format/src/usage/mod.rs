@@ -15,9 +15,9 @@ use krabka_format_formatter::internal::mask::HIDDEN;
 use krabka_format_formatter::internal::pasted::{self, Artifact, NamedCharacter};
 use krabka_format_formatter::internal::shown::{NOT_SHOWN, Refused, Shown};
 
-use crate::form::Inputs;
 use crate::names;
 use crate::secret_arguments::{self, HiddenArgument};
+use crate::system::Inputs;
 use tips::{Program, context_text};
 
 /// Help, the version or a usage error: text that is printed instead of running a command.

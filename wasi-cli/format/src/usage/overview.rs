@@ -3,8 +3,8 @@
 use krabka_format_formatter::ExitCode;
 
 use super::Usage;
-use crate::form::Inputs;
 use crate::names;
+use crate::system::Inputs;
 
 /// The summary. It fits an 80 by 24 terminal, including the prompts before and after it.
 pub const OVERVIEW: &str = "\

@@ -6,9 +6,9 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use krabka_format_formatter::internal::flags::Command;
 use krabka_format_formatter::internal::shown::Shown;
 
-use crate::form::Inputs;
 use crate::names;
 use crate::secret_arguments::check_split_credential;
+use crate::system::Inputs;
 
 /// Flags that a format does not have, and what to type instead.
 const FORMAT_TIPS: [(&str, &str); 7] = [

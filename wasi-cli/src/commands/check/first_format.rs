@@ -3,14 +3,14 @@
 
 use krabka_format_check::format_command::{CheckedNode, FirstFormat, FirstRun};
 use krabka_format_check::source_mask::HiddenWords;
-use krabka_format_command::form::Inputs;
 use krabka_format_command::format::{self, ParsedFormat, Prepared};
 use krabka_format_command::names;
+use krabka_format_command::system::Inputs;
 use krabka_format_command::usage::tips::Program;
 use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::properties::{
-    Dialect, Entry, FormatCommand, FormatFlags, Kafka, NoSources, QuorumFlag, Refusal,
-    ServerProperties, Surroundings,
+    Dialect, Entry, FormatCommand, FormatFlags, Kafka, NoSources, NodeEnvironment, QuorumFlag,
+    Refusal, ServerProperties,
 };
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::Event;
@@ -128,7 +128,7 @@ fn run_configured(
     let file = file.unwrap_or_else(|| placeholder_configuration(&flags, kafka.dialect));
     let no_disks = &EmptyDisks::default();
     let mut configuration =
-        Configuration::new(file, Vec::new(), &Surroundings::default(), no_disks);
+        Configuration::new(file, Vec::new(), &NodeEnvironment::default(), no_disks);
     let notes = configuration.notes();
     let config = configuration.parsed.config.clone().map_err(|mut refusal| {
         // A byte order mark, for example, may explain the refusal.

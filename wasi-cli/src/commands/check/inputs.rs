@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 use krabka_format_check::discovery::{Inputs, MAX_FILE_BYTES};
 use krabka_format_check::format_command::{FirstFormat, FirstRun, Formatter};
 use krabka_format_check::report::Checked;
-use krabka_format_command::form::MAX_INPUT_BYTES;
-use krabka_format_command::slips::KnownFlags;
+use krabka_format_command::argument_mistakes::KnownFlags;
+use krabka_format_command::system::MAX_INPUT_BYTES;
 use krabka_format_config::properties::{Kafka, Refusal, Sources};
 use krabka_format_disks::doctor::is_server_log;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem};
@@ -45,9 +45,9 @@ impl<'a, 'c> CheckInputs<'a, 'c> {
     /// Reads a file that the user has not named. A pipe or a device might never end.
     fn read_regular_file(&self, path: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {
         let path = if path == "-" { "./-" } else { path };
-        match self.context.form.open_input_file(path) {
+        match self.context.system.open_input_file(path) {
             Err(fault) if fault.kind == ErrorKind::NotARegularFile => Err(fault),
-            _ => self.context.form.read_input_file(path, max_bytes),
+            _ => self.context.system.read_input_file(path, max_bytes),
         }
     }
 
@@ -73,7 +73,10 @@ impl<'a, 'c> CheckInputs<'a, 'c> {
 
 impl Inputs for CheckInputs<'_, '_> {
     fn named_file(&self, path: &str) -> Result<Vec<u8>, Fault> {
-        let bytes = self.context.form.read_checked_file(path, MAX_FILE_BYTES)?;
+        let bytes = self
+            .context
+            .system
+            .read_checked_file(path, MAX_FILE_BYTES)?;
         if self.context.console.screen().is_some() {
             self.sources.borrow_mut().add(path, &bytes);
         }
@@ -85,14 +88,14 @@ impl Inputs for CheckInputs<'_, '_> {
     }
 
     fn filesystem(&self) -> &dyn Filesystem {
-        self.context.form.filesystem()
+        self.context.system.filesystem()
     }
 
     fn tracked_listing(&self) -> Option<Vec<u8>> {
         self.context.variable(WITHHELD_VARIABLES)?;
         let listing = self
             .context
-            .form
+            .system
             .read_checked_file(TRACKED_LISTING, MAX_FILE_BYTES);
         // Without a list, no path has a readable index.
         Some(listing.unwrap_or_default())

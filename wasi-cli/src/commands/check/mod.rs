@@ -13,9 +13,9 @@ use krabka_format_check::discovery::{MAX_FILE_BYTES, Program, Request, Selector}
 use krabka_format_check::report::Checked;
 use krabka_format_command::console::{Console, Styled};
 use krabka_format_command::exit::{finish, finish_with_error, print_usage};
-use krabka_format_command::form::{Form, Inputs};
 use krabka_format_command::format::GlobalFlags;
 use krabka_format_command::names;
+use krabka_format_command::system::{Inputs, System};
 use krabka_format_command::usage::Usage;
 use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::ExitCode;
@@ -175,11 +175,11 @@ impl CheckInvocation {
     /// The exit code of the run.
     pub fn sandbox_inputs(
         &self,
-        form: &dyn Form,
+        system: &dyn System,
         console: &mut dyn Console,
     ) -> Result<SandboxInputs, ExitCode> {
         let paths = [self.paths(), self.compose_files.clone()].concat();
-        let shared = SandboxInputs::for_check(&paths, self.tracked, &self.program, form);
+        let shared = SandboxInputs::for_check(&paths, self.tracked, &self.program, system);
         shared.map_err(|fault| report_unreadable("-", fault, self.json, console))
     }
 }
@@ -193,7 +193,7 @@ pub(crate) fn parse_selector(name: &str) -> Result<Selector, &'static str> {
 /// Prints the findings, and returns the exit code.
 pub(crate) fn run(
     invocation: &CheckInvocation,
-    form: &mut dyn Form,
+    system: &mut dyn System,
     console: &mut dyn Console,
 ) -> ExitCode {
     let request = Request {
@@ -213,7 +213,7 @@ pub(crate) fn run(
     };
     let inputs = &invocation.program;
     let json = invocation.json;
-    CommandContext::run_krabka_format(inputs, node, json, form, console, |context| {
+    CommandContext::run_krabka_format(inputs, node, json, system, console, |context| {
         let output = OutputFlags {
             prints_annotations: invocation.github,
             is_verbose: invocation.verbose,
@@ -230,9 +230,9 @@ pub(crate) fn run(
 pub fn check_silently(
     request: &Request,
     kafka_version: Option<String>,
-    form: &mut dyn Form,
+    system: &mut dyn System,
 ) -> Result<Checked, Refusal> {
-    let environment = form.variables();
+    let environment = system.variables();
     let context = &CommandContext {
         inputs: &Inputs::default(),
         node: NodeOptions {
@@ -244,7 +244,7 @@ pub fn check_silently(
         program: String::new(),
         variables: &|name: &str| variable(&environment, name),
         environment: Some(&environment),
-        form,
+        system,
         console: &mut Vec::new(),
     };
     let kafka = kafka_version::detect(context)?;
@@ -330,12 +330,12 @@ fn set_default_file(checked: &mut Checked, path: &str) {
 /// The exit code of the run.
 pub fn read(
     invocation: &CheckInvocation,
-    form: &dyn Form,
+    system: &dyn System,
     console: &mut dyn Console,
 ) -> Result<Vec<u8>, ExitCode> {
     let paths = invocation.paths();
     let file = paths.first().unwrap_or(&invocation.file);
-    let read = form.read_input_file(file, MAX_FILE_BYTES);
+    let read = system.read_input_file(file, MAX_FILE_BYTES);
     read.map_err(|fault| report_unreadable(file, fault, invocation.json, console))
 }
 

@@ -3,8 +3,8 @@
 //! The real arguments decide whether the command is valid. Secrets are masked only in the message.
 
 use krabka_format_check::source_mask::{HiddenWords, masked_arguments};
+use krabka_format_command::argument_mistakes::KnownFlags;
 use krabka_format_command::secret_arguments::check_split_credential;
-use krabka_format_command::slips::KnownFlags;
 use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::internal::pasted::{Artifact, invisible_character, stray_character};
 use zeroize::Zeroizing;
@@ -13,16 +13,16 @@ use zeroize::Zeroizing;
 type Rerun<'a> = &'a dyn Fn(&[String]) -> Option<Refusal>;
 
 pub(super) fn message(refusal: &Refusal, words: &[String], rerun: Rerun<'_>) -> String {
-    slip_message(words)
+    mistake_message(words)
         .or_else(|| invisible_character_message(words, rerun))
         .unwrap_or_else(|| masked_message(refusal, words, rerun))
 }
 
-/// Reports a slip that masking would hide, such as two arguments in one.
-fn slip_message(words: &[String]) -> Option<String> {
+/// Reports a mistake that masking would hide, such as two arguments in one.
+fn mistake_message(words: &[String]) -> Option<String> {
     check_split_credential(words).ok()?;
     let flags = KnownFlags::FORMAT;
-    let text = words.iter().find_map(|word| flags.describe_slip(word))?;
+    let text = words.iter().find_map(|word| flags.describe_mistake(word))?;
     Some(format!("{text}."))
 }
 

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use krabka_format_command::console::Console;
-use krabka_format_command::form::{Form, Inputs, MAX_INPUT_BYTES};
+use krabka_format_command::system::{Inputs, MAX_INPUT_BYTES, System};
 use krabka_format_config::properties::{Refusal, Sources};
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_formatter::format::Failure;
@@ -59,7 +59,7 @@ pub(crate) struct CommandContext<'a> {
     pub(crate) variables: Variables<'a>,
     /// All variables, if the caller has listed them.
     pub(crate) environment: Option<&'a [(OsString, OsString)]>,
-    pub(crate) form: &'a mut dyn Form,
+    pub(crate) system: &'a mut dyn System,
     pub(crate) console: &'a mut dyn Console,
 }
 
@@ -70,11 +70,11 @@ impl CommandContext<'_> {
         inputs: &Inputs,
         node: NodeOptions,
         is_json: bool,
-        form: &mut dyn Form,
+        system: &mut dyn System,
         console: &mut dyn Console,
         command: impl FnOnce(&mut CommandContext<'_>) -> Result<ExitCode, Refusal>,
     ) -> ExitCode {
-        let environment = form.variables();
+        let environment = system.variables();
         let context = CommandContext {
             inputs,
             node,
@@ -83,7 +83,7 @@ impl CommandContext<'_> {
             program: "krabka-format".into(),
             variables: &|name: &str| variable(&environment, name),
             environment: Some(&environment),
-            form,
+            system,
             console,
         };
         context.run(command)
@@ -139,11 +139,11 @@ impl Sources for CommandContext<'_> {
                 ErrorKind::NotPreopened { preopened },
             ));
         }
-        self.form.read_input_file(path, MAX_INPUT_BYTES)
+        self.system.read_input_file(path, MAX_INPUT_BYTES)
     }
 
     fn real_path(&self, path: &str) -> Option<Result<String, Fault>> {
-        self.form.real_path(path)
+        self.system.real_path(path)
     }
 }
 

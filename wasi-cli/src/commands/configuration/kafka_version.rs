@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_command::form::{Form, Inputs};
+use krabka_format_command::system::{Inputs, System};
 use krabka_format_config::properties::{Dialect, Kafka, Refusal, parse_version};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::features::TargetKafka;
@@ -30,7 +30,7 @@ const UNKNOWN_VERSION: &str = "Cannot tell which Kafka this is for, so the defau
 pub(crate) fn detect(context: &CommandContext<'_>) -> Result<Kafka, Refusal> {
     match context.node.kafka_version.as_deref() {
         Some(given) => parse(given),
-        None => Ok(installed(context.inputs, context.variables, context.form)),
+        None => Ok(installed(context.inputs, context.variables, context.system)),
     }
 }
 
@@ -55,7 +55,7 @@ pub(crate) fn from_jars(context: &CommandContext<'_>) -> Option<Dialect> {
     if let Some(version) = from_host(context.variables) {
         return parse_version(&version, "").ok();
     }
-    Jars::find(context.inputs, context.variables, context.form)?
+    Jars::find(context.inputs, context.variables, context.system)?
         .dialect()
         .ok()
 }
@@ -66,19 +66,19 @@ fn from_host(variables: Variables<'_>) -> Option<String> {
 }
 
 /// Detects the version without `--kafka-version`.
-pub(crate) fn installed(inputs: &Inputs, variables: Variables<'_>, form: &dyn Form) -> Kafka {
-    Kafka::new(from_installation(inputs, variables, form))
+pub(crate) fn installed(inputs: &Inputs, variables: Variables<'_>, system: &dyn System) -> Kafka {
+    Kafka::new(from_installation(inputs, variables, system))
 }
 
 fn from_installation(
     inputs: &Inputs,
     variables: Variables<'_>,
-    form: &dyn Form,
+    system: &dyn System,
 ) -> Result<Dialect, Refusal> {
     if let Some(version) = from_host(variables) {
         return parse_version(&version, "the installed Kafka");
     }
-    if let Some(jars) = Jars::find(inputs, variables, form) {
+    if let Some(jars) = Jars::find(inputs, variables, system) {
         return jars.dialect();
     }
     match variables("KAFKA_VERSION").filter(|text| !text.is_empty()) {
@@ -91,12 +91,12 @@ fn from_installation(
 pub(crate) fn installed_version(
     inputs: &Inputs,
     variables: Variables<'_>,
-    form: &dyn Form,
+    system: &dyn System,
 ) -> Option<String> {
     if let Some(version) = from_host(variables) {
         return Some(version);
     }
-    let mut jars = Jars::find(inputs, variables, form)?;
+    let mut jars = Jars::find(inputs, variables, system)?;
     if jars.versions.len() == 1 {
         return jars.versions.pop_first();
     }
@@ -110,13 +110,13 @@ struct Jars {
 }
 
 impl Jars {
-    fn find(inputs: &Inputs, variables: Variables<'_>, form: &dyn Form) -> Option<Self> {
-        let program_root = installation_root(inputs, variables, form);
+    fn find(inputs: &Inputs, variables: Variables<'_>, system: &dyn System) -> Option<Self> {
+        let program_root = installation_root(inputs, variables, system);
         let roots = program_root.into_iter().chain(variables("KAFKA_HOME"));
         let roots = roots.filter(|root| !root.is_empty());
         let mut folders = roots.flat_map(|root| JAR_FOLDERS.map(|folder| join(&root, folder)));
         folders.find_map(|folder| {
-            let versions = versions_in(&folder, form);
+            let versions = versions_in(&folder, system);
             (!versions.is_empty()).then_some(Self { folder, versions })
         })
     }
@@ -141,18 +141,22 @@ impl Jars {
 
 /// Returns the parent of the program's folder, which is Kafka's root if the program is in `bin`. A
 /// symbolic link to the program is not followed.
-fn installation_root(inputs: &Inputs, variables: Variables<'_>, form: &dyn Form) -> Option<String> {
+fn installation_root(
+    inputs: &Inputs,
+    variables: Variables<'_>,
+    system: &dyn System,
+) -> Option<String> {
     let program = inputs.arguments.first()?.to_str()?;
     if let Some((folder, _)) = program.rsplit_once('/') {
         return Some(format!("{folder}/.."));
     }
-    let has_program = |folder: &&str| form.open_input_file(&join(folder, program)).is_ok();
+    let has_program = |folder: &&str| system.open_input_file(&join(folder, program)).is_ok();
     let path = variables("PATH")?;
     Some(join(path.split(':').find(has_program)?, ".."))
 }
 
-fn versions_in(folder: &str, form: &dyn Form) -> BTreeSet<String> {
-    let opened = form.filesystem().open(folder).ok();
+fn versions_in(folder: &str, system: &dyn System) -> BTreeSet<String> {
+    let opened = system.filesystem().open(folder).ok();
     let opened = opened.filter(|opened| opened.missing.is_empty());
     let entries = opened.and_then(|opened| opened.directory.list(MAX_JARS).ok());
     let version = |name: &str| {

@@ -1,11 +1,11 @@
 //! Loads a node's configuration from `server.properties` or the environment.
 
-use krabka_format_command::form::MAX_INPUT_BYTES;
+use krabka_format_command::system::MAX_INPUT_BYTES;
 use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::mask::Masked;
 use krabka_format_config::properties::{
-    Dialect, Entry, JAVA_OPTIONS, NodeConfig, ParsedConfig, Refusal, Review, ServerProperties,
-    Sources as _, Storage, Surroundings,
+    Dialect, Entry, JAVA_OPTIONS, NodeConfig, NodeEnvironment, ParsedConfig, Refusal, Review,
+    ServerProperties, Sources as _, Storage,
 };
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault};
@@ -114,7 +114,7 @@ pub(crate) fn reviewed_config(
     let mut loaded = properties(context, dialect)?;
     match ParsedConfig::of(&loaded.file).config {
         Ok(config) => {
-            let mut review = Review::from_borrowed(&mut loaded.file, &surroundings(context));
+            let mut review = Review::from_borrowed(&mut loaded.file, &node_environment(context));
             config.judge_secrets(&loaded.file, &mut review.findings);
             review.findings.extend(loaded.notes);
             Ok((config, review))
@@ -129,13 +129,13 @@ pub(crate) fn reviewed_config(
 
 /// Describes the node's environment for the rules. The command runs on the node's machine, so the
 /// JVM options and the files that the configuration names are available.
-pub(crate) fn surroundings(context: &CommandContext<'_>) -> Surroundings {
+pub(crate) fn node_environment(context: &CommandContext<'_>) -> NodeEnvironment {
     let options = JAVA_OPTIONS.into_iter().filter_map(context.variables);
     let options = Zeroizing::new(options.collect::<Vec<String>>());
-    Surroundings {
+    NodeEnvironment {
         java_options: Some(Zeroizing::new(options.join(" "))),
         reads_files: true,
-        ..Surroundings::default()
+        ..NodeEnvironment::default()
     }
 }
 

@@ -3,8 +3,8 @@
 use std::mem;
 
 use krabka_format_command::console::Console;
-use krabka_format_command::form;
-use krabka_format_disks::dump::{Filter, Form, GivenTime, Options, sort_paths};
+use krabka_format_command::system;
+use krabka_format_disks::dump::{Filter, GivenTime, Options, OutputFormat, sort_paths};
 use krabka_format_formatter::internal::records::kafka::log::Log;
 use krabka_format_formatter::{ExitCode, Note};
 
@@ -46,13 +46,13 @@ impl DumpInvocation {
         };
         let mut options = Options {
             form: if arguments.verify {
-                Form::Verdict
+                OutputFormat::Verdict
             } else if arguments.state || arguments.topics {
-                Form::State
+                OutputFormat::State
             } else if arguments.json {
-                Form::Json
+                OutputFormat::Json
             } else {
-                Form::Text
+                OutputFormat::Text
             },
             ..Options::default()
         };
@@ -87,10 +87,10 @@ impl DumpInvocation {
     /// The exit code, if a configuration names no log directories. The reason was printed.
     pub fn with_directories(
         &self,
-        form: &mut dyn form::Form,
+        system: &mut dyn system::System,
         console: &mut dyn Console,
     ) -> Result<WithDirectories<Self>, ExitCode> {
-        let selection = if self.options.form == Form::Verdict {
+        let selection = if self.options.form == OutputFormat::Verdict {
             Selection::AllDirectories
         } else {
             Selection::MetadataLogDirectory
@@ -98,7 +98,7 @@ impl DumpInvocation {
         let mut invocation = self.clone();
         let configs = mem::take(&mut invocation.configs);
         // `dump --json` does not print errors as JSON.
-        let directories = configs.read_directories(selection, false, form, console)?;
+        let directories = configs.read_directories(selection, false, system, console)?;
         if !directories.is_empty() {
             configs.insert(&directories, &mut invocation.paths);
             invocation.order_paths();
@@ -111,7 +111,7 @@ impl DumpInvocation {
 
     /// Sorts the paths by offset, if the records are replayed or counted.
     fn order_paths(&mut self) {
-        if self.options.form == Form::State || self.options.summary {
+        if self.options.form == OutputFormat::State || self.options.summary {
             sort_paths(&mut self.paths);
         }
     }

@@ -10,8 +10,8 @@ mod print;
 
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::finish;
-use krabka_format_command::form::Form;
-use krabka_format_disks::dump::{Dump, Form as OutputForm, Verified};
+use krabka_format_command::system::System;
+use krabka_format_disks::dump::{Dump, OutputFormat, Verified};
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 
@@ -25,30 +25,30 @@ pub(crate) use print::Printer;
 /// file or a directory cannot be read, reports this and continues with the next path.
 pub(crate) fn run(
     invocation: &DumpInvocation,
-    form: &mut dyn Form,
+    system: &mut dyn System,
     console: &mut dyn Console,
 ) -> ExitCode {
-    let invocation = &match invocation.with_directories(form, console) {
+    let invocation = &match invocation.with_directories(system, console) {
         Ok(complete) => complete.invocation,
         Err(exit_code) => return exit_code,
     };
     for note in &invocation.notes {
         console.print(&render::diagnosis(note));
     }
-    let mut printer = Printer::new(form, console);
+    let mut printer = Printer::new(system, console);
     let mut dump = if invocation.follow {
         printer.disable_buffering();
         Dump::following(&invocation.options, &wait_for_records)
     } else {
         Dump::new(&invocation.options)
     };
-    let collects_verdicts = invocation.json && invocation.options.form == OutputForm::Verdict;
+    let collects_verdicts = invocation.json && invocation.options.form == OutputFormat::Verdict;
     printer.verdicts = collects_verdicts.then(|| Verified::new(ExitCode::Success, Vec::new()));
     for path in &invocation.paths {
         if !dump.goes_on(&printer) {
             break;
         }
-        if let Err(fault) = read(path, invocation.follow, &mut dump, form, &mut printer) {
+        if let Err(fault) = read(path, invocation.follow, &mut dump, system, &mut printer) {
             dump.unreadable(&fault.at(path), &mut printer);
         }
     }
@@ -98,15 +98,15 @@ fn read(
     path: &str,
     follow: bool,
     dump: &mut Dump<'_>,
-    form: &dyn Form,
+    system: &dyn System,
     printer: &mut Printer<'_>,
 ) -> Result<(), Fault> {
-    match form.open_input_file(path) {
+    match system.open_input_file(path) {
         Ok(mut file) => {
             if dump.reads(path, printer) {
                 if follow {
-                    let open = || form.open_input_file(path);
-                    dump.follow_file(path, form.filesystem(), &open, printer)?;
+                    let open = || system.open_input_file(path);
+                    dump.follow_file(path, system.filesystem(), &open, printer)?;
                 } else {
                     dump.file(path, file.as_mut(), printer);
                 }
@@ -114,7 +114,7 @@ fn read(
             Ok(())
         }
         Err(fault) if fault.kind == ErrorKind::IsADirectory => {
-            let opened = form.filesystem().open(path)?;
+            let opened = system.filesystem().open(path)?;
             if !opened.missing.is_empty() {
                 return Err(Fault::new(Operation::Open, ErrorKind::NotFound));
             }

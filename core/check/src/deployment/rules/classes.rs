@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::image_table::Image;
-use krabka_format_config::properties::surroundings::JAVA_OPTIONS;
+use krabka_format_config::properties::node_environment::JAVA_OPTIONS;
 use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::internal::filesystem::components;
 

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_config::image_table::image::Image;
-use krabka_format_config::properties::surroundings::JAVA_OPTIONS;
+use krabka_format_config::properties::node_environment::JAVA_OPTIONS;
 use krabka_format_config::rule::{StaticText, declare_rules};
 
 use super::java_option::{JavaOption, is_jmx_exporter};

@@ -12,7 +12,7 @@ use krabka_format_config::definitions::{Definitions, Key, Scope};
 use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::image_table::image::Image;
 use krabka_format_config::images::key_without_prefix;
-use krabka_format_config::properties::surroundings::JAVA_OPTIONS;
+use krabka_format_config::properties::node_environment::JAVA_OPTIONS;
 use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::internal::mask::HIDDEN;

@@ -10,8 +10,8 @@ use super::java_options::SystemProperty;
 use super::settings::{ListenerSettings, UnknownValue, secret, text};
 use crate::finding::{ConfigFinding, ConfigProblem};
 use crate::properties::findings::NodeFindings;
+use crate::properties::node_environment::NodeEnvironment;
 use crate::properties::server_properties::ServerProperties;
-use crate::properties::surroundings::Surroundings;
 use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
@@ -99,12 +99,12 @@ pub(super) fn check_module(
     file: &ServerProperties<'_>,
     key: &str,
     module: &str,
-    surroundings: &Surroundings,
+    node_environment: &NodeEnvironment,
 ) -> Option<ConfigFinding> {
     let dialect = file.dialect;
     let behavior = dialect.config();
     let allowed = if behavior.has_allowed_login_modules {
-        SystemProperty::list(ALLOWED_MODULES, surroundings)
+        SystemProperty::list(ALLOWED_MODULES, node_environment)
     } else {
         SystemProperty::NotSet
     };
@@ -112,7 +112,7 @@ pub(super) fn check_module(
         let refusal = module_not_allowed(key, StaticText(ALLOWED_MODULES));
         return (!allowed.has(module)).then(|| error_or_note(file, key, refusal, true));
     }
-    let disallowed = SystemProperty::list(DISALLOWED_MODULES, surroundings);
+    let disallowed = SystemProperty::list(DISALLOWED_MODULES, node_environment);
     // `None` if the answer depends on an unknown patch version.
     let is_refused = match disallowed {
         SystemProperty::Set(_) => Some(behavior.disallows_jndi_login && disallowed.has(module)),
@@ -128,11 +128,11 @@ pub(super) fn check_module(
 /// Checks that the URLs of a listener that serves OAUTHBEARER are allowed.
 pub(super) fn check_urls(
     listener: &ListenerSettings<'_>,
-    surroundings: &Surroundings,
+    node_environment: &NodeEnvironment,
     findings: &mut NodeFindings,
 ) -> Result<(), UnknownValue> {
     let file = listener.file;
-    let allowed = SystemProperty::list(ALLOWED_URLS, surroundings);
+    let allowed = SystemProperty::list(ALLOWED_URLS, node_environment);
     let behavior = file.dialect.config();
     let is_limited = match allowed {
         SystemProperty::Set(_) => {

@@ -11,8 +11,8 @@ use super::jaas::section_names;
 use super::java_options::SystemProperty;
 use super::settings::read;
 use crate::mask::masked;
+use crate::properties::node_environment::NodeEnvironment;
 use crate::properties::server_properties::ServerProperties;
-use crate::properties::surroundings::Surroundings;
 
 pub(super) const SERVICE_NAME: &str = "serviceName";
 const PROPERTY: &str = "java.security.auth.login.config";
@@ -37,8 +37,8 @@ pub(super) enum JaasFile {
 }
 
 impl JaasFile {
-    pub(super) fn find(file: &ServerProperties<'_>, surroundings: &Surroundings) -> Self {
-        let path = match SystemProperty::find(PROPERTY, surroundings) {
+    pub(super) fn find(file: &ServerProperties<'_>, node_environment: &NodeEnvironment) -> Self {
+        let path = match SystemProperty::find(PROPERTY, node_environment) {
             SystemProperty::Unknown => return Self::Unknown,
             SystemProperty::NotSet => return Self::NotConfigured,
             SystemProperty::Set(path) => path,
@@ -46,7 +46,7 @@ impl JaasFile {
         // Java's `ConfigFile` drops a second `=`. It also accepts URLs and expands `${PROPERTY}`,
         // so such paths are not read here.
         let path = path.trim_prefix('=');
-        if !surroundings.reads_files || path.contains([':', '$', '"', '\'']) {
+        if !node_environment.reads_files || path.contains([':', '$', '"', '\'']) {
             return Self::NotRead;
         }
         match read(file, path).map(Zeroizing::new) {
@@ -93,12 +93,15 @@ mod tests {
                 JaasFile::NotRead,
             ),
         ] {
-            let surroundings = Surroundings {
+            let node_environment = NodeEnvironment {
                 java_options: Some(Zeroizing::new(options.into())),
                 reads_files: true,
-                ..Surroundings::default()
+                ..NodeEnvironment::default()
             };
-            assert_eq!(JaasFile::find(&file("4.3.1", &[]), &surroundings), expected);
+            assert_eq!(
+                JaasFile::find(&file("4.3.1", &[]), &node_environment),
+                expected
+            );
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Looks up system properties (`-DNAME=VALUE`) in a node's Java options.
 
-use crate::properties::surroundings::Surroundings;
+use crate::properties::node_environment::NodeEnvironment;
 
 /// Prefixes of options that can load further options, or another source of login entries.
 const INDIRECT_OPTION_PREFIXES: [&str; 6] = [
@@ -22,8 +22,8 @@ pub(super) enum SystemProperty<'a> {
 
 impl<'a> SystemProperty<'a> {
     /// Finds the last `-DNAME=VALUE`. Without an equals sign, the value is empty.
-    pub(super) fn find(name: &str, surroundings: &'a Surroundings) -> Self {
-        let Some(options) = &surroundings.java_options else {
+    pub(super) fn find(name: &str, node_environment: &'a NodeEnvironment) -> Self {
+        let Some(options) = &node_environment.java_options else {
             return Self::Unknown;
         };
         let unquoted = |option| str::trim_start_matches(option, ['"', '\'']);
@@ -48,8 +48,8 @@ impl<'a> SystemProperty<'a> {
 
     /// Finds a comma-separated property. The value is unknown if it has quotes or a variable, which
     /// a shell or Java may expand, or if it ends with a comma and so may continue after a space.
-    pub(super) fn list(name: &str, surroundings: &'a Surroundings) -> Self {
-        match Self::find(name, surroundings) {
+    pub(super) fn list(name: &str, node_environment: &'a NodeEnvironment) -> Self {
+        match Self::find(name, node_environment) {
             Self::Set(list) if list.contains(['"', '\'', '$']) || list.ends_with(',') => {
                 Self::Unknown
             }

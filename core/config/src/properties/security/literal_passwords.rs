@@ -18,9 +18,9 @@ use super::sasl::{self, PLAIN};
 use super::settings::ListenerSettings;
 use crate::finding::{ConfigFinding, ConfigProblem, InFormat};
 use crate::properties::node::NodeConfig;
+use crate::properties::node_environment::NodeEnvironment;
 use crate::properties::providers::{Sources, UnknownSources};
 use crate::properties::server_properties::ServerProperties;
-use crate::properties::surroundings::Surroundings;
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -88,9 +88,9 @@ impl NodeConfig {
     pub(crate) fn review_passwords(
         &self,
         file: &ServerProperties<'_>,
-        surroundings: &Surroundings,
+        node_environment: &NodeEnvironment,
     ) -> Vec<ConfigFinding> {
-        if surroundings.reads_files {
+        if node_environment.reads_files {
             return self.check_passwords(file);
         }
         check_listeners(&ListenerSettings::all(file, self.view()), &UnknownSources)

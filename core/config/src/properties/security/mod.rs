@@ -18,9 +18,9 @@ pub(crate) mod tls;
 pub(crate) mod voter_access;
 
 use super::findings::NodeFindings;
+use super::node_environment::NodeEnvironment;
 use super::partial::NodeView;
 use super::server_properties::ServerProperties;
-use super::surroundings::Surroundings;
 use jaas_file::JaasFile;
 use settings::{ListenerSettings, report_if_unknown};
 
@@ -29,7 +29,7 @@ use settings::{ListenerSettings, report_if_unknown};
 pub(crate) fn check(
     file: &ServerProperties<'_>,
     node: Option<NodeView<'_>>,
-    surroundings: &Surroundings,
+    node_environment: &NodeEnvironment,
     findings: &mut NodeFindings,
 ) {
     let listeners = node.map(|node| ListenerSettings::all(file, node));
@@ -56,11 +56,11 @@ pub(crate) fn check(
     }
     report_if_unknown(authorizer::check_explicit_keys(file, findings), findings);
     if file.is_complete {
-        return check_complete_config(file, node, &listeners, surroundings, findings);
+        return check_complete_config(file, node, &listeners, node_environment, findings);
     }
     for listener in listeners.iter().filter(|it| it.protocol.has_sasl()) {
         report_if_unknown(
-            sasl::check_explicit_keys(listener, surroundings, findings),
+            sasl::check_explicit_keys(listener, node_environment, findings),
             findings,
         );
     }
@@ -71,7 +71,7 @@ fn check_complete_config(
     file: &ServerProperties<'_>,
     node: NodeView<'_>,
     listeners: &[ListenerSettings<'_>],
-    surroundings: &Surroundings,
+    node_environment: &NodeEnvironment,
     findings: &mut NodeFindings,
 ) {
     let find = |name| ListenerSettings::find(name, file, node);
@@ -86,14 +86,14 @@ fn check_complete_config(
     let mut jaas_file = None;
     for listener in listeners {
         if listener.protocol.has_sasl() {
-            let jaas_file = jaas_file.get_or_insert_with(|| JaasFile::find(file, surroundings));
+            let jaas_file = jaas_file.get_or_insert_with(|| JaasFile::find(file, node_environment));
             report_if_unknown(
-                sasl::check(listener, jaas_file, surroundings, findings),
+                sasl::check(listener, jaas_file, node_environment, findings),
                 findings,
             );
         }
         if listener.protocol.has_tls() {
-            report_if_unknown(tls::check(listener, surroundings, findings), findings);
+            report_if_unknown(tls::check(listener, node_environment, findings), findings);
         }
         if listener.connects_to_quorum {
             report_if_unknown(authorizer::check(listener, node, findings), findings);

@@ -24,10 +24,10 @@ use super::{allow_lists, classes, principals};
 use crate::finding::{ConfigFinding, ConfigProblem, ScramLogin, Suspicion};
 use crate::mask::Secret;
 use crate::properties::findings::NodeFindings;
+use crate::properties::node_environment::NodeEnvironment;
 use crate::properties::partial::NodeView;
 use crate::properties::quorum::QuorumConfig;
 use crate::properties::server_properties::ServerProperties;
-use crate::properties::surroundings::Surroundings;
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -216,7 +216,7 @@ const DEFAULT_SECTION: &str = "KafkaServer";
 pub(super) fn check(
     listener: &ListenerSettings<'_>,
     jaas_file: &JaasFile,
-    surroundings: &Surroundings,
+    node_environment: &NodeEnvironment,
     findings: &mut NodeFindings,
 ) -> Result<(), UnknownValue> {
     findings.mark_unchecked("whether logins succeed");
@@ -247,7 +247,9 @@ pub(super) fn check(
         let key = jaas_config_key(listener, mechanism);
         match read_jaas_config(listener, &key) {
             Ok(None) => without_entry = without_entry.or(Some(mechanism)),
-            Ok(Some(config)) => check_jaas_config(listener, &key, config, surroundings, findings),
+            Ok(Some(config)) => {
+                check_jaas_config(listener, &key, config, node_environment, findings)
+            }
             Err(UnknownValue(key)) => findings.mark_unchecked(format!("the value of {key}")),
         }
     }
@@ -257,7 +259,7 @@ pub(super) fn check(
     }
     if served.iter().any(|mechanism| mechanism == OAUTH) {
         report_if_unknown(
-            allow_lists::check_urls(listener, surroundings, findings),
+            allow_lists::check_urls(listener, node_environment, findings),
             findings,
         );
     }
@@ -281,7 +283,7 @@ pub(super) fn check(
 /// Checks the login entries that Kafka certainly reads, even if more keys come from elsewhere.
 pub(super) fn check_explicit_keys(
     listener: &ListenerSettings<'_>,
-    surroundings: &Surroundings,
+    node_environment: &NodeEnvironment,
     findings: &mut NodeFindings,
 ) -> Result<(), UnknownValue> {
     let mut used = Vec::new();
@@ -296,7 +298,7 @@ pub(super) fn check_explicit_keys(
         .map(|mechanism| jaas_config_key(listener, mechanism))
     {
         if let Some(config) = read_jaas_config(listener, &key)? {
-            check_jaas_config(listener, &key, config, surroundings, findings);
+            check_jaas_config(listener, &key, config, node_environment, findings);
         }
     }
     Ok(())
@@ -410,7 +412,7 @@ fn check_jaas_config(
     listener: &ListenerSettings<'_>,
     key: &str,
     config: &Secret,
-    surroundings: &Surroundings,
+    node_environment: &NodeEnvironment,
     findings: &mut NodeFindings,
 ) {
     match LoginEntry::parse(trim(config.reveal())) {
@@ -420,7 +422,7 @@ fn check_jaas_config(
                 listener.file,
                 key,
                 &module,
-                surroundings,
+                node_environment,
             ));
         }
         Err(why) => findings.add(listener.file.finding(key, login_malformed(key, &why))),

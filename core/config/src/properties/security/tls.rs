@@ -8,7 +8,7 @@ use zeroize::Zeroizing;
 use super::settings::{ListenerSettings, UnknownValue, read};
 use crate::finding::ConfigFinding;
 use crate::properties::findings::{NeededStore, NodeFindings};
-use crate::properties::surroundings::Surroundings;
+use crate::properties::node_environment::NodeEnvironment;
 use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
@@ -142,7 +142,7 @@ const fn conflict(key: &'static str, why: StaticText) -> Option<Conflict> {
 
 pub(super) fn check(
     listener: &ListenerSettings<'_>,
-    surroundings: &Surroundings,
+    node_environment: &NodeEnvironment,
     findings: &mut NodeFindings,
 ) -> Result<(), UnknownValue> {
     findings.mark_unchecked("certificates, keys and their passwords");
@@ -167,8 +167,8 @@ pub(super) fn check(
                 let problem = store_without_path(&listener.name, &listener.effective_key(key));
                 findings.add(listener.finding(key, problem));
             }
-            Some(path) if surroundings.reads_files => {
-                findings.extend(check_readable(listener, key, path, surroundings));
+            Some(path) if node_environment.reads_files => {
+                findings.extend(check_readable(listener, key, path, node_environment));
             }
             Some(path) => {
                 findings.mark_unchecked("whether the named files exist");
@@ -254,7 +254,7 @@ fn check_readable(
     listener: &ListenerSettings<'_>,
     key: &str,
     path: &str,
-    surroundings: &Surroundings,
+    node_environment: &NodeEnvironment,
 ) -> Option<ConfigFinding> {
     let fault = read(listener.file, path).map(Zeroizing::new).err()?;
     if fault.kind == ErrorKind::FileTooLarge {
@@ -265,7 +265,7 @@ fn check_readable(
     }
     // A private key that was pasted instead of a path must not be printed.
     let is_pasted_key = path.contains("-----BEGIN");
-    if surroundings.may_lack_mounts && !is_pasted_key && is_directory_absent(listener, path) {
+    if node_environment.may_lack_mounts && !is_pasted_key && is_directory_absent(listener, path) {
         let problem = store_directory_absent(&listener.effective_key(key), path);
         return Some(listener.finding(key, problem));
     }

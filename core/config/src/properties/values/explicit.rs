@@ -7,9 +7,9 @@ use krabka_format_formatter::Code;
 
 use crate::definitions::{Key, Scope};
 use crate::properties::findings::NodeFindings;
+use crate::properties::node_environment::NodeEnvironment;
 use crate::properties::partial::NodeView;
 use crate::properties::server_properties::ServerProperties;
-use crate::properties::surroundings::Surroundings;
 
 /// The prefix of a per-listener override.
 pub(super) const LISTENER_PREFIX: &str = "listener.name.";
@@ -38,7 +38,7 @@ impl<'a> ExplicitSettings<'a> {
     pub(super) fn read(
         file: &'a ServerProperties<'a>,
         node: Option<NodeView<'_>>,
-        surroundings: &Surroundings,
+        node_environment: &NodeEnvironment,
         findings: &mut NodeFindings,
     ) -> Self {
         let mut settings = BTreeMap::new();
@@ -48,9 +48,11 @@ impl<'a> ExplicitSettings<'a> {
                 continue;
             };
             let value = match file.literal(name) {
-                Some(value) if !may_need_provider(value, file, surroundings) => Some(value.into()),
+                Some(value) if !may_need_provider(value, file, node_environment) => {
+                    Some(value.into())
+                }
                 _ if key.accepts_any_text() => None,
-                Some(_) => resolve_with_provider(name, file, surroundings, findings),
+                Some(_) => resolve_with_provider(name, file, node_environment, findings),
                 None => findings.ok_or_report(file.text(name)).flatten(),
             };
             settings.insert(name, ExplicitSetting { key, value });
@@ -58,7 +60,7 @@ impl<'a> ExplicitSettings<'a> {
         Self {
             file,
             settings,
-            is_complete: surroundings.is_complete,
+            is_complete: node_environment.is_complete,
         }
     }
 }
@@ -75,19 +77,19 @@ fn listener_override_key(name: &str, node: NodeView<'_>) -> Option<Key> {
 fn may_need_provider(
     value: &str,
     file: &ServerProperties<'_>,
-    surroundings: &Surroundings,
+    node_environment: &NodeEnvironment,
 ) -> bool {
-    value.contains("${") && (file.has("config.providers") || !surroundings.is_complete)
+    value.contains("${") && (file.has("config.providers") || !node_environment.is_complete)
 }
 
 /// Resolves a value through its config provider. This works only if the check runs on the node.
 fn resolve_with_provider(
     name: &str,
     file: &ServerProperties<'_>,
-    surroundings: &Surroundings,
+    node_environment: &NodeEnvironment,
     findings: &mut NodeFindings,
 ) -> Option<String> {
-    let resolved = match surroundings.reads_files.then(|| file.text(name)) {
+    let resolved = match node_environment.reads_files.then(|| file.text(name)) {
         Some(Ok(text)) => text,
         Some(Err(finding)) if finding.code() == Code::NotChecked => {
             findings.add(finding);

@@ -19,9 +19,9 @@ use krabka_format_formatter::internal::features::KafkaRelease;
 use super::dialect::{Dialect, OLDEST_ASSUMED_RELEASE, refusing_since};
 use super::findings::NodeFindings;
 use super::node::NodeConfig;
+use super::node_environment::NodeEnvironment;
 use super::partial::NodeView;
 use super::server_properties::ServerProperties;
-use super::surroundings::Surroundings;
 use crate::definitions::Definitions;
 use crate::finding::{ConfigFinding, ConfigProblem, Place};
 use crate::rule::{StaticText, declare_rules};
@@ -51,7 +51,7 @@ declare_rules! {
 pub(crate) fn review(
     file: &ServerProperties<'_>,
     node: Option<NodeView<'_>>,
-    surroundings: &Surroundings,
+    node_environment: &NodeEnvironment,
     findings: &mut NodeFindings,
 ) {
     let target = file.dialect.definitions();
@@ -63,7 +63,7 @@ pub(crate) fn review(
         .iter()
         .map(|finding| finding.place().without_key());
     let refused_lines: BTreeSet<Place> = refused_lines.collect();
-    let settings = ExplicitSettings::read(file, node, surroundings, findings);
+    let settings = ExplicitSettings::read(file, node, node_environment, findings);
     if target.is_none() {
         // This version predates the key definitions. It may accept what the oldest defined version
         // refuses, so such values are reported as not checked.
@@ -96,7 +96,7 @@ pub(crate) fn notes(file: &ServerProperties<'_>, config: &NodeConfig) -> Vec<Con
     let settings = ExplicitSettings::read(
         file,
         Some(config.view()),
-        &Surroundings::default(),
+        &NodeEnvironment::default(),
         &mut NodeFindings::default(),
     );
     let refusals = find_refusals(&settings, definitions).into_iter();

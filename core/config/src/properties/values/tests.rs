@@ -8,8 +8,8 @@ use alloc::vec::Vec;
 use crate::properties::dialect::Dialect;
 use crate::properties::findings::NodeFindings;
 use crate::properties::node::NodeConfig;
+use crate::properties::node_environment::NodeEnvironment;
 use crate::properties::server_properties::ServerProperties;
-use crate::properties::surroundings::Surroundings;
 use crate::properties::testing::file;
 
 const PROVIDER: [&str; 2] = [
@@ -17,11 +17,11 @@ const PROVIDER: [&str; 2] = [
     "config.providers.e.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider",
 ];
 
-fn run_rules(file: &ServerProperties<'_>, surroundings: &Surroundings) -> NodeFindings {
+fn run_rules(file: &ServerProperties<'_>, node_environment: &NodeEnvironment) -> NodeFindings {
     let mut findings = NodeFindings::default();
     let config = findings.ok_or_report(NodeConfig::read(file));
     let view = config.as_ref().map(NodeConfig::view);
-    super::review(file, view, surroundings, &mut findings);
+    super::review(file, view, node_environment, &mut findings);
     findings
 }
 
@@ -42,7 +42,7 @@ fn lines(findings: &NodeFindings) -> Vec<String> {
 fn messages(version: &str, changes: &[&str]) -> Vec<String> {
     lines(&run_rules(
         &file(version, changes),
-        &Surroundings::default(),
+        &NodeEnvironment::default(),
     ))
 }
 
@@ -76,7 +76,7 @@ fn reports_each_error_once_at_its_line() {
 fn without_a_version_an_error_needs_all_versions_to_agree() {
     let mut file = file("4.4.0", &["log.segment.bytes=4000", "num.partitions=0"]);
     file.dialect = Dialect::NOT_KNOWN;
-    let found = lines(&run_rules(&file, &Surroundings::default()));
+    let found = lines(&run_rules(&file, &NodeEnvironment::default()));
     assert_eq!(found.len(), 2);
     assert!(found[0].starts_with("10 value-refused: every Apache Kafka 4.x"));
     assert!(found[1].starts_with("11 server-properties: Invalid value 0"));
@@ -100,11 +100,12 @@ fn a_version_without_definitions_reports_invalid_values_as_unchecked() {
 
 #[test]
 fn assumes_no_default_if_keys_may_be_missing() {
-    let surroundings = Surroundings {
+    let node_environment = NodeEnvironment {
         is_complete: false,
-        ..Surroundings::default()
+        ..NodeEnvironment::default()
     };
-    let count_findings = |changes| lines(&run_rules(&file("4.3.1", changes), &surroundings)).len();
+    let count_findings =
+        |changes| lines(&run_rules(&file("4.3.1", changes), &node_environment)).len();
     assert_eq!(
         count_findings(&["replica.fetch.wait.max.ms=40000", "log.retention.hours=0"]),
         0
@@ -121,16 +122,16 @@ fn resolves_a_provider_only_on_the_node() {
         "4.3.1",
         &[PROVIDER[0], PROVIDER[1], "num.partitions=${e:DATA}"],
     );
-    let elsewhere = run_rules(&file, &Surroundings::default());
+    let elsewhere = run_rules(&file, &NodeEnvironment::default());
     assert!(elsewhere.reported.is_empty(), "{:?}", elsewhere.reported);
     assert!(
         elsewhere
             .not_checked
             .contains("values from config providers")
     );
-    let on_node = Surroundings {
+    let on_node = NodeEnvironment {
         reads_files: true,
-        ..Surroundings::default()
+        ..NodeEnvironment::default()
     };
     assert!(lines(&run_rules(&file, &on_node))[0].contains("Invalid value /from/variable"));
 }

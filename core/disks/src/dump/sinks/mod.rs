@@ -11,7 +11,7 @@ mod text;
 
 use alloc::boxed::Box;
 
-use super::options::{Form, Options};
+use super::options::{Options, OutputFormat};
 use crate::metadata_log::verdict::Verdict;
 use crate::metadata_log::{Output, Purpose, Sink, Totals};
 use selection::FilterSink;
@@ -19,10 +19,10 @@ use selection::FilterSink;
 /// Returns the scan purpose and the sink for the requested output.
 pub(super) fn from_options(options: &Options) -> (Purpose, Box<dyn Sink>) {
     let (printer, is_json): (Box<dyn Sink>, _) = match options.form {
-        Form::Verdict => return (Purpose::Verify, Box::new(VerdictSink)),
-        Form::State => return (Purpose::Replay, Box::new(state::StateSink::new(options))),
-        Form::Text => (Box::new(text::TextSink::new(options.clone())), false),
-        Form::Json => (Box::new(json::JsonSink::new(options)), true),
+        OutputFormat::Verdict => return (Purpose::Verify, Box::new(VerdictSink)),
+        OutputFormat::State => return (Purpose::Replay, Box::new(state::StateSink::new(options))),
+        OutputFormat::Text => (Box::new(text::TextSink::new(options.clone())), false),
+        OutputFormat::Json => (Box::new(json::JsonSink::new(options)), true),
     };
     let mut sinks = alloc::vec![printer];
     if options.summary {

@@ -13,7 +13,9 @@ use crate::format::disk_proof::{NoDiskMissing, Unproven};
 use crate::format::request::CheckedRequest;
 use crate::ids::{DirectoryId, NodeId};
 use crate::layout::Layout;
-use crate::log_directories::{FormerId, KeptContent, State, Survey, SurveyedDirectory, Usage};
+use crate::log_directories::{
+    DirectoryHistory, FormerId, KeptContent, State, Survey, SurveyedDirectory,
+};
 use crate::shown::Shown;
 
 const MOUNT_THE_METADATA_DISK: &str =
@@ -180,7 +182,7 @@ fn check_directory(
         Err(Unproven::NotCompared(reason)) => Some(reason.as_str()),
     };
     // A directory with logs is no empty mount point: it has lost only its `meta.properties`.
-    if directory.usage == Usage::HoldsLogs {
+    if directory.history == DirectoryHistory::HoldsLogs {
         let is_given = index == 0 && request.requested_directory_id().is_some();
         let is_unknown = directory.former_id == FormerId::Unknown && !is_given;
         return is_unknown.then(|| former_id_unknown(path));

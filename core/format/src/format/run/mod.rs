@@ -24,8 +24,8 @@ use super::request::{CheckedRequest, ScramUse};
 use crate::filesystem::Durability;
 use crate::layout::Layout;
 use crate::log_directories::{
-    Adoption, AllowedParents, FormerId, Journal, PathSource, Progress, Step, Survey, SurveyError,
-    SurveyedDirectory, Unreadable, Walk, confirm, observe, rehearse,
+    Adoption, AllowedParents, FormerId, PathSource, Progress, ProgressListener, Step, Survey,
+    SurveyError, SurveyedDirectory, Unreadable, Walk, confirm, observe, rehearse,
 };
 use crate::{Code, Note};
 
@@ -155,7 +155,7 @@ impl<'a> Run<'a> {
             survey.inherit_owners();
         }
         survey.prepare_permissions(platform.filesystem());
-        survey.detect_usage();
+        survey.detect_history();
         self.report.add_survey(&self.request, &survey);
         if self.options.dry_run {
             self.lock_conflict = locked.err();
@@ -467,7 +467,7 @@ impl<'a> Run<'a> {
                 }
                 _ => {}
             }
-            walk.take_step(&mut self.journal())?;
+            walk.take_step(&mut self.listener())?;
         }
         Ok(())
     }
@@ -476,7 +476,7 @@ impl<'a> Run<'a> {
     fn stage(&mut self, walk: &mut Walk<'_>) -> Result<(), FormatError> {
         let is_staging = |step: &Step| !matches!(step, Step::Publish { .. });
         while walk.next_step().is_some_and(is_staging) {
-            walk.take_step(&mut self.journal())?;
+            walk.take_step(&mut self.listener())?;
         }
         Ok(())
     }
@@ -484,12 +484,12 @@ impl<'a> Run<'a> {
     fn publish(&mut self, walk: &mut Walk<'_>) -> Result<(), FormatError> {
         let generated_id = self.generated_id.take();
         self.emit_notes(generated_id);
-        while walk.take_step(&mut self.journal())? {}
+        while walk.take_step(&mut self.listener())? {}
         Ok(())
     }
 
-    fn journal(&mut self) -> EventJournal<'_> {
-        EventJournal {
+    fn listener(&mut self) -> ProgressEvents<'_> {
+        ProgressEvents {
             emit: self.emit,
             fail_after: self.options.fail_after.as_deref(),
         }
@@ -531,12 +531,12 @@ pub(super) fn lock(survey: &mut Survey, options: &RunOptions) -> Result<(), Surv
 }
 
 /// Turns the progress of the steps into events.
-struct EventJournal<'a> {
+struct ProgressEvents<'a> {
     emit: &'a mut dyn FnMut(Event<'_>),
     fail_after: Option<&'a str>,
 }
 
-impl Journal for EventJournal<'_> {
+impl ProgressListener for ProgressEvents<'_> {
     fn begins(&mut self, progress: &Progress) {
         (self.emit)(Event::Progress(progress));
     }

@@ -11,7 +11,7 @@
 
 use core::slice;
 
-use super::progress::Journal;
+use super::progress::ProgressListener;
 use super::steps::{Place, PlaceOrigin, Step};
 use super::survey::Survey;
 use crate::filesystem::{Directory, Durability};
@@ -41,10 +41,10 @@ pub fn apply(
     steps: &[Step],
     places: &[PlaceOrigin],
     survey: &Survey,
-    journal: &mut dyn Journal,
+    listener: &mut dyn ProgressListener,
 ) -> Result<Durability, StepError> {
     let mut walk = Walk::new(steps, places, survey);
-    while walk.take_step(journal)? {}
+    while walk.take_step(listener)? {}
     Ok(walk.durability())
 }
 
@@ -94,12 +94,12 @@ impl<'a> Walk<'a> {
     ///
     /// # Errors
     /// [`StepError`]. The caller must not carry out further steps after an error.
-    pub fn take_step(&mut self, journal: &mut dyn Journal) -> Result<bool, StepError> {
+    pub fn take_step(&mut self, listener: &mut dyn ProgressListener) -> Result<bool, StepError> {
         let Some(step) = self.steps.next() else {
             return Ok(false);
         };
         self.executor
-            .execute(step, self.steps.as_slice(), journal)
+            .execute(step, self.steps.as_slice(), listener)
             .map_err(classify_concurrent_change)?;
         Ok(true)
     }

@@ -31,7 +31,7 @@ pub(crate) enum LogEntry {
 
 /// How far a node has used a directory. Each level is more evidence than the previous one.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Usage {
+pub enum DirectoryHistory {
     /// Nothing shows that a node has started on it.
     #[default]
     Unused,
@@ -44,12 +44,12 @@ pub enum Usage {
 impl Survey {
     /// Finds out how each directory has been used. Does nothing if no directory is new, so that a
     /// restart stays cheap.
-    pub(crate) fn detect_usage(&mut self) {
+    pub(crate) fn detect_history(&mut self) {
         if !self.directories.iter().any(SurveyedDirectory::is_new) {
             return;
         }
         for directory in &mut self.directories {
-            directory.usage = directory.read_usage();
+            directory.history = directory.read_history();
         }
         // A format for SCRAM creates an empty metadata log. Once another directory is to hold the log,
         // that one would stop a node that Kafka's tool leaves working (INV-16).
@@ -69,21 +69,21 @@ impl Survey {
     /// Returns a directory on which the node has run, if the run formats any directory.
     pub fn used_directory(&self) -> Option<&SurveyedDirectory> {
         let mut directories = self.directories.iter();
-        directories.find(|directory| directory.usage > Usage::Unused)
+        directories.find(|directory| directory.history > DirectoryHistory::Unused)
     }
 }
 
 impl SurveyedDirectory {
-    fn read_usage(&self) -> Usage {
+    fn read_history(&self) -> DirectoryHistory {
         let if_unread = match self.state {
             // What could not be read proves nothing (INV-18).
-            State::Formatted(_) => Usage::Started,
+            State::Formatted(_) => DirectoryHistory::Started,
             // A first format leaves such a directory out, as Kafka's tool does.
-            State::Unreadable(_) => Usage::Unused,
-            _ if self.kept == Some(KeptContent::MetadataLog) => return Usage::HoldsLogs,
-            _ if self.kept == Some(KeptContent::Entries) => Usage::Started,
+            State::Unreadable(_) => DirectoryHistory::Unused,
+            _ if self.kept == Some(KeptContent::MetadataLog) => return DirectoryHistory::HoldsLogs,
+            _ if self.kept == Some(KeptContent::Entries) => DirectoryHistory::Started,
             State::Absent | State::Empty | State::Interrupted(_) | State::Foreign { .. } => {
-                return Usage::Unused;
+                return DirectoryHistory::Unused;
             }
         };
         let Some(handle) = self.handle() else {
@@ -93,14 +93,14 @@ impl SurveyedDirectory {
             entry.name != ZERO_CHECKPOINT && !is_unfinished_zero_checkpoint(&entry.name)
         };
         let of_log = match list_metadata_log(handle) {
-            Ok(entries) if entries.iter().any(is_from_node) => Usage::HoldsLogs,
+            Ok(entries) if entries.iter().any(is_from_node) => DirectoryHistory::HoldsLogs,
             Err(fault) if fault.kind != ErrorKind::NotFound => if_unread,
-            Ok(_) | Err(_) => Usage::Unused,
+            Ok(_) | Err(_) => DirectoryHistory::Unused,
         };
         let of_partitions = match BrokerData::list(handle) {
-            Ok(Some(data)) if data.partitions > 0 => Usage::HoldsLogs,
-            Ok(Some(_)) => Usage::Started,
-            Ok(None) => Usage::Unused,
+            Ok(Some(data)) if data.partitions > 0 => DirectoryHistory::HoldsLogs,
+            Ok(Some(_)) => DirectoryHistory::Started,
+            Ok(None) => DirectoryHistory::Unused,
             Err(_) => if_unread,
         };
         of_log.max(of_partitions)
@@ -116,7 +116,7 @@ impl SurveyedDirectory {
 
     /// Returns whether the metadata log in a formatted directory may have records.
     pub(crate) fn may_hold_written_log(&self) -> bool {
-        self.holds_metadata_log() && self.usage > Usage::Unused
+        self.holds_metadata_log() && self.history > DirectoryHistory::Unused
     }
 }
 

@@ -44,7 +44,7 @@ pub use directory_state::DirectoryState;
 pub use enclosing::EnclosingLogDirectory;
 pub use error::{ForeignDirectory, SurveyError};
 pub(crate) use history::LogEntry;
-pub use history::{FormerId, Usage};
+pub use history::{DirectoryHistory, FormerId};
 pub use misplaced::{LogRemedy, MisplacedLog, PathSource};
 pub use nesting::{AllowedParents, Nesting, refuse_nested_paths};
 use subdirectories::Subdirectories;
@@ -82,7 +82,7 @@ pub struct SurveyedDirectory {
     /// The entry named `__cluster_metadata-0`, if the directory is formatted and has one.
     pub(crate) metadata_log: Option<LogEntry>,
     /// How a node has used the directory. It is read only if the run formats some directory.
-    pub usage: Usage,
+    pub history: DirectoryHistory,
     /// The id that the directory had, if it is new only because it has lost its `meta.properties`.
     pub(crate) former_id: FormerId,
     /// The content to preserve, if this is a foreign directory that the run formats anyway.
@@ -595,7 +595,7 @@ fn classify(opened_path: OpenedPath, layout: Layout) -> SurveyedDirectory {
         in_use: None,
         has_leftover: false,
         metadata_log: None,
-        usage: Usage::Unused,
+        history: DirectoryHistory::Unused,
         former_id: FormerId::Unknown,
         kept: None,
         subdirectories: Subdirectories::default(),

@@ -21,7 +21,7 @@ mod tree;
 
 use std::collections::BTreeSet;
 
-use krabka_format_disks::dump::Form;
+use krabka_format_disks::dump::OutputFormat;
 
 use super::puppet::{AS_DIRECTORY, BUFFER, Puppet};
 use super::*;
@@ -122,7 +122,7 @@ impl Sequence {
             Command::Dump => {
                 let mut paths = paths;
                 paths.push(tree.path(tree::FILE));
-                handles::open_to_read(&paths, Form::Text)
+                handles::open_to_read(&paths, OutputFormat::Text)
             }
         };
         let puppet = Puppet::new(guest, opened);

@@ -14,7 +14,7 @@ use crate::filesystem::{
     join,
 };
 use crate::layout::METADATA_PARTITION;
-use crate::log_directories::progress::Journal;
+use crate::log_directories::progress::ProgressListener;
 use crate::log_directories::steps::{HandleSource, Place, PlaceOrigin, Role, Step};
 use crate::log_directories::survey::{KeptContent, State, Survey};
 use crate::meta_properties::MetaProperties;
@@ -95,11 +95,11 @@ impl<'a> Executor<'a> {
         &mut self,
         step: &'a Step,
         next_steps: &[Step],
-        journal: &mut dyn Journal,
+        listener: &mut dyn ProgressListener,
     ) -> Result<(), StepError> {
         let result = self
             .sync_files_before(step)
-            .and_then(|()| self.dispatch(step, next_steps, journal));
+            .and_then(|()| self.dispatch(step, next_steps, listener));
         if result.is_err() {
             // These files stay leftovers, and must not fail the steps of another log directory.
             self.unsynced.clear();
@@ -145,11 +145,11 @@ impl<'a> Executor<'a> {
         &mut self,
         step: &'a Step,
         next_steps: &[Step],
-        journal: &mut dyn Journal,
+        listener: &mut dyn ProgressListener,
     ) -> Result<(), StepError> {
         match step {
             Step::Announce(progress) => {
-                journal.begins(progress);
+                listener.begins(progress);
                 Ok(())
             }
             Step::CreateDirectory { parent, name } => self.create_directory(step, *parent, name),
@@ -167,7 +167,7 @@ impl<'a> Executor<'a> {
                     name,
                     bytes,
                 });
-                self.inject_failure(*directory, name, journal)
+                self.inject_failure(*directory, name, listener)
             }
             Step::Rename {
                 directory,
@@ -177,7 +177,7 @@ impl<'a> Executor<'a> {
                 self.verify_written_files(*directory)?;
                 self.require_unchanged_meta_properties(*directory)?;
                 self.with_handle(*directory, from, |handle| handle.rename_replacing(from, to))?;
-                self.inject_failure(*directory, to, journal)
+                self.inject_failure(*directory, to, listener)
             }
             Step::Publish {
                 directory,
@@ -186,7 +186,7 @@ impl<'a> Executor<'a> {
             } => {
                 self.verify_written_files(*directory)?;
                 self.publish(*directory, from, to)?;
-                self.inject_failure(*directory, to, journal)
+                self.inject_failure(*directory, to, listener)
             }
             Step::RemoveFile { directory, name } => {
                 self.require_unchanged_meta_properties(*directory)?;
@@ -341,9 +341,9 @@ impl<'a> Executor<'a> {
         &self,
         place: Place,
         name: &str,
-        journal: &dyn Journal,
+        listener: &dyn ProgressListener,
     ) -> Result<(), StepError> {
-        if journal.fails_after(name) {
+        if listener.fails_after(name) {
             return Err(StepError::Injected {
                 path: join(&self.path(place), name),
             });

@@ -85,8 +85,8 @@ impl KnownFlags {
         Some(joined_message(&subject, swallowed))
     }
 
-    /// Describes the slip in an argument, for a command line that is refused.
-    pub fn describe_slip(self, argument: &str) -> Option<String> {
+    /// Describes the mistake in an argument, for a command line that is refused.
+    pub fn describe_mistake(self, argument: &str) -> Option<String> {
         self.describe_joined(argument)
             .or_else(|| self.describe_unsplit_value(argument))
             .or_else(|| self.describe_dashes(argument))
@@ -161,9 +161,9 @@ fn joined_message(subject: &str, swallowed: Flag) -> String {
     )
 }
 
-/// Returns whether an argument may have a slip that a parser accepts. Only then is it worth listing
+/// Returns whether an argument may have a mistake that a parser accepts. Only then is it worth listing
 /// the flags.
-pub fn may_have_slip(argument: &str) -> bool {
+pub fn may_have_mistake(argument: &str) -> bool {
     let is_single_dash_word = argument.len() > 2 && !argument.starts_with("--");
     argument.contains(char::is_whitespace) || argument.starts_with('-') && is_single_dash_word
 }

@@ -24,7 +24,7 @@ pub const JAVA_OPTIONS: [&str; 10] = [
 
 /// The runtime environment of a node. A field that is `None` is unknown.
 #[derive(derive_more::Debug, Clone)]
-pub struct Surroundings {
+pub struct NodeEnvironment {
     /// The options of the JVM, such as `KAFKA_OPTS`. They may name a JAAS file.
     #[debug(skip)]
     pub java_options: Option<Zeroizing<String>>,
@@ -74,7 +74,7 @@ pub struct ContainerDetails {
     pub docker_volumes: Vec<String>,
 }
 
-impl Default for Surroundings {
+impl Default for NodeEnvironment {
     /// Returns the environment for a complete `server.properties` that is checked away from its
     /// node.
     fn default() -> Self {

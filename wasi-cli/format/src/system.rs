@@ -1,7 +1,4 @@
 //! The inputs of a run, and the platform on which it runs.
-//!
-//! A *form* is one way to run the program: as the native binary, as a `.wasm` in a WASI runtime, or
-//! with `--sandbox`.
 
 use std::borrow::Cow;
 use std::ffi::OsString;
@@ -44,9 +41,9 @@ pub struct Inputs {
 
 /// The platform of a run: its file system, clock and entropy, and the files that the command line
 /// names.
-pub trait Form: Platform + InputFiles {}
+pub trait System: Platform + InputFiles {}
 
-impl<T: Platform + InputFiles> Form for T {}
+impl<T: Platform + InputFiles> System for T {}
 
 impl Inputs {
     /// Reads the arguments of this process, and the environment variables that have a field here.

@@ -1,5 +1,5 @@
-//! Makes one slip at a time in the format commands of the manual and of `deploy/`. Each result is
-//! refused, or means the same as the command without the slip.
+//! Makes one mistake at a time in the format commands of the manual and of `deploy/`. Each result is
+//! refused, or means the same as the command without the mistake.
 #![expect(clippy::disallowed_methods, reason = "the test reads the manual")]
 
 use std::fs;
@@ -155,36 +155,36 @@ fn respell(words: &[String], random: &mut Random) -> Vec<String> {
 }
 
 /// Lists the commands in which an argument has swallowed the next one or two, or has lost dashes.
-fn slips(words: &[String], random: &mut Random) -> Vec<Vec<String>> {
+fn mistakes(words: &[String], random: &mut Random) -> Vec<Vec<String>> {
     let replaced = |index: usize, count: usize, word: String| {
         [&words[..index], &[word], &words[index + count..]].concat()
     };
-    let mut slips = Vec::new();
+    let mut mistakes = Vec::new();
     for (index, word) in words.iter().enumerate() {
         for count in [2, 3]
             .into_iter()
             .filter(|count| index + count <= words.len())
         {
             let space = random.pick(&[" ", " ", "  ", "\n", "\t"]);
-            slips.push(replaced(
+            mistakes.push(replaced(
                 index,
                 count,
                 words[index..index + count].join(space),
             ));
         }
         let shortened = [word.strip_prefix('-'), word.strip_prefix("--")];
-        slips.extend(
+        mistakes.extend(
             shortened
                 .into_iter()
                 .flatten()
                 .map(|rest| replaced(index, 1, rest.into())),
         );
     }
-    slips
+    mistakes
 }
 
 #[test]
-fn a_slip_in_an_example_is_refused_or_changes_nothing() {
+fn a_mistake_in_an_example_is_refused_or_changes_nothing() {
     let mut random = Random::new(1);
     let mut formats = 0;
     for example in examples() {
@@ -198,12 +198,12 @@ fn a_slip_in_an_example_is_refused_or_changes_nothing() {
             respell(&example, &mut random),
             respell(&example, &mut random),
         ] {
-            for slip in slips(&words, &mut random) {
-                if let Some(found) = meaning(&slip) {
-                    assert!(found == expected, "{slip:?} passes, unlike {words:?}");
+            for mistake in mistakes(&words, &mut random) {
+                if let Some(found) = meaning(&mistake) {
+                    assert!(found == expected, "{mistake:?} passes, unlike {words:?}");
                     assert!(
-                        slip.contains(&"--strict".into()),
-                        "{slip:?} has lost --strict"
+                        mistake.contains(&"--strict".into()),
+                        "{mistake:?} has lost --strict"
                     );
                 }
             }
