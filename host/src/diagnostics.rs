@@ -159,8 +159,8 @@ pub fn check<P: Into<String>>(
         .collect();
     check_silently(&request, options.kafka_version.clone(), &mut system).map_err(|refusal| {
         CheckError {
-            code: refusal.code,
-            message: refusal.text,
+            code: refusal.code(),
+            message: refusal.text().into(),
         }
     })
 }

@@ -20,11 +20,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
-use krabka_format_config::finding::Place;
 use krabka_format_config::properties::{
     Entry, NodeEnvironment, Review, ServerProperties, Sources, parse_version,
 };
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
+use krabka_format_formatter::internal::diagnostics::Place;
 
 use crate::storage::{KafkaHome, ScriptOutput};
 

@@ -62,3 +62,6 @@ mod shell;
 pub mod source_mask;
 
 pub use run::{Answer, run};
+
+// `declare_rules!` masks each parameter with this.
+use krabka_format_config::rule::message_argument;

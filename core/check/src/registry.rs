@@ -7,95 +7,97 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::definitions::typos::is_within_edit_distance;
-use krabka_format_config::finding::{InFormat, Rule, Severity};
-use krabka_format_config::registry;
-use krabka_format_config::rule::{RuleTexts, register, with_readable_placeholders};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::internal::format::declared_warnings;
+use krabka_format_formatter::internal::diagnostics::{
+    CheckEffect, Declaration, FormatEffect, RefusalCase, Rule, register,
+};
 
 use crate::discovery::selector::Selector;
 use crate::report::finding::Finding;
 
 // One line for each file that uses `declare_rules!`.
 register! {
-    crate::cluster::addresses,
-    crate::cluster::authorizers,
-    crate::cluster::initial_controllers,
-    crate::cluster::logins,
-    crate::cluster::missing_controllers,
-    crate::cluster::rules,
-    crate::cluster::servers,
-    crate::command::compose::overlays,
-    crate::command::compose::project,
-    crate::command::manifests,
-    crate::command::manifests::kustomized,
-    crate::compose::clients,
-    crate::compose::consistency,
-    crate::compose::dockerfile,
-    crate::compose::env_file,
-    crate::compose::health,
-    crate::compose::host_ports,
-    crate::compose::format_services,
-    crate::compose::interpolation,
-    crate::compose::project,
-    crate::compose::published,
-    crate::compose::service_container,
-    crate::compose::run,
-    crate::compose::service,
-    crate::compose::schema_validation,
-    crate::compose::variables,
-    crate::container::files,
-    crate::container::hosts,
-    crate::container::limits,
-    crate::container::mounted,
-    crate::container::yaml,
-    crate::deployment::advertised,
-    crate::deployment::command,
-    crate::deployment::credentials,
-    crate::deployment::chart_config,
-    crate::deployment::fields,
-    crate::deployment::first_format,
-    crate::deployment::format,
-    crate::deployment::container_spec,
-    crate::deployment::cross_node,
-    crate::deployment::krabka,
-    crate::deployment::krabka::settings,
-    crate::deployment::shared_namespace,
-    crate::deployment::storage_commands,
-    crate::deployment::probes,
-    crate::deployment::reachability,
-    crate::deployment::rules::classes,
-    crate::deployment::rules::cluster_id,
-    crate::deployment::rules::files,
-    crate::deployment::rules::java,
-    crate::deployment::rules::memory,
-    crate::deployment::rules::mounts,
-    crate::deployment::rules::ports,
-    crate::deployment::rules::probes,
-    crate::deployment::rules::variables,
-    crate::deployment::rules::writes,
-    crate::deployment::env_references,
-    crate::deployment::volumes,
-    crate::discovery::unsupported,
-    crate::discovery::walk,
-    crate::format_command::judge,
-    crate::kubernetes::chart,
-    crate::kubernetes::container,
-    crate::kubernetes::fields,
-    crate::kubernetes::format_container,
-    crate::kubernetes::kustomize,
-    crate::kubernetes::mounts,
-    crate::kubernetes::cluster_dns,
-    crate::kubernetes::probes,
-    crate::kubernetes::api_validation,
-    crate::kubernetes::resources,
-    crate::kubernetes::run,
-    crate::kubernetes::services,
-    crate::kubernetes::controller_routes,
-    crate::kubernetes::variables,
-    crate::report::finding,
-    crate::shell::builtins,
-    crate::shell::processes,
+    includes: [krabka_format_formatter::internal::REGISTRY, krabka_format_config::registry::REGISTRY],
+    rules: [
+        crate::cluster::addresses,
+        crate::cluster::authorizers,
+        crate::cluster::initial_controllers,
+        crate::cluster::logins,
+        crate::cluster::missing_controllers,
+        crate::cluster::rules,
+        crate::cluster::servers,
+        crate::command::compose::overlays,
+        crate::command::compose::project,
+        crate::command::manifests,
+        crate::command::manifests::kustomized,
+        crate::compose::clients,
+        crate::compose::consistency,
+        crate::compose::dockerfile,
+        crate::compose::env_file,
+        crate::compose::health,
+        crate::compose::host_ports,
+        crate::compose::format_services,
+        crate::compose::interpolation,
+        crate::compose::project,
+        crate::compose::published,
+        crate::compose::service_container,
+        crate::compose::run,
+        crate::compose::service,
+        crate::compose::schema_validation,
+        crate::compose::variables,
+        crate::container::files,
+        crate::container::hosts,
+        crate::container::limits,
+        crate::container::mounted,
+        crate::container::yaml,
+        crate::deployment::advertised,
+        crate::deployment::command,
+        crate::deployment::credentials,
+        crate::deployment::chart_config,
+        crate::deployment::fields,
+        crate::deployment::first_format,
+        crate::deployment::format,
+        crate::deployment::container_spec,
+        crate::deployment::cross_node,
+        crate::deployment::krabka,
+        crate::deployment::krabka::settings,
+        crate::deployment::shared_namespace,
+        crate::deployment::storage_commands,
+        crate::deployment::probes,
+        crate::deployment::reachability,
+        crate::deployment::rules::classes,
+        crate::deployment::rules::cluster_id,
+        crate::deployment::rules::files,
+        crate::deployment::rules::java,
+        crate::deployment::rules::memory,
+        crate::deployment::rules::mounts,
+        crate::deployment::rules::ports,
+        crate::deployment::rules::probes,
+        crate::deployment::rules::variables,
+        crate::deployment::rules::writes,
+        crate::deployment::env_references,
+        crate::deployment::volumes,
+        crate::discovery::unsupported,
+        crate::discovery::walk,
+        crate::format_command::judge,
+        crate::kubernetes::chart,
+        crate::kubernetes::container,
+        crate::kubernetes::fields,
+        crate::kubernetes::format_container,
+        crate::kubernetes::kustomize,
+        crate::kubernetes::mounts,
+        crate::kubernetes::cluster_dns,
+        crate::kubernetes::probes,
+        crate::kubernetes::api_validation,
+        crate::kubernetes::resources,
+        crate::kubernetes::run,
+        crate::kubernetes::services,
+        crate::kubernetes::controller_routes,
+        crate::kubernetes::variables,
+        crate::report::finding,
+        crate::shell::builtins,
+        crate::shell::processes,
+    ],
 }
 
 const RULES_PAGE_HEADER: &str = "\
@@ -110,23 +112,14 @@ fails the check.
 ";
 
 fn find_rule(name: &str) -> Option<&'static Rule> {
-    all_rules().find(|rule| rule.name == name)
-}
-
-fn find_texts(name: &str) -> Option<&'static RuleTexts> {
-    let mut rows = RULE_TEXTS
-        .iter()
-        .chain(registry::RULE_TEXTS)
-        .copied()
-        .flatten();
-    rows.find(|row| row.rule.name == name)
+    Some(&REGISTRY.named(name)?.rule)
 }
 
 impl Selector {
     /// Parses the name of a code or a rule. Returns `None` for an unknown name.
     pub fn parse(name: &str) -> Option<Self> {
         let code = Code::from_name(name).map(Self::Code);
-        code.or_else(|| find_rule(name).map(|rule| Self::Rule(rule.name.into())))
+        code.or_else(|| find_rule(name).map(|_| Self::Rule(name.into())))
     }
 }
 
@@ -136,7 +129,7 @@ impl Finding {
     pub fn is_defect(&self) -> bool {
         // A finding that was read from JSON has only the name of its rule.
         let rule = self.rule.as_deref().and_then(find_rule);
-        let is_strict_note = rule.is_some_and(|rule| rule.severity.is_strict_note());
+        let is_strict_note = rule.is_some_and(|rule| rule.check == CheckEffect::Strict);
         !self.ignored && (is_strict_note || self.is_format_warning)
     }
 }
@@ -153,53 +146,26 @@ pub fn code_named(name: &str) -> Result<Code, Option<&'static str>> {
     })
 }
 
-/// The answer of `explain` for one rule.
-#[derive(Debug, Clone)]
-pub struct RuleExplanation {
-    /// The name, the code and the severity.
-    pub rule: Rule,
-    /// The problem that the rule reports.
-    pub meaning: String,
-    /// The way to fix the problem.
-    pub advice: String,
-}
-
-/// Returns the explanation of the rule with this name.
-pub fn rule_explanation(name: &str) -> Option<RuleExplanation> {
-    let row = find_texts(name)?;
-    Some(RuleExplanation {
-        rule: row.rule,
-        meaning: with_readable_placeholders(row.meaning),
-        advice: with_readable_placeholders(row.advice),
-    })
-}
-
 /// Returns a rule's advice, unless its message includes a help text.
 pub(crate) fn unprinted_advice(name: &str) -> Option<String> {
-    find_texts(name)?.unprinted_advice()
+    REGISTRY.named(name)?.unprinted_advice()
 }
 
-/// Returns every rule.
-pub fn all_rules() -> impl Iterator<Item = &'static Rule> {
-    RULES.iter().chain(registry::RULES).copied().flatten()
+fn named_rules() -> impl Iterator<Item = &'static Rule> {
+    let rules = REGISTRY.declarations().map(|it| &it.rule);
+    rules.filter(|rule| rule.name.is_some())
 }
 
-/// Returns the page that lists every rule under its code.
+/// Returns the page that lists every named rule under its code.
 pub fn rule_list() -> String {
-    let mark = |rule: &Rule| match rule.severity {
-        Severity::Defect | Severity::DeploymentDefect => " (error)",
-        Severity::NeedsVersion => " (needs a version)",
-        Severity::Warning if rule.in_format == InFormat::RefusesNewNode => " (error)",
-        Severity::Warning | Severity::StrictNote => " (strict)",
-        Severity::FormatWarning | Severity::Note if rule.in_format == InFormat::RefusesNewPath => {
-            " (error in a path)"
-        }
-        Severity::Error
-        | Severity::ErrorAtFirstStart
-        | Severity::FormatWarning
-        | Severity::Note => "",
+    let mark = |rule: &Rule| match (rule.check, rule.refusal_case) {
+        (CheckEffect::Defect, _) | (_, Some(RefusalCase::NewNode)) => " (error)",
+        (_, Some(RefusalCase::NewPath)) => " (error in a path)",
+        (CheckEffect::NeedsVersion, None) => " (needs a version)",
+        (CheckEffect::Strict, None) => " (strict)",
+        (CheckEffect::Error | CheckEffect::Note, None) => "",
     };
-    [RULES_PAGE_HEADER, &rows_by_code(all_rules(), mark)].concat()
+    [RULES_PAGE_HEADER, &rows_by_code(named_rules(), mark)].concat()
 }
 
 /// Returns a table row for each code, with the names of its rules. `mark` follows a name.
@@ -210,7 +176,7 @@ fn rows_by_code(
     let mut by_code: BTreeMap<&str, BTreeSet<String>> = BTreeMap::new();
     for rule in rules {
         let entries = by_code.entry(rule.code.name()).or_default();
-        entries.insert(format!("`{}`{}", rule.name, mark(rule)));
+        entries.insert(format!("`{}`{}", rule.name.unwrap_or_default(), mark(rule)));
     }
     let mut rows = String::new();
     for (code, entries) in by_code {
@@ -251,28 +217,32 @@ a path on which the node has run.
 /// Returns the page that lists the warnings of a format.
 pub fn warning_list() -> String {
     let mut page = String::from(WARNINGS_PAGE_HEADER);
-    let mut warnings = declared_warnings();
-    warnings.sort_by_key(|warning| warning.code.name());
-    for warning in warnings {
-        let is_unsafe = warning.severity == krabka_format_formatter::internal::Severity::Refusal;
-        let mark = if is_unsafe { "Yes" } else { "No" };
-        let code = warning.code.name();
-        page.extend(["| `", code, "` | ", mark, " | ", warning.meaning, " |\n"]);
+    // A rule about disks has no doc comment, and the sentence below the table covers it.
+    let is_row = |it: &&Declaration| {
+        it.rule.name.is_none() && it.rule.format >= FormatEffect::Warn && !it.doc.is_empty()
+    };
+    let mut warnings: Vec<_> = REGISTRY.declarations().filter(is_row).collect();
+    warnings.sort_by_key(|warning| warning.rule.code.name());
+    for Declaration { rule, doc, .. } in warnings {
+        let mark = if rule.format == FormatEffect::Refuse {
+            "Yes"
+        } else {
+            "No"
+        };
+        page.extend(["| `", rule.code.name(), "` | ", mark, " | ", doc, " |\n"]);
     }
     page.push_str(CONFIG_WARNINGS_HEADER);
-    let is_listed = |rule: &&Rule| {
-        let is_warning = matches!(
-            rule.severity,
-            Severity::Defect | Severity::Warning | Severity::FormatWarning
-        );
-        is_warning || !matches!(rule.in_format, InFormat::BySeverity | InFormat::Printed)
+    let is_listed = |rule: &&Rule| match rule.worst_format_effect() {
+        FormatEffect::Refuse => true,
+        FormatEffect::Warn => rule.check != CheckEffect::Error,
+        FormatEffect::Silent | FormatEffect::Note => false,
     };
-    let mark = |rule: &Rule| match rule.in_format {
-        InFormat::BySeverity | InFormat::Printed => "",
-        InFormat::RefusesAnyFormat => " (unsafe)",
-        InFormat::RefusesNewPath => " (unsafe in a path)",
-        InFormat::RefusesNewNode => " (unsafe in a first format)",
+    let mark = |rule: &Rule| match rule.refusal_case {
+        Some(RefusalCase::NewPath) => " (unsafe in a path)",
+        Some(RefusalCase::NewNode) => " (unsafe in a first format)",
+        None if rule.format == FormatEffect::Refuse => " (unsafe)",
+        None => "",
     };
-    page.push_str(&rows_by_code(all_rules().filter(is_listed), mark));
+    page.push_str(&rows_by_code(named_rules().filter(is_listed), mark));
     page
 }

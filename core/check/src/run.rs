@@ -6,11 +6,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::properties::dialect::Dialect;
 use krabka_format_config::properties::release::Kafka;
 use krabka_format_config::properties::server_properties::ServerProperties;
 use krabka_format_formatter::filesystem::Fault;
+use krabka_format_formatter::internal::diagnostics::Place;
 use krabka_format_formatter::internal::filesystem::clean;
 use zeroize::Zeroizing;
 
@@ -104,16 +104,16 @@ fn check_inputs(
         } else {
             "match .gitignore or --exclude"
         };
-        let note = ConfigFinding::new(&Place::file(first_path), nothing_found(&skipped));
+        let note = nothing_found(&skipped).at(&Place::file(first_path));
         results.push(single_finding_result(&note.without_node()));
         files.has_configuration = true;
     }
     // An unknown version matters only if some node fell back to it.
     let uses_dialect = |result: &&mut Checked| result.releases.contains(&dialect.display_name());
     if let Some(version) = kafka.unknown_version() {
-        let note = ConfigFinding::new(&Place::file(first_path), version_unknown(&version));
+        let note = version_unknown(&version).at(&Place::file(first_path));
         for result in results.iter_mut().filter(uses_dialect) {
-            result.add_to_each_cluster(Finding::from_config_finding(&note));
+            result.add_to_each_cluster(Finding::from_diagnostic(&note));
         }
     }
     results.extend(check_index(request, trees));
@@ -140,8 +140,7 @@ fn check_index(request: &Request, trees: &WorkTrees<'_>) -> Option<Checked> {
     let paths = request.paths.iter().chain(&request.compose_files);
     let mut paths = paths.filter(|path| request.is_tracked_only && *path != "-");
     let path = paths.find(|path| trees.containing(path).is_none())?;
-    let mut note =
-        Finding::from_config_finding(&ConfigFinding::new(&Place::file(&**path), index_not_read()));
+    let mut note = Finding::from_diagnostic(&index_not_read().at(&Place::file(&**path)));
     note.unjudged = Some(Unjudged::TrackedFiles);
     Some(Checked::with(0, Vec::from([note])))
 }
@@ -181,7 +180,7 @@ fn is_refused(checked: &Checked, request: &Request, has_named_file: bool) -> boo
 /// Returns whether a directory has nothing that could be a configuration. That is a mistyped path or
 /// a missing mount, which no script may take for success.
 fn has_wrong_directory(checked: &Checked) -> bool {
-    let rule = no_configuration().rule().map(|rule| rule.name);
+    let rule = no_configuration().rule_name();
     let mut findings = checked.findings.iter();
     findings.any(|finding| !finding.ignored && finding.rule.as_deref() == rule)
 }
@@ -276,6 +275,6 @@ fn apply_ignores(
             .ignored
             .iter()
             .chain(comments.for_line(finding.line));
-        selectors.any(|selector| selector.selects(finding.code, finding.rule.as_deref()))
+        selectors.any(|selector| selector.selects(finding))
     });
 }

@@ -47,3 +47,6 @@ pub mod properties;
 pub mod registry;
 pub mod rule;
 pub mod text;
+
+// `declare_rules!` masks each parameter with this.
+use rule::message_argument;

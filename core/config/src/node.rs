@@ -3,9 +3,10 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::voters::reachability::Destination;
 
-use crate::finding::{ConfigFinding, Suspicion};
+use crate::finding::Suspicion;
 
 /// A node, as its configuration describes it.
 #[derive(Debug, Clone)]
@@ -30,7 +31,7 @@ pub struct ConfiguredNode {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Configuration {
     /// The findings that do not depend on the disks.
-    pub found: Vec<ConfigFinding>,
+    pub found: Vec<Diagnostic>,
     /// Possible findings that only the disks can confirm or rule out.
     pub suspicions: Vec<Suspicion>,
     /// Descriptions of the settings that could not be checked.

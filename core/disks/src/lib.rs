@@ -47,8 +47,12 @@ pub mod info;
 mod metadata_log;
 mod node;
 pub mod quorum;
+pub mod registry;
 mod remedy;
 pub mod repair;
 pub mod restore;
 pub mod startup;
 mod wording;
+
+// No rule of this crate quotes a configuration, so `declare_rules!` has nothing to mask.
+use core::convert::identity as message_argument;

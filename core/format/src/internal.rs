@@ -1,8 +1,7 @@
 //! What the other crates of this workspace need beyond the public interface. Any release may change
 //! it.
 
-pub use crate::diagnostics::Finding;
-pub use crate::note::Severity;
+pub use crate::registry::REGISTRY;
 
 pub mod append {
     pub use crate::append::*;
@@ -66,9 +65,8 @@ pub mod format {
     pub use crate::format::error::FormatError;
     pub use crate::format::host_check::{GuestAccess, check_on_host, check_outside};
     pub use crate::format::notes::{
-        Declaration, declared_warnings, foreign_link, joined_argument, note_on_later_krabka,
-        note_on_product, note_on_refusal, note_on_refused_text, note_on_syntax, notes_on_request,
-        scram_file_exposed,
+        foreign_link, joined_argument, note_on_later_krabka, note_on_product, note_on_refusal,
+        note_on_refused_text, note_on_syntax, notes_on_request, scram_file_exposed,
     };
     pub use crate::format::plan::{IdSource, Plan, PlannedFile, plan, voter_record};
     pub use crate::format::report::{QuorumMode, RefusedRun, SCHEMA, Seeded, SeededCredential};

@@ -98,6 +98,7 @@ mod partition_name;
 #[expect(missing_docs, reason = "the module is internal")]
 mod pasted;
 pub mod records;
+mod registry;
 mod retry;
 pub mod seed;
 mod shown;
@@ -108,5 +109,7 @@ pub use code::Code;
 pub use error::Error;
 pub use exit_code::ExitCode;
 pub use note::Note;
-pub(crate) use note::Severity;
 pub use retry::Retry;
+
+// No rule of this crate quotes a configuration, so `declare_rules!` has nothing to mask.
+use core::convert::identity as message_argument;

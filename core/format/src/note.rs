@@ -1,23 +1,11 @@
-//! A line that tells the user something to check or to do, with its code and severity.
+//! A diagnostic as the library and the JSON of a report show it.
 
-use alloc::string::String;
+use alloc::string::{String, ToString as _};
 
 use serde::{Deserialize, Serialize};
 
 use crate::Code;
-
-/// The effect of a note on a run that formats a directory. A run that has nothing to format is
-/// refused only if its node could not start anyway (INV-14).
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Severity {
-    /// The run continues.
-    Note,
-    /// The node fails loudly, and needs no new format to recover. Only a strict run is refused.
-    Warning,
-    /// The result would be silently wrong, or only a new format could correct it. The run is refused
-    /// unless the user accepts the cause (INV-17).
-    Refusal,
-}
+use crate::diagnostics::{Diagnostic, FormatEffect};
 
 /// A note or a warning. Its text is one line, without a label such as "Note: ".
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, derive_more::Display)]
@@ -50,39 +38,37 @@ impl Note {
     /// Makes the note a warning of a format.
     #[must_use]
     pub const fn into_warning(self) -> Self {
-        self.with_severity(Severity::Warning)
+        self.with_severity(FormatEffect::Warn)
     }
 
     /// Sets the severity.
     #[must_use]
-    pub const fn with_severity(mut self, severity: Severity) -> Self {
-        self.warning = !matches!(severity, Severity::Note);
-        self.refusal = matches!(severity, Severity::Refusal);
+    pub const fn with_severity(mut self, severity: FormatEffect) -> Self {
+        self.warning = matches!(severity, FormatEffect::Warn | FormatEffect::Refuse);
+        self.refusal = matches!(severity, FormatEffect::Refuse);
         self
     }
 
     /// Returns the note with at most this severity.
     #[must_use]
-    pub fn at_most(self, limit: Severity) -> Self {
+    pub fn at_most(self, limit: FormatEffect) -> Self {
         let severity = self.severity().min(limit);
         self.with_severity(severity)
     }
 
-    /// Lowers a refusal to a warning, unless `condition` holds.
-    pub(crate) fn refusing_only_if(self, condition: bool) -> Self {
-        if condition {
-            self
-        } else {
-            self.at_most(Severity::Warning)
+    /// Returns the severity.
+    pub const fn severity(&self) -> FormatEffect {
+        match (self.refusal, self.warning) {
+            (true, _) => FormatEffect::Refuse,
+            (false, true) => FormatEffect::Warn,
+            (false, false) => FormatEffect::Note,
         }
     }
+}
 
-    /// Returns the severity.
-    pub const fn severity(&self) -> Severity {
-        match (self.refusal, self.warning) {
-            (true, _) => Severity::Refusal,
-            (false, true) => Severity::Warning,
-            (false, false) => Severity::Note,
-        }
+impl From<&Diagnostic> for Note {
+    fn from(diagnostic: &Diagnostic) -> Self {
+        Self::new(diagnostic.code(), diagnostic.to_string())
+            .with_severity(diagnostic.format_effect())
     }
 }

@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use krabka_format_config::finding::Place;
 use krabka_format_config::image_table::Image;
 use krabka_format_config::images::{Container, Variable, run_script};
 use krabka_format_config::properties::{ServerProperties, Sources, parse_version};
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
+use krabka_format_formatter::internal::diagnostics::Place;
 use krabka_format_formatter::internal::java::properties::load;
 
 use super::assert_printable;

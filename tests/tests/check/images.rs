@@ -3,13 +3,13 @@
 
 use std::collections::BTreeMap;
 
-use krabka_format_config::finding::Place;
 use krabka_format_config::image_table::Image;
 use krabka_format_config::images::{Container, Translation, Variable, run_script};
 use krabka_format_config::properties::{
     Dialect, NodeEnvironment, Review, ServerProperties, Sources, parse_version,
 };
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
+use krabka_format_formatter::internal::diagnostics::Place;
 use krabka_format_tests::storage::{KafkaHome, ScriptOutput};
 
 const CASES: &str = include_str!("../../data/images/cases.tsv");

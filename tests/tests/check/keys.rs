@@ -1,9 +1,9 @@
 //! Tests how `format` and `check` validate configuration keys and values. `tests/kafka/tests/keys`
 //! compares the validation with Kafka's.
 
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::properties::{NodeEnvironment, Review};
 use krabka_format_formatter::Code;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_tests::combined_node::{FORMAT, STATIC, node};
 use krabka_format_tests::random::Random;
 use krabka_format_tests::starts::{Keys, Outcome, SECRET, VERSIONS, cases, review_keys};
@@ -143,7 +143,7 @@ fn review_without(version: &str, keys: &Keys, unknown: &[&str], omitted: &[&str]
 
 fn errors(review: &Review) -> Vec<&str> {
     let errors = review.findings.iter().filter(|it| !it.code().is_note());
-    errors.map(ConfigFinding::text).collect()
+    errors.map(Diagnostic::text).collect()
 }
 
 /// Replaces `$IP` and `$HERE` in the configuration of a recorded start.

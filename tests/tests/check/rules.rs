@@ -17,7 +17,7 @@ use std::panic::catch_unwind;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
-use krabka_format_check::registry::{all_rules, code_named, rule_explanation};
+use krabka_format_check::registry::{REGISTRY, code_named};
 use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::storage::KafkaHome;
@@ -126,7 +126,8 @@ fn declared_names(path: &Path) -> Vec<String> {
 }
 
 fn registered_names() -> BTreeSet<String> {
-    all_rules().map(|rule| rule.name.to_owned()).collect()
+    let names = REGISTRY.declarations().filter_map(|it| it.rule.name);
+    names.map(String::from).collect()
 }
 
 #[test]
@@ -166,8 +167,8 @@ fn each_rule_is_explained_in_words_and_not_only_in_placeholders() {
     let has_words = |text: &str| text.split(' ').filter(|word| !word.contains('<')).count() >= 2;
     let mut unexplained = registered_names();
     unexplained.retain(|name| {
-        let explanation = rule_explanation(name).unwrap();
-        !has_words(&explanation.meaning) || !has_words(&explanation.advice)
+        let explanation = REGISTRY.named(name).unwrap();
+        !has_words(&explanation.readable_meaning()) || !has_words(&explanation.readable_advice())
     });
     assert!(
         unexplained.is_empty(),

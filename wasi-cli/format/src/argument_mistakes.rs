@@ -4,7 +4,7 @@
 //! *swallows* the next flag. No message here repeats a value, since a swallowed flag may bring a
 //! password with it.
 
-use krabka_format_formatter::Note;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::flags::{Command, Content, Flag};
 use krabka_format_formatter::internal::format::joined_argument;
 use krabka_format_formatter::internal::pasted::{NamedCharacter, is_typographic_dash};
@@ -21,7 +21,7 @@ pub enum Swallowed {
     /// The value is invalid. This is the message.
     Error(String),
     /// The value may be meant so.
-    Warning(Note),
+    Warning(Diagnostic),
 }
 
 impl KnownFlags {

@@ -3,10 +3,11 @@
 
 use krabka_format_command::console::Console;
 use krabka_format_command::system::{Inputs, System};
-use krabka_format_config::properties::{Refusal, Sources as _};
+use krabka_format_config::properties::Sources as _;
 use krabka_format_disks::doctor::DoctorOptions;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::Fault;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 
 use super::configuration::{CommandContext, NodeOptions, environment, kafka_version, load};
 use super::doctor;
@@ -76,7 +77,7 @@ impl ConfiguredInvocation {
     }
 }
 
-pub(crate) fn run(task: &Task, context: &mut CommandContext<'_>) -> Result<ExitCode, Refusal> {
+pub(crate) fn run(task: &Task, context: &mut CommandContext<'_>) -> Result<ExitCode, Diagnostic> {
     let json = context.is_json;
     Ok(match task {
         Task::Info => {
@@ -106,7 +107,7 @@ pub(crate) fn run(task: &Task, context: &mut CommandContext<'_>) -> Result<ExitC
 }
 
 /// Builds the input of `doctor` from the node's configuration.
-fn options(context: &mut CommandContext<'_>) -> Result<DoctorOptions, Refusal> {
+fn options(context: &mut CommandContext<'_>) -> Result<DoctorOptions, Diagnostic> {
     let kafka = kafka_version::detect(context)?;
     let dialect = kafka.dialect;
     let (config, review) = load::reviewed_config(context, dialect)?;

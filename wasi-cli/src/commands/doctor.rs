@@ -8,10 +8,11 @@ use krabka_format_command::names;
 use krabka_format_command::system::{Inputs, System};
 use krabka_format_command::usage::Usage;
 use krabka_format_disks::doctor::{self, DoctorOptions, Examination, examine};
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::format::DiskEvidence;
 use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::internal::log_directories::Survey;
-use krabka_format_formatter::{Code, ExitCode, Note};
+use krabka_format_formatter::{Code, ExitCode};
 
 use super::configuration::{ConfigurationArguments, NodeOptions, kafka_version, variable};
 use super::directories::DirectoryArguments;
@@ -293,10 +294,10 @@ pub(crate) fn is_only_voter_of_misplaced_log(
 pub(crate) fn review_format(
     options: &DoctorOptions,
     format: doctor::PlannedFormat<'_>,
-    notes: Vec<Note>,
+    notes: Vec<Diagnostic>,
     system: &dyn System,
     console: &mut dyn Console,
-) -> Vec<Note> {
+) -> Vec<Diagnostic> {
     let open = |path: &str| system.open_input_file(path);
     let progress = &mut Printer::new(system, console);
     let filesystem = system.filesystem();

@@ -6,13 +6,12 @@
 use krabka_format_command::console::Console;
 use krabka_format_command::format::{ParsedFormat, Prepared, has_meta_properties, hint, prepare};
 use krabka_format_command::system::System;
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::properties::{
-    FormatCommand, Kafka, NodeConfig, NodeEnvironment, ParsedConfig, Refusal, Review,
-    ServerProperties, Storage,
+    FormatCommand, Kafka, NodeConfig, NodeEnvironment, ParsedConfig, Review, ServerProperties,
+    Storage,
 };
 use krabka_format_disks::doctor::PlannedFormat;
-use krabka_format_formatter::Note;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::format::{FormatError, Plan, Run, note_on_refusal};
 use krabka_format_formatter::internal::log_directories::Survey;
 use krabka_format_formatter::internal::pasted::is_garbled;
@@ -28,7 +27,7 @@ pub(crate) struct Configuration {
     /// The result of all rules, if Kafka's tool accepts the file.
     pub(crate) review: Option<Review>,
     /// The notes and warnings that every run prints.
-    findings: Vec<ConfigFinding>,
+    findings: Vec<Diagnostic>,
     /// True if the node is new, or gets a directory whose path includes a comment or is garbled.
     pub(crate) has_new_paths: bool,
 }
@@ -37,7 +36,7 @@ impl Configuration {
     /// Reads a configuration. `findings` are the notes on the variables from which it was made.
     pub(crate) fn new(
         file: ServerProperties<'_>,
-        mut findings: Vec<ConfigFinding>,
+        mut findings: Vec<Diagnostic>,
         node_environment: &NodeEnvironment,
         files: &dyn InputFiles,
     ) -> Self {
@@ -62,10 +61,10 @@ impl Configuration {
     }
 
     /// Returns the notes and warnings that every run prints.
-    pub(crate) fn notes(&self) -> Vec<Note> {
+    pub(crate) fn notes(&self) -> Vec<Diagnostic> {
         let findings = self.findings.iter();
         findings
-            .map(|it| it.format_note(self.has_new_paths))
+            .map(|it| it.clone().in_format(self.has_new_paths))
             .collect()
     }
 }
@@ -76,7 +75,7 @@ pub(crate) fn validate(
     command: &FormatCommand<'_>,
     config: &NodeConfig,
     system: &dyn System,
-) -> Result<Prepared, Refusal> {
+) -> Result<Prepared, Diagnostic> {
     let prepared = prepare(invocation, system).map_err(|error| {
         let mut refusal = command.refusal(&error);
         let hints = [
@@ -84,7 +83,11 @@ pub(crate) fn validate(
             hint(invocation, &error),
         ];
         for hint in hints.into_iter().flatten() {
-            refusal.text = format!("{}\n{}", refusal.text, render::note(&hint).text());
+            refusal.set_text(format!(
+                "{}\n{}",
+                refusal.text(),
+                render::line_of(&hint).text()
+            ));
         }
         refusal
     })?;
@@ -98,7 +101,7 @@ pub(crate) struct DropInFormat<'a> {
     pub(crate) configuration: Configuration,
     pub(crate) kafka: &'a Kafka,
     /// Returns a note on the Kafka that is installed beside the command.
-    pub(crate) installation_note: &'a dyn Fn(&NodeConfig, &Plan) -> Option<Note>,
+    pub(crate) installation_note: &'a dyn Fn(&NodeConfig, &Plan) -> Option<Diagnostic>,
 }
 
 impl DropInFormat<'_> {

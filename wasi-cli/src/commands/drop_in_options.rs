@@ -3,11 +3,10 @@
 use krabka_format_command::format::{ParsedFormat, found_until};
 use krabka_format_command::system::Inputs;
 use krabka_format_command::usage::Usage;
-use krabka_format_config::properties::{
-    FormatCommand, FormatFlags, NodeConfig, QuorumFlag, Refusal,
-};
+use krabka_format_config::properties::{FormatCommand, FormatFlags, NodeConfig, QuorumFlag};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::RunOptions;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::flags::Flag;
 use krabka_format_formatter::internal::format::{NeededFor, RawSettings, note_on_product};
 
@@ -47,7 +46,7 @@ pub(crate) fn invocation(
     mut settings: RawSettings,
     arguments: &Arguments,
     inputs: &Inputs,
-) -> Result<ParsedFormat, Refusal> {
+) -> Result<ParsedFormat, Diagnostic> {
     settings.earlier_voter_lists = arguments
         .all(Flag::InitialControllers)
         .map(Into::into)
@@ -67,7 +66,7 @@ pub(crate) fn without_bootstrap(
     settings: RawSettings,
     arguments: &Arguments,
     inputs: &Inputs,
-) -> Result<ParsedFormat, Refusal> {
+) -> Result<ParsedFormat, Diagnostic> {
     let mut invocation = ParsedFormat::from_settings(settings, inputs).map_err(refusal)?;
     invocation.options.dry_run = arguments.has(Flag::DryRun);
     invocation.options.strict = arguments.has(Flag::Strict);
@@ -118,11 +117,11 @@ fn set_ignored(arguments: &Arguments, options: &mut RunOptions) -> Result<(), Us
     };
     let codes = arguments
         .ignored(parse)
-        .map_err(|refused| Usage::bare(arguments.hide_secrets(&refused.text)))?;
+        .map_err(|refused| Usage::bare(arguments.hide_secrets(refused.text())))?;
     options.ignored.extend(codes);
     Ok(())
 }
 
-fn refusal(usage: Usage) -> Refusal {
-    Refusal::new(Code::Usage, usage.text).only_ours()
+fn refusal(usage: Usage) -> Diagnostic {
+    Diagnostic::new(Code::Usage, usage.text).stricter_than_kafka()
 }

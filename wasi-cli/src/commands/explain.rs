@@ -1,12 +1,12 @@
 //! `krabka-format explain`: prints the meaning of a code or a rule, and how to fix it.
 
 use clap::Parser;
-use krabka_format_check::registry::{RuleExplanation, code_named, rule_explanation};
+use krabka_format_check::registry::{REGISTRY, code_named};
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::finish;
 use krabka_format_command::names;
-use krabka_format_config::finding::Severity;
 use krabka_format_disks::explain::explanation;
+use krabka_format_formatter::internal::diagnostics::{CheckEffect, Declaration, RefusalCase};
 use krabka_format_formatter::{Code, ExitCode};
 use serde::Serialize;
 
@@ -37,7 +37,7 @@ pub(crate) struct ExplainArguments {
 #[derive(Debug, Clone)]
 pub(crate) enum Subject {
     Code(Code),
-    Rule(RuleExplanation),
+    Rule(&'static Declaration),
 }
 
 fn subject(typed: &str) -> Result<Subject, String> {
@@ -46,7 +46,7 @@ fn subject(typed: &str) -> Result<Subject, String> {
         .trim_matches(['[', ']', ' '])
         .to_ascii_lowercase()
         .replace('_', "-");
-    if let Some(explanation) = rule_explanation(&name) {
+    if let Some(explanation) = REGISTRY.named(&name) {
         return Ok(Subject::Rule(explanation));
     }
     code_named(&name)
@@ -60,7 +60,7 @@ fn subject(typed: &str) -> Result<Subject, String> {
 }
 
 /// Prints the explanation of a rule, and returns the exit code.
-pub(crate) fn run_rule(explanation: &RuleExplanation, console: &mut dyn Console) -> ExitCode {
+pub(crate) fn run_rule(explanation: &Declaration, console: &mut dyn Console) -> ExitCode {
     let lines = render::rule_explanation(explanation, console.screen());
     console.print_all(&lines);
     finish(ExitCode::Success, console)
@@ -88,8 +88,8 @@ enum Explained<'a> {
         code: Code,
         rule: &'a str,
         severity: &'a str,
-        meaning: &'a str,
-        advice: &'a str,
+        meaning: String,
+        advice: String,
     },
 }
 
@@ -107,17 +107,15 @@ pub(crate) fn run_json(subject: &Subject, console: &mut dyn Console) -> ExitCode
         }
         Subject::Rule(explained) => Explained::Rule {
             code: explained.rule.code,
-            rule: explained.rule.name,
-            severity: match explained.rule.severity {
-                Severity::Error
-                | Severity::ErrorAtFirstStart
-                | Severity::Defect
-                | Severity::DeploymentDefect => "error",
-                Severity::NeedsVersion | Severity::Warning | Severity::StrictNote => "strictNote",
-                Severity::FormatWarning | Severity::Note => "note",
+            rule: explained.rule.name.unwrap_or_default(),
+            severity: match explained.rule.check {
+                _ if explained.rule.refusal_case == Some(RefusalCase::NewNode) => "error",
+                CheckEffect::Error | CheckEffect::Defect => "error",
+                CheckEffect::NeedsVersion | CheckEffect::Strict => "strictNote",
+                CheckEffect::Note => "note",
             },
-            meaning: &explained.meaning,
-            advice: &explained.advice,
+            meaning: explained.readable_meaning(),
+            advice: explained.readable_advice(),
         },
     };
     print_json(&explained, console)

@@ -4,8 +4,9 @@ use clap::{ArgAction, Parser};
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::{finish, finish_with_error};
 use krabka_format_command::names;
-use krabka_format_config::properties::{Kafka, Refusal};
+use krabka_format_config::properties::Kafka;
 use krabka_format_formatter::features::{Feature, MetadataVersion};
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::features::{
     Dependency, DependencyError, FeatureError, KafkaRelease, feature_dependency, version_mapping,
 };
@@ -95,7 +96,7 @@ pub enum FeatureQuestion {
         features: Vec<String>,
     },
     /// The error for a request for the default levels of a Kafka that is newer than the known ones.
-    Refused(Refusal),
+    Refused(Diagnostic),
 }
 
 impl VersionMappingArguments {
@@ -131,14 +132,14 @@ impl FeatureDependenciesArguments {
 /// Prints the answer or the error as text, and returns the exit code.
 pub(crate) fn run(options: &FeatureQuestion, console: &mut dyn Console) -> ExitCode {
     print(options, false, console)
-        .unwrap_or_else(|refusal| finish_with_error(refusal.code, &refusal.text, console))
+        .unwrap_or_else(|refusal| finish_with_error(refusal.code(), &refusal.text(), console))
 }
 
 pub(super) fn print(
     options: &FeatureQuestion,
     is_json: bool,
     console: &mut dyn Console,
-) -> Result<ExitCode, Refusal> {
+) -> Result<ExitCode, Diagnostic> {
     match options {
         FeatureQuestion::Refused(refusal) => Err(refusal.clone()),
         FeatureQuestion::Levels(release) => {
@@ -179,9 +180,9 @@ pub(crate) fn print_levels(
     release: Option<&str>,
     is_json: bool,
     console: &mut dyn Console,
-) -> Result<ExitCode, Refusal> {
+) -> Result<ExitCode, Diagnostic> {
     let version = metadata_version(kafka, release)
-        .map_err(|error| Refusal::new(Code::UnknownRelease, error))?;
+        .map_err(|error| Diagnostic::new(Code::UnknownRelease, error))?;
     let mut levels = Vec::new();
     for (feature, level) in version_mapping(version) {
         if let Some(highest) = kafka.map_or(Some(level), |kafka| kafka.highest_level(feature)) {
@@ -212,8 +213,8 @@ pub(crate) fn print_dependencies<'a>(
     features: impl Iterator<Item = &'a str>,
     is_json: bool,
     console: &mut dyn Console,
-) -> Result<ExitCode, Refusal> {
-    let refused = |error: DependencyError| Refusal::new(error.code(), error);
+) -> Result<ExitCode, Diagnostic> {
+    let refused = |error: DependencyError| Diagnostic::new(error.code(), error);
     let mut dependencies = Vec::new();
     for text in features {
         let dependency = feature_dependency(text).map_err(refused)?;

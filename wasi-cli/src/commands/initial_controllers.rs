@@ -6,8 +6,8 @@ use krabka_format_command::console::Console;
 use krabka_format_command::exit::finish;
 use krabka_format_command::names;
 use krabka_format_command::system::{Inputs, System};
-use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::filesystem::Fault;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::voters::{Voter, VoterSet};
 use krabka_format_formatter::{ExitCode, Note};
 use serde::Serialize;
@@ -99,7 +99,7 @@ impl InitialControllersInvocation {
         &self,
         controllers: &mut InitialControllers,
         context: &mut CommandContext<'_>,
-    ) -> Result<VoterSet, Refusal> {
+    ) -> Result<VoterSet, Diagnostic> {
         let dialect = kafka_version::detect(context)?.dialect;
         for operand in &self.controllers {
             if InitialControllers::is_value(operand) {

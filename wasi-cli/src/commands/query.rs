@@ -43,8 +43,8 @@ impl QueryInvocation {
             Query::Explain(subject) => Ok(explain::run_json(subject, console)),
         };
         printed.unwrap_or_else(|refusal| {
-            console.print(&render::refused_json(refusal.code, refusal.text.clone()));
-            finish_with_error(refusal.code, &refusal.text, console)
+            console.print(&render::refused_json(refusal.code(), refusal.text().into()));
+            finish_with_error(refusal.code(), &refusal.text(), console)
         })
     }
 }

@@ -5,9 +5,9 @@ use krabka_format_command::console::Console;
 use krabka_format_command::exit::{finish, finish_with_format_error};
 use krabka_format_command::names;
 use krabka_format_command::system::System;
-use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::format::FormatError;
 use serde::Serialize;
 
@@ -55,10 +55,10 @@ pub(crate) fn run_json(
     count: u16,
     system: &mut dyn System,
     console: &mut dyn Console,
-) -> Result<ExitCode, Refusal> {
+) -> Result<ExitCode, Diagnostic> {
     let ids = (0..count)
         .map(|_| Ok(Uuid::generate(system, &|_| false)?.to_string()))
         .collect::<Result<Vec<String>, FormatError>>()
-        .map_err(|error| Refusal::new(error.code(), error))?;
+        .map_err(|error| Diagnostic::new(error.code(), error))?;
     Ok(print_json(&Ids { ids }, console))
 }

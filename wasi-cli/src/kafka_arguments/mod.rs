@@ -7,8 +7,8 @@ use std::cmp::Reverse;
 use krabka_format_command::argument_mistakes::{KnownFlags, Swallowed};
 use krabka_format_command::names;
 use krabka_format_command::secret_arguments::{HiddenArgument, is_secret_setting};
-use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::Code;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::flags::{self, Flag};
 use krabka_format_formatter::internal::shown::{Shown, looks_like_a_credential};
 use zeroize::Zeroizing;
@@ -126,10 +126,10 @@ impl Arguments {
     pub(crate) fn ignored<T>(
         &self,
         parse: fn(&str) -> Result<T, &'static str>,
-    ) -> Result<Vec<T>, Refusal> {
+    ) -> Result<Vec<T>, Diagnostic> {
         let parsed = |name| {
             let refusal = |why| format!("--ignore {}: {why}", Shown(name));
-            parse(name).map_err(|why| Refusal::new(Code::Usage, refusal(why)))
+            parse(name).map_err(|why| Diagnostic::new(Code::Usage, refusal(why)))
         };
         let lists = self.all(Flag::Ignore);
         lists.flat_map(|list| list.split(',')).map(parsed).collect()

@@ -1,8 +1,8 @@
 //! `kafka-storage version-mapping` and `feature-dependencies`, limited to the feature levels of the
 //! detected Kafka version.
 
-use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::flags::Flag;
 
 use crate::commands::configuration::{CommandContext, kafka_version};
@@ -12,7 +12,7 @@ use crate::kafka_arguments::Arguments;
 pub(super) fn version_mapping(
     arguments: &Arguments,
     context: &mut CommandContext<'_>,
-) -> Result<ExitCode, Refusal> {
+) -> Result<ExitCode, Diagnostic> {
     let found = kafka_version::detect(context)?;
     let given = arguments.get(Flag::Release);
     if let (None, Some(refusal)) = (given, found.why_not_known) {
@@ -25,7 +25,7 @@ pub(super) fn version_mapping(
 pub(super) fn dependencies(
     arguments: &Arguments,
     context: &mut CommandContext<'_>,
-) -> Result<ExitCode, Refusal> {
+) -> Result<ExitCode, Diagnostic> {
     let kafka = kafka_version::detect(context)?.dialect.release;
     let features = arguments.all(Flag::Feature);
     print_dependencies(Some(kafka), features, context.is_json, context.console)

@@ -6,16 +6,18 @@ use std::ops::ControlFlow;
 use krabka_format_command::format::{Prepared, finish_success, prepare};
 use krabka_format_command::system::{MAX_INPUT_BYTES, System};
 use krabka_format_config::properties::{
-    Dialect, FormatCommand, Kafka, NodeConfig, NodeEnvironment, ParsedConfig, Refusal, Sources,
+    Dialect, FormatCommand, Kafka, NodeConfig, NodeEnvironment, ParsedConfig, Sources, waived,
 };
+use krabka_format_config::registry::hint;
 use krabka_format_formatter::filesystem::Fault;
 use krabka_format_formatter::format::{Event, Report};
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::flags::Flag;
 use krabka_format_formatter::internal::format::{
     FormatError, GuestAccess, Plan, Run, check_on_host, check_outside, note_on_product,
 };
 use krabka_format_formatter::internal::json::with_exit_code;
-use krabka_format_formatter::{Code, ExitCode, Note};
+use krabka_format_formatter::{Code, ExitCode};
 
 use super::format_output::{error_message, lines};
 use super::{help, missing_flags};
@@ -31,7 +33,7 @@ struct ValidatedFormat {
     /// True if the user gave a release or a feature level.
     has_levels: bool,
     /// Notes about the errors that were tolerated because the node is already formatted.
-    waived: Vec<Note>,
+    waived: Vec<Diagnostic>,
 }
 
 /// Lists the missing flags of a format that lacks a required one. Other errors are ignored here.
@@ -54,7 +56,7 @@ pub(super) fn print_missing_flags(arguments: &Arguments, context: &mut CommandCo
 pub(super) fn run(
     arguments: &Arguments,
     context: &mut CommandContext<'_>,
-) -> Result<ExitCode, Refusal> {
+) -> Result<ExitCode, Diagnostic> {
     let (validated, kafka, configuration) = match read_and_validate(arguments, context)? {
         ControlFlow::Continue(ready) => ready,
         ControlFlow::Break(exit_code) => return Ok(exit_code),
@@ -90,7 +92,7 @@ pub(super) fn prepare_for_sandbox(
     arguments: &Arguments,
     context: &mut CommandContext<'_>,
     environment: &[(OsString, OsString)],
-) -> Result<ControlFlow<ExitCode, Prepared>, Refusal> {
+) -> Result<ControlFlow<ExitCode, Prepared>, Diagnostic> {
     let (validated, kafka, configuration) = match read_and_validate(arguments, context)? {
         ControlFlow::Continue(ready) => ready,
         ControlFlow::Break(exit_code) => return Ok(ControlFlow::Break(exit_code)),
@@ -99,7 +101,7 @@ pub(super) fn prepare_for_sandbox(
         request, options, ..
     } = &validated.prepared;
     let mut refusals = literal_passwords(&configuration, context, kafka.dialect, environment)?;
-    refusals.retain(|note| options.refuses(note.code, note.severity()));
+    refusals.retain(|note| options.refuses(note));
     let checked = if refusals.is_empty() {
         let access = GuestAccess::Everything;
         check_outside(request, options, access, context.system, &mut |_| ())
@@ -123,7 +125,7 @@ fn literal_passwords(
     context: &CommandContext<'_>,
     dialect: Dialect,
     environment: &[(OsString, OsString)],
-) -> Result<Vec<Note>, Refusal> {
+) -> Result<Vec<Diagnostic>, Diagnostic> {
     let (Ok(config), Some(_)) = (&configuration.parsed.config, &configuration.review) else {
         return Ok(Vec::new());
     };
@@ -135,7 +137,7 @@ fn literal_passwords(
     let file = load::properties(context, dialect)?.file.with_sources(&host);
     let findings = config.check_passwords(&file).into_iter();
     Ok(findings
-        .map(|finding| finding.format_note(configuration.has_new_paths))
+        .map(|finding| finding.in_format(configuration.has_new_paths))
         .collect())
 }
 
@@ -163,12 +165,12 @@ impl Sources for HostSources<'_> {
 fn read_and_validate(
     arguments: &Arguments,
     context: &mut CommandContext<'_>,
-) -> Result<ControlFlow<ExitCode, (ValidatedFormat, Kafka, Configuration)>, Refusal> {
+) -> Result<ControlFlow<ExitCode, (ValidatedFormat, Kafka, Configuration)>, Diagnostic> {
     // A rerun can do without a valid --kafka-version.
     let detected = kafka_version::detect(context);
     let kafka = detected
         .clone()
-        .unwrap_or_else(|refusal| Kafka::new(Err(refusal)));
+        .unwrap_or_else(|refusal| Kafka::new(Err(refusal.into())));
     let configuration = load::properties(context, kafka.dialect).map(|loaded| {
         Configuration::new(
             loaded.file,
@@ -195,7 +197,7 @@ fn read_and_validate(
     );
     let config_notes = configuration.notes();
     let mut validated = validated.map_err(|error| {
-        let notes = config_notes.iter().map(render::note);
+        let notes = config_notes.iter().map(render::line_of);
         context.console.print_all(&notes.collect::<Vec<_>>());
         missing_flags::print(&error.missing_flags, context);
         with_hint(error.refusal)
@@ -210,7 +212,7 @@ fn read_and_validate(
 fn refuse_without_cluster_id(
     missing: &[&str],
     context: &mut CommandContext<'_>,
-) -> Result<ExitCode, Refusal> {
+) -> Result<ExitCode, Diagnostic> {
     if context.node.is_from_environment {
         return Err(environment::cluster_id_not_set(context));
     }
@@ -224,9 +226,9 @@ fn refuse_without_cluster_id(
 }
 
 /// Appends advice, because Kafka's message often says what is wrong, but not how to fix it.
-fn with_hint(mut refusal: Refusal) -> Refusal {
-    if let Some(hint) = refusal.hint() {
-        refusal.text = format!("{}\nNote: {hint}", refusal.text);
+fn with_hint(mut refusal: Diagnostic) -> Diagnostic {
+    if let Some(hint) = hint(&refusal) {
+        refusal.set_text(format!("{}\nNote: {hint}", refusal.text()));
     }
     refusal
 }
@@ -244,12 +246,12 @@ fn format_node_environment(context: &CommandContext<'_>) -> NodeEnvironment {
 
 /// The reason why a format is invalid, and the flags that it lacks.
 struct ValidationError {
-    refusal: Refusal,
+    refusal: Diagnostic,
     missing_flags: Vec<&'static str>,
 }
 
-impl From<Refusal> for ValidationError {
-    fn from(refusal: Refusal) -> Self {
+impl From<Diagnostic> for ValidationError {
+    fn from(refusal: Diagnostic) -> Self {
         let missing_flags = Vec::new();
         Self {
             refusal,
@@ -264,7 +266,7 @@ fn validate(
     arguments: &Arguments,
     context: &CommandContext<'_>,
     command: &FormatCommand<'_>,
-    invalid_version: Option<Refusal>,
+    invalid_version: Option<Diagnostic>,
     parsed: &ParsedConfig,
 ) -> Result<ValidatedFormat, ValidationError> {
     let storage = parsed.storage.as_ref();
@@ -298,7 +300,10 @@ fn validate(
     Ok(ValidatedFormat {
         prepared,
         has_levels: false,
-        waived: vec![refusal.waived("the metadata log directory is formatted already")],
+        waived: vec![waived(
+            &refusal,
+            "the metadata log directory is formatted already",
+        )],
     })
 }
 
@@ -307,7 +312,7 @@ fn validate_all_values(
     context: &CommandContext<'_>,
     command: &FormatCommand<'_>,
     config: &NodeConfig,
-) -> Result<ValidatedFormat, Refusal> {
+) -> Result<ValidatedFormat, Diagnostic> {
     let chosen = command.choose(config)?;
     let invocation = drop_in_options::invocation(chosen.settings, arguments, context.inputs)?;
     Ok(ValidatedFormat {
@@ -340,7 +345,7 @@ impl Installation {
     }
 
     /// Warns of jars that do not support the planned feature levels, and of Confluent Server.
-    fn note(&self, config: &NodeConfig, plan: &Plan, prepared: &Prepared) -> Option<Note> {
+    fn note(&self, config: &NodeConfig, plan: &Plan, prepared: &Prepared) -> Option<Diagnostic> {
         match self {
             Self::Overridden { named, jars } => {
                 let jars = jars.filter(|_| plan.formats_metadata())?;
@@ -404,7 +409,7 @@ fn print_result(
     };
     let text = match (&error, &kafka.why_not_known) {
         // That text names the version, and where it was found.
-        (FormatError::NewerKafka, Some(refusal)) => refusal.text.clone(),
+        (FormatError::NewerKafka, Some(refusal)) => refusal.text().into(),
         _ => error_message(&error, &report),
     };
     context

@@ -1,8 +1,9 @@
 //! `kafka-storage info`, with the output of Kafka's tool.
 
 use krabka_format_command::exit::finish;
-use krabka_format_config::properties::{Refusal, Storage};
+use krabka_format_config::properties::Storage;
 use krabka_format_disks::info::DirectoryInfo;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::log_directories::DirectoryState;
 use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
@@ -21,7 +22,7 @@ struct InfoReport {
     problems: Vec<String>,
 }
 
-pub(super) fn run(context: &mut CommandContext<'_>) -> Result<ExitCode, Refusal> {
+pub(super) fn run(context: &mut CommandContext<'_>) -> Result<ExitCode, Diagnostic> {
     let storage = storage(context)?;
     let mut report = InfoReport::default();
     for path in storage.directories() {

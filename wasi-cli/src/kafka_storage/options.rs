@@ -2,8 +2,8 @@
 
 use krabka_format_check::cluster::OutsideName;
 use krabka_format_check::discovery::{Program, Request};
-use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::Code;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::flags::Flag;
 use krabka_format_formatter::internal::shown::Shown;
 use zeroize::Zeroizing;
@@ -30,10 +30,10 @@ pub(super) fn node(arguments: &Arguments) -> NodeOptions {
 }
 
 /// Builds the request of `check`.
-pub(super) fn check(arguments: &Arguments) -> Result<Request, Refusal> {
+pub(super) fn check(arguments: &Arguments) -> Result<Request, Diagnostic> {
     if arguments.has(Flag::Json) && arguments.has(Flag::GitHub) {
         let text = "--github cannot be used with --json";
-        return Err(Refusal::new(Code::Usage, text));
+        return Err(Diagnostic::new(Code::Usage, text));
     }
     let mut request = Request::default();
     request.paths.clone_from(&arguments.files);
@@ -46,7 +46,7 @@ pub(super) fn check(arguments: &Arguments) -> Result<Request, Refusal> {
     request.is_strict = arguments.has(Flag::Strict);
     let outside = |name: &str| {
         let refusal = |why| format!("--outside-name {}: {why}", Shown(name));
-        (name.parse::<OutsideName>()).map_err(|why| Refusal::new(Code::Usage, refusal(why)))
+        (name.parse::<OutsideName>()).map_err(|why| Diagnostic::new(Code::Usage, refusal(why)))
     };
     let names = arguments.all(Flag::OutsideName).map(outside);
     request.outside = names.collect::<Result<_, _>>()?;

@@ -6,8 +6,8 @@ use krabka_format_command::console::{Console, Styled};
 use krabka_format_command::exit::{finish, print_usage};
 use krabka_format_command::names;
 use krabka_format_command::system::{Inputs, System};
-use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::flags::Flag;
 
 use super::{features, format, help, info, options, properties};
@@ -96,7 +96,7 @@ pub(super) fn run_with(
 /// usage error.
 pub(super) fn parse_and_run(
     mut context: CommandContext<'_>,
-    execute: impl FnOnce(&Arguments, &mut CommandContext<'_>) -> Result<ExitCode, Refusal>,
+    execute: impl FnOnce(&Arguments, &mut CommandContext<'_>) -> Result<ExitCode, Diagnostic>,
 ) -> ExitCode {
     let inputs = context.inputs;
     let arguments = match parser::parse(&inputs.arguments, context.system) {
@@ -117,13 +117,13 @@ pub(super) fn parse_and_run(
     if arguments.command.exists_in_kafka() {
         context.syntax = Syntax::Kafka;
     }
-    let without_secrets = |mut refusal: Refusal| {
-        refusal.text = arguments.hide_secrets(&refusal.text);
+    let without_secrets = |mut refusal: Diagnostic| {
+        refusal.set_text(arguments.hide_secrets(refusal.text()));
         // A swallowed flag makes a value invalid, or a required flag absent, before it is reported.
         for mistake in arguments.mistakes() {
             let text = mistake.to_string();
-            if !refusal.text.contains(&text) {
-                refusal.text = format!("{}\nNote: {text}", refusal.text);
+            if !refusal.text().contains(&text) {
+                refusal.set_text(format!("{}\nNote: {text}", refusal.text()));
             }
         }
         refusal
@@ -131,7 +131,10 @@ pub(super) fn parse_and_run(
     context.run(|context| execute(&arguments, context).map_err(without_secrets))
 }
 
-fn execute(arguments: &Arguments, context: &mut CommandContext<'_>) -> Result<ExitCode, Refusal> {
+fn execute(
+    arguments: &Arguments,
+    context: &mut CommandContext<'_>,
+) -> Result<ExitCode, Diagnostic> {
     match arguments.command {
         Command::Format => format::run(arguments, context),
         Command::Info if context.is_json => configured::run(&Task::Info, context),

@@ -4,8 +4,8 @@
 use krabka_format_command::exit::finish;
 use krabka_format_config::mask;
 use krabka_format_config::mask::known::is_harmless;
-use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::filesystem::{Directory, EntryKind, Fault, Owner, Readers};
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::flags::Flag;
 use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode, Note};
@@ -20,7 +20,7 @@ const MAY_HOLD_SECRET: &str = "The configuration has a secret, or a key that may
 pub(super) fn run(
     arguments: &Arguments,
     context: &mut CommandContext<'_>,
-) -> Result<ExitCode, Refusal> {
+) -> Result<ExitCode, Diagnostic> {
     context.node.is_written = true;
     let dialect = kafka_version::detect(context)?.dialect;
     let loaded = load::properties(context, dialect)?;
@@ -31,7 +31,7 @@ pub(super) fn run(
     match arguments.get(Flag::Output).map(String::from) {
         Some(path) if path != "-" => write_atomically(context, &path, text.as_bytes(), has_secret)?,
         // Standard output often ends up in a container's log, or in a file that everybody can read.
-        None if has_secret => return Err(Refusal::new(Code::Usage, MAY_HOLD_SECRET)),
+        None if has_secret => return Err(Diagnostic::new(Code::Usage, MAY_HOLD_SECRET)),
         Some(_) | None => text.lines().for_each(|line| context.print_data(line)),
     }
     Ok(finish(ExitCode::Success, context.console))
@@ -43,8 +43,8 @@ fn write_atomically(
     path: &str,
     bytes: &[u8],
     has_secret: bool,
-) -> Result<(), Refusal> {
-    let failed = |fault: Fault| Refusal::new(fault.code(), fault.at(path));
+) -> Result<(), Diagnostic> {
+    let failed = |fault: Fault| Diagnostic::new(fault.code(), fault.at(path));
     let (folder, name) = match path.rsplit_once('/') {
         Some(("", name)) => ("/", name),
         Some(parts) => parts,
@@ -53,7 +53,7 @@ fn write_atomically(
     let opened = context.system.filesystem().open(folder).map_err(failed)?;
     if !opened.missing.is_empty() {
         let text = format!("--output: create the directory {} first", Shown(folder));
-        return Err(Refusal::new(Code::Usage, text));
+        return Err(Diagnostic::new(Code::Usage, text));
     }
     // A rename would replace a link or a device itself, such as /dev/stdout.
     if ["", ".", ".."].contains(&name)
@@ -63,9 +63,9 @@ fn write_atomically(
         )
     {
         let text = format!("--output: '{}' is not a regular file", Shown(path));
-        return Err(Refusal::new(Code::Usage, text));
+        return Err(Diagnostic::new(Code::Usage, text));
     }
-    let unavailable = |error| Refusal::new(Code::NoEntropy, error);
+    let unavailable = |error| Diagnostic::new(Code::NoEntropy, error);
     let random = u128::from_be_bytes(context.system.draw().map_err(unavailable)?);
     let temporary = format!(".{random:032x}.tmp");
     // Only its owner may read the file, and the node must be able to (INV-16). But a user who has

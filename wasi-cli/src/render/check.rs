@@ -9,7 +9,7 @@ use krabka_format_formatter::{Code, ExitCode};
 
 use super::Line;
 use super::annotations::without_workflow_command;
-use super::diagnostic::{Detail, Diagnostic, Location, Severity, SourceFiles};
+use super::diagnostic::{Annotated, Colour, Detail, Location, SourceFiles};
 use super::explain::explain_rule_hint;
 use super::note_groups::{NoteGroup, note_groups, short_list};
 use super::wrap::wrap_escaped;
@@ -183,20 +183,20 @@ pub(crate) fn check_result_on_screen(
     };
     let mut summary = wrap_escaped(&(totals(checked, layout) + &rules), screen.width);
     if errors(checked).next().is_some() {
-        summary = Severity::Error.paint(&summary, screen);
+        summary = Colour::Error.paint(&summary, screen);
     }
     lines.push(Line::stdout(summary));
     lines
 }
 
-fn diagnostic<'a>(finding: &'a Finding, files: &'a SourceFiles) -> Diagnostic<'a> {
+fn diagnostic<'a>(finding: &'a Finding, files: &'a SourceFiles) -> Annotated<'a> {
     let path = finding.file.as_deref().or(files.first_path());
     let line = finding.line;
-    let mut diagnostic = Diagnostic {
-        severity: if finding.counts() {
-            Severity::Error
+    let mut diagnostic = Annotated {
+        colour: if finding.counts() {
+            Colour::Error
         } else {
-            Severity::Note
+            Colour::Note
         },
         label: if finding.counts() { "error" } else { "note" },
         code: finding.code,

@@ -28,17 +28,17 @@ pub(super) struct Location<'a> {
     pub(super) line: usize,
 }
 
-/// The severity of a finding, which decides its colour.
+/// The colours of the labels.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Severity {
+pub(super) enum Colour {
     Error,
     Warning,
     Note,
 }
 
 /// A finding of any command, ready to be rendered.
-pub(super) struct Diagnostic<'a> {
-    pub(super) severity: Severity,
+pub(super) struct Annotated<'a> {
+    pub(super) colour: Colour,
     pub(super) label: &'a str,
     pub(super) code: Code,
     pub(super) title: &'a str,
@@ -87,7 +87,7 @@ impl SourceFiles {
     }
 }
 
-impl Severity {
+impl Colour {
     fn style(self) -> Style {
         match self {
             Self::Error => AnsiColor::BrightRed.on_default().bold(),
@@ -96,7 +96,7 @@ impl Severity {
         }
     }
 
-    /// Returns the text in the colour of this severity.
+    /// Returns the text in this colour.
     pub(super) fn paint(self, text: &str, screen: Screen) -> String {
         if screen.has_colours {
             let style = self.style();
@@ -107,15 +107,10 @@ impl Severity {
     }
 }
 
-impl<'a> Diagnostic<'a> {
-    pub(super) const fn new(
-        severity: Severity,
-        label: &'a str,
-        code: Code,
-        title: &'a str,
-    ) -> Self {
+impl<'a> Annotated<'a> {
+    pub(super) const fn new(colour: Colour, label: &'a str, code: Code, title: &'a str) -> Self {
         Self {
-            severity,
+            colour,
             label,
             code,
             title,
@@ -146,10 +141,10 @@ impl<'a> Diagnostic<'a> {
         let is_one_sentence = !self.title.contains(". ");
         let title = self.title.strip_suffix('.').filter(|_| is_one_sentence);
         let text = beside_label(title.unwrap_or(self.title), width);
-        let title = match self.severity {
-            Severity::Error => Level::ERROR.with_name(label).primary_title(text),
-            Severity::Warning => Level::WARNING.with_name(label).primary_title(text),
-            Severity::Note => Level::NOTE.with_name(label).secondary_title(text),
+        let title = match self.colour {
+            Colour::Error => Level::ERROR.with_name(label).primary_title(text),
+            Colour::Warning => Level::WARNING.with_name(label).primary_title(text),
+            Colour::Note => Level::NOTE.with_name(label).secondary_title(text),
         };
         let mut group = Group::with_title(title.id(code));
         if let Some(location) = self.location {
@@ -170,7 +165,7 @@ impl<'a> Diagnostic<'a> {
             );
         }
         let renderer = if screen.has_colours {
-            Renderer::styled().note(Severity::Note.style())
+            Renderer::styled().note(Colour::Note.style())
         } else {
             Renderer::plain()
         };

@@ -8,7 +8,7 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::internal::shown::{Shown, counted};
 
-use super::diagnostic::{Detail, Diagnostic, Severity, SourceFiles};
+use super::diagnostic::{Annotated, Colour, Detail, SourceFiles};
 use super::explain::explain_hint;
 use super::wrap::wrap_escaped;
 use super::{Label, Line};
@@ -84,8 +84,8 @@ pub(crate) fn examination_on_screen(
 pub(super) fn coloured_verdict(verdict: Verdict, screen: Screen) -> String {
     match verdict {
         Verdict::Starts => verdict.name().into(),
-        Verdict::Unknown => Severity::Warning.paint(verdict.name(), screen),
-        _ => Severity::Error.paint(verdict.name(), screen),
+        Verdict::Unknown => Colour::Warning.paint(verdict.name(), screen),
+        _ => Colour::Error.paint(verdict.name(), screen),
     }
 }
 
@@ -108,16 +108,16 @@ fn summary(answer: &Examination) -> String {
 }
 
 /// Returns a finding without its details.
-pub(super) fn headline(entry: &Entry) -> Diagnostic<'_> {
+pub(super) fn headline(entry: &Entry) -> Annotated<'_> {
     if entry.ignored {
-        return Diagnostic::new(Severity::Note, "ignored", entry.code, &entry.message);
+        return Annotated::new(Colour::Note, "ignored", entry.code, &entry.message);
     }
     let severity = match entry.consequence {
-        Effect::Note => Severity::Note,
-        Effect::Unknown => Severity::Warning,
-        _ => Severity::Error,
+        Effect::Note => Colour::Note,
+        Effect::Unknown => Colour::Warning,
+        _ => Colour::Error,
     };
-    Diagnostic::new(
+    Annotated::new(
         severity,
         entry.consequence.name(),
         entry.code,

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_check::registry::RuleExplanation;
 use krabka_format_check::report::Finding;
 use krabka_format_command::render::Screen;
-use krabka_format_config::finding::{InFormat, Severity};
 use krabka_format_disks::explain::Explanation;
 use krabka_format_formatter::Code;
+use krabka_format_formatter::internal::diagnostics::{
+    CheckEffect, Declaration, FormatEffect, RefusalCase,
+};
 
 use super::Line;
 use super::wrap::wrap_escaped;
@@ -35,32 +36,33 @@ pub(crate) fn code_explanation(
 }
 
 /// Returns the meaning, the advice and the severity of one rule.
-pub(crate) fn rule_explanation(explanation: &RuleExplanation, screen: Option<Screen>) -> Vec<Line> {
-    let name = explanation.rule.name;
-    let code = explanation.rule.code;
-    let severity = match explanation.rule.severity {
-        Severity::Error | Severity::ErrorAtFirstStart | Severity::DeploymentDefect => "an error",
-        Severity::Defect => "an error, and a warning of a format",
-        Severity::NeedsVersion => "a note that fails the check until the Kafka version is given",
-        Severity::Warning if explanation.rule.in_format == InFormat::RefusesNewNode => {
-            "an error, and a first format refuses it"
-        }
-        Severity::Warning => "a note that fails --strict, and a warning of a format",
-        Severity::FormatWarning | Severity::Note
-            if explanation.rule.in_format == InFormat::RefusesNewPath =>
-        {
+pub(crate) fn rule_explanation(declaration: &Declaration, screen: Option<Screen>) -> Vec<Line> {
+    let rule = declaration.rule;
+    let (name, code) = (rule.name.unwrap_or_default(), rule.code);
+    let warns = rule.format >= FormatEffect::Warn;
+    let severity = match (rule.check, rule.refusal_case) {
+        (CheckEffect::Defect, _) if warns => "an error, and a warning of a format",
+        (CheckEffect::Error | CheckEffect::Defect, _) => "an error",
+        (_, Some(RefusalCase::NewNode)) => "an error, and a first format refuses it",
+        (_, Some(RefusalCase::NewPath)) => {
             "an error if it changes the path of a log directory, and otherwise a note"
         }
-        Severity::FormatWarning => "a note, and a warning of a format",
-        Severity::StrictNote => "a note that fails --strict",
-        Severity::Note if code == Code::NotChecked => {
+        (CheckEffect::NeedsVersion, None) => {
+            "a note that fails the check until the Kafka version is given"
+        }
+        (CheckEffect::Strict, None) if warns => {
+            "a note that fails --strict, and a warning of a format"
+        }
+        (CheckEffect::Strict, None) => "a note that fails --strict",
+        (CheckEffect::Note, None) if warns => "a note, and a warning of a format",
+        (CheckEffect::Note, None) if code == Code::NotChecked => {
             "a note, which fails the check if no part of a node was checked, and otherwise --strict"
         }
-        Severity::Note => "a note that passes --strict",
+        (CheckEffect::Note, None) => "a note that passes --strict",
     };
     let paragraphs = [
-        format!("{name}: {}", explanation.meaning),
-        format!("What to do: {}", explanation.advice),
+        format!("{name}: {}", declaration.readable_meaning()),
+        format!("What to do: {}", declaration.readable_advice()),
         format!(
             "For check, this is {severity}. Its code is {code}. To accept it, pass --ignore {name}."
         ),

@@ -21,7 +21,7 @@ mod tiers;
 mod wrap;
 
 pub(crate) use krabka_format_command::render::{
-    Line, Screen, Stream, ending, findings, note, refused_json,
+    Line, Screen, Stream, ending, findings, line_of, note, refused_json,
 };
 pub(crate) use krabka_format_command::render::{dumped, format_stored, format_summary};
 

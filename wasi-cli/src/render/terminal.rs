@@ -3,7 +3,7 @@
 use krabka_format_command::render::Screen;
 use krabka_format_formatter::Code;
 
-use super::diagnostic::{Diagnostic, Severity, SourceFiles};
+use super::diagnostic::{Annotated, Colour, SourceFiles};
 use super::wrap::wrap_long_lines;
 use super::{Label, Line, Stream};
 
@@ -40,13 +40,13 @@ pub(crate) fn coloured(line: &Line) -> String {
 
 /// Converts a note, a warning or an error to a finding. A usage error keeps the layout of its
 /// parser.
-fn finding<'a>(line: &Line, text: &'a str) -> Option<Diagnostic<'a>> {
+fn finding<'a>(line: &Line, text: &'a str) -> Option<Annotated<'a>> {
     let code = line.code.filter(|code| *code != Code::Usage)?;
     let title = text.split_once(' ').map_or(text, |(_label, title)| title);
     Some(match line.label {
-        Some(Label::Note) => Diagnostic::new(Severity::Note, "note", code, title),
-        Some(Label::Warning) => Diagnostic::new(Severity::Warning, "warning", code, title),
-        None if line.is_error => Diagnostic::new(Severity::Error, "error", code, text),
+        Some(Label::Note) => Annotated::new(Colour::Note, "note", code, title),
+        Some(Label::Warning) => Annotated::new(Colour::Warning, "warning", code, title),
+        None if line.is_error => Annotated::new(Colour::Error, "error", code, text),
         None => return None,
     })
 }

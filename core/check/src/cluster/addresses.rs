@@ -6,12 +6,10 @@ use alloc::vec::Vec;
 use core::ptr;
 
 use krabka_format_config::cluster::node::{ClusterNode, brokers};
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::properties::address::is_unknown_host;
 use krabka_format_config::properties::keys::{ADVERTISED, BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
 use krabka_format_config::properties::listeners::Listener;
-use krabka_format_config::rule::declare_rules;
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 use krabka_format_formatter::internal::voters::reachability::{
     Destination, is_own_machine, is_wildcard,
 };
@@ -20,7 +18,7 @@ declare_rules! {
     fn localhost_among_hosts(key: &str, host: &str, other: Detail<'_>, other_host: &str) {
         name: "cluster/localhost-among-hosts",
         code: LocalhostAmongHosts,
-        severity: Error,
+        check: Error,
         message: "{key} has the host {host}, which is a different machine on each node, but \
                   {other} has {other_host}.",
         help: "Use a host name that all nodes can resolve.",
@@ -29,7 +27,7 @@ declare_rules! {
     fn localhost_in_container(key: &str, host: &str) {
         name: "cluster/localhost-in-container",
         code: LocalhostAmongHosts,
-        severity: Error,
+        check: Error,
         message: "{key} has the host {host}, which each node resolves to its own container.",
         help: "Use a service name.",
     }
@@ -37,7 +35,7 @@ declare_rules! {
     fn address_twice(name: &str, host: &str, port: i32, other: Detail<'_>) {
         name: "cluster/address-twice",
         code: AddressAdvertisedTwice,
-        severity: Error,
+        check: Error,
         message: "the listener {name} advertises {host}:{port}, as {other} does, so only one of \
                   the nodes is reachable.",
         help: "Give each node its own address.",
@@ -46,14 +44,16 @@ declare_rules! {
     fn local_address_twice(name: &str, host: &str, port: i32, other: Detail<'_>) {
         name: "cluster/local-address-twice",
         code: ClientsMissBrokers,
-        severity: DeploymentDefect,
+        format: Silent,
+        check: Defect,
+        doctor: Note,
         message: "the listener {name} advertises {host}:{port}, as {other} does. A client of this \
             listener reaches only one of the brokers.",
         advice: "Advertise a different host or port on each broker.",
     }
 }
 
-pub(super) fn compare(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+pub(super) fn compare(nodes: &[ClusterNode]) -> Vec<Diagnostic> {
     let mut findings = check_duplicate_addresses(nodes);
     findings.extend(check_localhost_use(nodes));
     findings
@@ -106,7 +106,7 @@ fn destination(node: &ClusterNode, listener: &Listener) -> Option<Destination> {
 
 /// Finds nodes that advertise the same address. The controller registers both
 /// (`ClusterControlManager`), but only one is reachable.
-fn check_duplicate_addresses(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+fn check_duplicate_addresses(nodes: &[ClusterNode]) -> Vec<Diagnostic> {
     let mut first_by_address = BTreeMap::new();
     let mut findings = Vec::new();
     for node in nodes {
@@ -187,7 +187,7 @@ fn inter_node_hosts(node: &ClusterNode, has_other_brokers: bool) -> Vec<HostRefe
 /// Finds `localhost` addresses between nodes on different machines. Each node resolves `localhost`
 /// to itself (`NetworkClient`). If the machines are unknown, a remote host anywhere in the files
 /// shows that there are several.
-fn check_localhost_use(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+fn check_localhost_use(nodes: &[ClusterNode]) -> Vec<Diagnostic> {
     let machines: Option<BTreeSet<&str>> = nodes.iter().map(ClusterNode::machine).collect();
     if machines.as_ref().map_or(nodes.len(), BTreeSet::len) < 2 {
         return Vec::new();

@@ -5,16 +5,14 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use krabka_format_config::cluster::node::{ClusterNode, controllers};
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::properties::keys::{AUTHORIZER, SUPER_USERS};
-use krabka_format_config::rule::declare_rules;
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 
 declare_rules! {
     fn authorizer_missing(other: Detail<'_>) {
         name: "cluster/authorizer-missing",
         code: AuthorizerMissing,
-        severity: Error,
+        check: Error,
         message: "this node has no authorizer, so it allows every request, but {other} has one.",
         help: "Set the same authorizer.class.name on all brokers and controllers.",
     }
@@ -22,14 +20,14 @@ declare_rules! {
     fn voters_not_authorized() {
         name: "cluster/voters-not-authorized",
         code: NodeLockedOut,
-        severity: Error,
+        check: Error,
         message: "no controller is in the super.users of enough others to win an election. Voters \
                   that start together therefore elect no leader, regardless of ACLs.",
         help: "List the principals of all nodes in super.users, separated by semicolons.",
     }
 }
 
-pub(super) fn compare(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<ConfigFinding> {
+pub(super) fn compare(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<Diagnostic> {
     let Some(guarded) = nodes.iter().find(|node| node.config.has_authorizer) else {
         return Vec::new();
     };
@@ -39,7 +37,7 @@ pub(super) fn compare(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<Conf
         node.finding(AUTHORIZER, authorizer_missing(&other))
             .contradicted_by(other.clone())
     };
-    let mut findings: Vec<ConfigFinding> = open.map(to_finding).collect();
+    let mut findings: Vec<Diagnostic> = open.map(to_finding).collect();
     if is_whole_cluster && elects_no_leader(nodes) {
         findings.extend(controllers(nodes).map(|node| {
             let has_list = node.config.places.has(SUPER_USERS);

@@ -8,17 +8,14 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use krabka_format_config::cluster::node::{ClusterNode, controllers};
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::properties::address::Address;
 use krabka_format_config::properties::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
 use krabka_format_config::properties::node::NodeConfig;
 use krabka_format_config::properties::node_environment::NodeEnvironment;
-use krabka_format_config::properties::refusal::Refusal;
 use krabka_format_config::properties::review::Review;
 use krabka_format_config::properties::server_properties::ServerProperties;
-use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::ids::{Entropy, NodeId, Uuid};
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 use krabka_format_formatter::internal::pasted;
 use krabka_format_formatter::internal::shown::{Refused, Shown};
 use krabka_format_formatter::internal::voters::reachability::{
@@ -34,7 +31,7 @@ declare_rules! {
     fn static_quorum() {
         name: "initial-controllers/static-quorum",
         code: QuorumModesMixed,
-        severity: Error,
+        check: Error,
         message: "controller.quorum.voters defines a static quorum, which takes no \
                   --initial-controllers.",
         help: "For a dynamic quorum, replace the key with controller.quorum.bootstrap.servers.",
@@ -43,7 +40,7 @@ declare_rules! {
     fn host_unknown(listener: &str) {
         name: "initial-controllers/host-unknown",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "the listener {listener} has no host at which other nodes reach this controller.",
         help: "Add the listener to advertised.listeners, or pass ID@HOST:PORT instead of this file.",
     }
@@ -51,7 +48,7 @@ declare_rules! {
     fn servers_differ(other: Detail<'_>) {
         name: "initial-controllers/servers-differ",
         code: VoterSetsDiffer,
-        severity: Error,
+        check: Error,
         message: "controller.quorum.bootstrap.servers lists other controllers than {other}.",
         help: "Give all controllers the same list, and pass only the files of one cluster.",
     }
@@ -87,7 +84,7 @@ impl InitialControllers {
     }
 
     /// Adds `ID@HOST:PORT`, or a comma-separated list of such values.
-    pub fn add_values(&mut self, list: &str) -> Result<(), Refusal> {
+    pub fn add_values(&mut self, list: &str) -> Result<(), Diagnostic> {
         // As in `--initial-controllers`, a comma may end the list.
         let values = list.split(',').map(|value| value.trim_matches(' '));
         for value in values.filter(|value| !value.is_empty()) {
@@ -100,18 +97,22 @@ impl InitialControllers {
     /// Adds the configuration of a node. A broker is compared with the others, but is not listed.
     ///
     /// The findings of `check` become notes. Only an error that affects the list refuses the file.
-    pub fn add_file(&mut self, path: &str, mut file: ServerProperties<'_>) -> Result<(), Refusal> {
+    pub fn add_file(
+        &mut self,
+        path: &str,
+        mut file: ServerProperties<'_>,
+    ) -> Result<(), Diagnostic> {
         let config = NodeConfig::read(&file);
         // An error in reading the file may hide the key that has the controller's address.
         let mut read_findings = file.findings().into_iter();
-        let read_error = read_findings.find(|found| !found.severity().is_note());
+        let read_error = read_findings.find(|found| found.is_fatal());
         let config = read_error.map_or(config, Err);
         let review = Review::from_borrowed(&mut file, &NodeEnvironment::default());
         let others = review
             .findings
             .iter()
             .filter(|found| config.as_ref().err() != Some(found));
-        self.notes.extend(others.map(ConfigFinding::to_note));
+        self.notes.extend(others.map(Note::from));
         let config = config.map_err(|found| refusal(&found))?;
         if config.quorum.is_static() {
             return Err(refusal(&file.finding(VOTERS, static_quorum())));
@@ -142,13 +143,13 @@ impl InitialControllers {
     }
 
     /// Compares the controllers, and gives each a new directory id.
-    pub fn finish(&mut self, entropy: &mut dyn Entropy) -> Result<VoterSet, Refusal> {
+    pub fn finish(&mut self, entropy: &mut dyn Entropy) -> Result<VoterSet, Diagnostic> {
         if self.addresses.is_empty() {
             let text = "no file has the controller role. Pass the controllers' server.properties.";
-            return Err(Refusal::new(Code::NoFirstVoter, text));
+            return Err(Diagnostic::new(Code::NoFirstVoter, text));
         }
         let between_files = rules::check_all(&self.nodes, false).into_iter();
-        let mut errors = between_files.filter(|found| !found.severity().is_note());
+        let mut errors = between_files.filter(|found| found.is_fatal());
         if let Some(error) = errors
             .next()
             .or_else(|| check_same_bootstrap_servers(&self.nodes))
@@ -163,13 +164,13 @@ impl InitialControllers {
         let mut entries = Vec::new();
         for address in &self.addresses {
             let id = Uuid::generate(entropy, &|id| directory_ids.contains(id));
-            let id = id.map_err(|error| Refusal::new(Code::NoEntropy, error))?;
+            let id = id.map_err(|error| Diagnostic::new(Code::NoEntropy, error))?;
             directory_ids.push(id);
             entries.push(format!("{address}:{id}"));
         }
         // Parse the list as a format would, so that the format accepts it.
         let voters = parse_initial_controllers(&entries.join(","), &ListenerName::default());
-        voters.map_err(|error| Refusal::new(error.code(), error))
+        voters.map_err(|error| Diagnostic::new(error.code(), error))
     }
 
     /// Returns the notes on the operands so far. They may explain a refusal.
@@ -177,7 +178,7 @@ impl InitialControllers {
         &self.notes
     }
 
-    fn refuse_duplicates(&self) -> Result<(), Refusal> {
+    fn refuse_duplicates(&self) -> Result<(), Diagnostic> {
         let mut by_id = BTreeMap::new();
         let mut by_address = BTreeMap::new();
         for address in &self.addresses {
@@ -187,14 +188,14 @@ impl InitialControllers {
                 let text = format!(
                     "{earlier} and {source} both have node id {id}. Give each controller its own id."
                 );
-                return Err(Refusal::new(Code::NodeIdRepeated, text));
+                return Err(Diagnostic::new(Code::NodeIdRepeated, text));
             }
             let destination = address.destination();
             if let Some(earlier) = by_address.insert(destination.clone(), source) {
                 let text = format!(
                     "{earlier} and {source} both have the address {destination}. Give each controller its own address."
                 );
-                return Err(Refusal::new(Code::VoterAddressRepeated, text));
+                return Err(Diagnostic::new(Code::VoterAddressRepeated, text));
             }
         }
         Ok(())
@@ -281,7 +282,7 @@ fn can_be_voter_host(host: &str) -> bool {
         && expand_short_ipv4(host).is_none()
 }
 
-fn malformed(value: &str) -> Refusal {
+fn malformed(value: &str) -> Diagnostic {
     let invisible = pasted::invisible_character(value);
     let expanded = value.split(['@', ':']).nth(1).and_then(expand_short_ipv4);
     let cause = match (invisible, expanded) {
@@ -294,11 +295,11 @@ fn malformed(value: &str) -> Refusal {
          nodes reach the controller, and no directory id.{cause}",
         Refused(value)
     );
-    Refusal::new(Code::Usage, text)
+    Diagnostic::new(Code::Usage, text)
 }
 
-fn refusal(found: &ConfigFinding) -> Refusal {
-    Refusal::new(found.code(), found.to_note().message)
+fn refusal(found: &Diagnostic) -> Diagnostic {
+    Diagnostic::new(found.code(), found)
 }
 
 fn bootstrap_destinations(node: &ClusterNode) -> BTreeSet<Destination> {
@@ -307,7 +308,7 @@ fn bootstrap_destinations(node: &ClusterNode) -> BTreeSet<Destination> {
 }
 
 /// Checks that all controllers have the same bootstrap servers. Each may omit its own address.
-fn check_same_bootstrap_servers(nodes: &[ClusterNode]) -> Option<ConfigFinding> {
+fn check_same_bootstrap_servers(nodes: &[ClusterNode]) -> Option<Diagnostic> {
     let with_own_address = |node: &ClusterNode| {
         let mut servers = bootstrap_destinations(node);
         servers.extend(node.config.configured_quorum().own);

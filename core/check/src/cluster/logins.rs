@@ -5,16 +5,14 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use krabka_format_config::cluster::node::ClusterNode;
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::properties::security::plain::PlainLogin;
-use krabka_format_config::rule::declare_rules;
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 
 declare_rules! {
     fn plain_login_refused(listener: &str, other: Detail<'_>) {
         name: "cluster/plain-login-refused",
         code: LoginRefused,
-        severity: Error,
+        check: Error,
         message: "{other} does not accept this node's PLAIN username and password on the listener \
                   {listener}.",
         help: "Give all nodes the same login entry, with user_NAME=\"PASSWORD\" for its username.",
@@ -29,7 +27,7 @@ struct NodeLogin<'a> {
 
 /// Any controller may lead the quorum, and any broker may lead a partition, so each server must
 /// accept every node that uses its listener.
-pub(super) fn compare(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+pub(super) fn compare(nodes: &[ClusterNode]) -> Vec<Diagnostic> {
     let mut by_listener = BTreeMap::<&str, Vec<NodeLogin<'_>>>::new();
     for node in nodes {
         for login in &node.config.plain_logins {
@@ -45,7 +43,7 @@ pub(super) fn compare(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
         .collect()
 }
 
-fn compare_listener(logins: &[NodeLogin<'_>]) -> Vec<ConfigFinding> {
+fn compare_listener(logins: &[NodeLogin<'_>]) -> Vec<Diagnostic> {
     let servers: Vec<_> = logins.iter().filter(|peer| peer.login.is_server).collect();
     // Most nodes share one credential, which is then compared once.
     let mut refusing_server_by_credential = BTreeMap::new();

@@ -4,10 +4,9 @@
 use alloc::collections::BTreeSet;
 
 use krabka_format_config::cluster::node::{ClusterNode, controllers};
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::properties::address::Address;
 use krabka_format_config::properties::keys::{BOOTSTRAP_SERVERS, VOTERS};
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use crate::cluster::outside::OutsideNames;
 
@@ -15,7 +14,7 @@ declare_rules! {
     pub(crate) fn voter_not_given(id: i32, host: &str) {
         name: "cluster/voter-not-given",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: voter {id}, which is not defined in these files.",
         help: "Pass its file too, or --outside-name {host}.",
     }
@@ -23,7 +22,7 @@ declare_rules! {
     fn more_servers_than_controllers(servers: usize, controllers: usize) {
         name: "cluster/more-servers-than-controllers",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether the cluster has all its nodes. The number of bootstrap \
                   servers ({servers}) exceeds the number of controller ids in these files \
                   ({controllers}).",
@@ -55,7 +54,7 @@ pub(super) fn find_unchecked_controller(
     nodes: &[ClusterNode],
     outside: &OutsideNames,
     are_static_voters_checked: bool,
-) -> Option<ConfigFinding> {
+) -> Option<Diagnostic> {
     let controller_ids = controller_ids(nodes);
     nodes.iter().find_map(|node| {
         let quorum = &node.config.quorum;

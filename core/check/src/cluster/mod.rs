@@ -18,7 +18,9 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::mem;
 
-use krabka_format_config::finding::{ClusterFacts, ConfigFinding};
+use krabka_format_config::finding::ClusterFacts;
+use krabka_format_config::mask::InService as _;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 
 use crate::cluster::outside::OutsideNames;
 use crate::report::result::Checked;
@@ -42,7 +44,7 @@ pub struct Cluster {
 
 impl Cluster {
     /// Adds the file of a node, or the reason why it cannot be read.
-    pub fn add_file(&mut self, path: &str, file: Result<ServerProperties<'_>, ConfigFinding>) {
+    pub fn add_file(&mut self, path: &str, file: Result<ServerProperties<'_>, Diagnostic>) {
         self.file_count = self.file_count.saturating_add(1);
         self.report.register_file(path);
         match file {
@@ -101,10 +103,7 @@ impl Cluster {
         review: Review,
         node_environment: NodeEnvironment,
     ) -> Option<ClusterNode> {
-        let has_error = review
-            .findings
-            .iter()
-            .any(|finding| !finding.severity().is_note());
+        let has_error = review.findings.iter().any(|finding| finding.is_fatal());
         let suspicions = review.suspicions.into_iter();
         let at_first_start =
             suspicions.filter_map(|conditional| conditional.resolve(&ClusterFacts::default()));
@@ -153,12 +152,12 @@ impl Cluster {
         self.report.register_file(path);
     }
 
-    pub(crate) fn add_finding(&mut self, finding: &ConfigFinding) {
+    pub(crate) fn add_finding(&mut self, finding: &Diagnostic) {
         self.report.add(finding);
     }
 
     /// Adds each finding unless its line already has a finding with the same code.
-    pub(crate) fn add_new_findings(&mut self, findings: &[ConfigFinding]) {
+    pub(crate) fn add_new_findings(&mut self, findings: &[Diagnostic]) {
         self.report.add_new(findings);
     }
 

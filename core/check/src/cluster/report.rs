@@ -8,9 +8,9 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use krabka_format_config::cluster::node::ClusterNode;
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::properties::node::NodeConfig;
 use krabka_format_formatter::Code;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::shown::joined;
 
 use crate::report::finding::Finding;
@@ -73,13 +73,13 @@ impl ClusterReport {
         *self.file_positions.entry(path.into()).or_insert(next)
     }
 
-    pub(super) fn add(&mut self, found: &ConfigFinding) {
-        let finding = Finding::from_config_finding(found);
+    pub(super) fn add(&mut self, found: &Diagnostic) {
+        let finding = Finding::from_diagnostic(found);
         let file = self.register_file(finding.file.as_deref().unwrap_or_default());
         let service = found
             .place()
             .in_file()
-            .and_then(|line| line.service.clone());
+            .and_then(|line| Some(line.service.as_ref()?.text.clone()));
         if let Some(service) = &service {
             let key = FindingKey {
                 file,
@@ -98,14 +98,14 @@ impl ClusterReport {
         });
     }
 
-    pub(super) fn add_new(&mut self, findings: &[ConfigFinding]) {
+    pub(super) fn add_new(&mut self, findings: &[Diagnostic]) {
         if findings.is_empty() {
             return;
         }
         let key = |finding: &Finding| (finding.file.clone(), finding.line, finding.code);
         let reported: BTreeSet<_> = self.rows.iter().map(|row| key(&row.finding)).collect();
         for finding in findings {
-            if !reported.contains(&key(&Finding::from_config_finding(finding))) {
+            if !reported.contains(&key(&Finding::from_diagnostic(finding))) {
                 self.add(finding);
             }
         }
@@ -213,7 +213,7 @@ impl ClusterReport {
                     .iter()
                     .all(|name| self.checked_services.contains(name)),
             };
-            row.finding.blocks_other_rules = !row.finding.code.is_note() && !was_checked;
+            row.finding.blocks_other_rules = row.finding.is_fatal && !was_checked;
         }
         let findings = self.rows.into_iter().map(Row::finish);
         let mut checked = Checked {

@@ -5,10 +5,11 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use krabka_format_config::cluster::{listeners, replicas, voters};
-use krabka_format_config::finding::{ClusterFacts, ConfigFinding, ConfigProblem, Suspicion};
+use krabka_format_config::finding::{ClusterFacts, Suspicion};
 use krabka_format_config::properties::keys::NODE_ID;
-use krabka_format_config::rule::declare_rules;
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{
+    Detail, Diagnostic, FormatEffect, declare_rules,
+};
 use krabka_format_formatter::internal::features::KafkaRelease;
 use krabka_format_formatter::internal::filesystem::{clean, is_absolute};
 use krabka_format_formatter::internal::format::{CheckedRequest, FormatError, notes_on_request};
@@ -21,7 +22,7 @@ declare_rules! {
     fn directory_shared(path: &str, other: Detail<'_>) {
         name: "cluster/directory-shared",
         code: DirectoryShared,
-        severity: Error,
+        check: Error,
         message: "{path} is also a log directory in {other}. Both nodes find their controllers on \
                   localhost, so they share a machine, and only one of them starts.",
         help: "Give each node its own directory.",
@@ -30,7 +31,7 @@ declare_rules! {
     fn node_id_repeated(id: i32, other: Detail<'_>) {
         name: "cluster/node-id-repeated",
         code: NodeIdRepeated,
-        severity: Error,
+        check: Error,
         message: "{other} has node id {id} too.",
         help: "Give each node a different id.",
     }
@@ -38,7 +39,7 @@ declare_rules! {
     fn replicas_share_id(id: i32) {
         name: "deployment/replicas-share-id",
         code: NodeIdRepeated,
-        severity: Error,
+        check: Error,
         message: "its replicas all have node id {id}.",
         help: "Give each node a different id. In Compose, define one service per node. In \
                Kubernetes, derive the id from the StatefulSet ordinal.",
@@ -47,13 +48,13 @@ declare_rules! {
 
 /// Applies every rule, assuming the cluster's first start. `is_whole_cluster` is true if the
 /// cluster has no nodes besides `nodes`.
-pub(crate) fn check_all(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<ConfigFinding> {
+pub(crate) fn check_all(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<Diagnostic> {
     let at_first_start = |suspicions: Vec<Suspicion>| {
         suspicions
             .into_iter()
             .filter_map(|conditional| conditional.resolve(&ClusterFacts::default()))
     };
-    let mut findings: Vec<ConfigFinding> = nodes.iter().flat_map(check_log_directories).collect();
+    let mut findings: Vec<Diagnostic> = nodes.iter().flat_map(check_log_directories).collect();
     findings.extend(check_unique_node_ids(nodes));
     findings.extend(check_local_directories(nodes));
     findings.extend(voters::compare(nodes, is_whole_cluster));
@@ -74,7 +75,7 @@ fn default_format_request(node: &ClusterNode) -> Option<CheckedRequest> {
 
 /// Returns the findings that a format would report about the paths. Nested log directories are an
 /// error, because a broker parses every subdirectory name as a partition (`LogManager.loadLogs`).
-fn check_log_directories(node: &ClusterNode) -> Vec<ConfigFinding> {
+fn check_log_directories(node: &ClusterNode) -> Vec<Diagnostic> {
     // These messages quote whole paths, and a trailing comment in a path may hold a secret. The
     // comment is reported by another rule.
     if node.config.storage.has_comment() {
@@ -85,9 +86,9 @@ fn check_log_directories(node: &ClusterNode) -> Vec<ConfigFinding> {
     };
     let nested = refuse_nested_paths(request.log_directories(), request.nesting.outer).err();
     let nested = nested.map(FormatError::from);
-    let nested = nested.map(|error| ConfigProblem::from_error(error.code(), &error));
+    let nested = nested.map(|error| Diagnostic::new(error.code(), &error));
     let notes = notes_on_request(&request).into_iter();
-    let notes = notes.map(|note| ConfigProblem::from_error(note.code, &note));
+    let notes = notes.map(|note| note.at_most(FormatEffect::Note));
     let to_finding = |problem| node.finding(node.config.storage.log_dirs_key, problem);
     nested.into_iter().chain(notes).map(to_finding).collect()
 }
@@ -107,7 +108,7 @@ fn is_local(node: &ClusterNode) -> bool {
 
 /// The second node in a directory fails on the other's id in `meta.properties`. A relative path depends
 /// on where each node is started.
-fn check_local_directories(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+fn check_local_directories(nodes: &[ClusterNode]) -> Vec<Diagnostic> {
     let mut first_by_path = BTreeMap::new();
     let mut findings = Vec::new();
     for node in nodes
@@ -136,7 +137,7 @@ fn check_local_directories(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
 
 /// Brokers and controllers share one space of ids. The controller refuses the second broker with an
 /// id (`ClusterControlManager.registerBroker`).
-pub(crate) fn check_unique_node_ids(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+pub(crate) fn check_unique_node_ids(nodes: &[ClusterNode]) -> Vec<Diagnostic> {
     let mut last_with_id = BTreeMap::new();
     let mut findings = Vec::new();
     for node in nodes {

@@ -6,18 +6,17 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::cluster::node::{ClusterNode, controllers};
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::properties::address::Address;
 use krabka_format_config::properties::keys::BOOTSTRAP_SERVERS;
 use krabka_format_config::properties::listeners::Listener;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::voters::reachability::Destination;
 
 declare_rules! {
     fn no_server_listens(host: &str, port: u16) {
         name: "cluster/no-server-listens",
         code: ListenerMismatch,
-        severity: Error,
+        check: Error,
         message: "no controller listens on {host}:{port} or on another bootstrap server, so the \
             broker cannot register.",
         help: "Use the port of a controller listener.",
@@ -26,7 +25,7 @@ declare_rules! {
     fn server_may_not_listen(host: &str, port: u16) {
         name: "cluster/server-may-not-listen",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the bootstrap server {host}:{port}, because that host has no \
                   controller listener on this port.",
         help: "Use the port of a controller listener.",
@@ -50,7 +49,7 @@ pub(crate) enum ServerPort {
 pub(crate) fn check_bootstrap_ports(
     node: &ClusterNode,
     port_state: &dyn Fn(&Address) -> ServerPort,
-) -> Option<ConfigFinding> {
+) -> Option<Diagnostic> {
     let config = &node.config;
     // `controller.quorum.voters` takes precedence.
     if config.quorum.is_static() {
@@ -72,10 +71,7 @@ pub(crate) fn check_bootstrap_ports(
 
 /// Applies the rule to properties files, where a controller's hosts are known only from its
 /// listeners. `is_outside` matches the hosts of `--outside-name`.
-pub(super) fn compare(
-    nodes: &[ClusterNode],
-    is_outside: &dyn Fn(&str) -> bool,
-) -> Vec<ConfigFinding> {
+pub(super) fn compare(nodes: &[ClusterNode], is_outside: &dyn Fn(&str) -> bool) -> Vec<Diagnostic> {
     let mut ports_by_host = BTreeMap::<String, BTreeSet<i32>>::new();
     for node in controllers(nodes) {
         let listeners = &node.config.listeners;

@@ -6,10 +6,10 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::mem;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::text::TextFile;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, Fault};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place};
 use krabka_format_formatter::internal::filesystem::clean;
 use krabka_format_formatter::internal::shown::Shown;
 use zeroize::Zeroizing;
@@ -38,7 +38,7 @@ const EXTERNAL_REFERENCE_KEYWORDS: [&str; 5] =
 /// A `server.properties`. If it cannot be read, `input` is empty and `unreadable` has the error.
 pub(crate) struct PropertiesFile {
     pub(crate) input: Input,
-    pub(crate) unreadable: Option<ConfigFinding>,
+    pub(crate) unreadable: Option<Diagnostic>,
 }
 
 /// The files of a check.
@@ -195,7 +195,7 @@ impl Collector<'_> {
             .in_other_languages
             .extend(in_other_languages.iter().map(|path| clean(path)));
         if !has_candidates && unchecked.is_empty() {
-            let note = ConfigFinding::new(&Place::file(path), no_configuration());
+            let note = no_configuration().at(&Place::file(path));
             self.add_unchecked(&note.without_node());
         }
         self.collection.has_configuration = true;
@@ -340,7 +340,7 @@ impl Collector<'_> {
             FileKind::Properties if input.bytes.len() > MAX_CONFIG_BYTES => {
                 let limit = MAX_CONFIG_BYTES >> 20;
                 let text = format!("{} is longer than {limit} MiB", Shown(&input.path));
-                let finding = ConfigFinding::unreadable(&input.path, Code::Usage, &text);
+                let finding = Diagnostic::unreadable(&input.path, Code::Usage, &text);
                 self.add_unread_properties(&input.path, finding);
             }
             FileKind::Properties => {
@@ -352,7 +352,7 @@ impl Collector<'_> {
         }
     }
 
-    fn add_unchecked(&mut self, note: &ConfigFinding) {
+    fn add_unchecked(&mut self, note: &Diagnostic) {
         self.collection.has_configuration = true;
         let position = self.seen.len();
         let checked = single_finding_result(note);
@@ -374,10 +374,10 @@ impl Collector<'_> {
         } else {
             fault.at(path).to_string()
         };
-        self.add_unread_properties(path, ConfigFinding::unreadable(path, code, &text));
+        self.add_unread_properties(path, Diagnostic::unreadable(path, code, &text));
     }
 
-    fn add_unread_properties(&mut self, path: &str, finding: ConfigFinding) {
+    fn add_unread_properties(&mut self, path: &str, finding: Diagnostic) {
         let input = Input {
             path: path.into(),
             bytes: Zeroizing::default(),

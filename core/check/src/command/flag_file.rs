@@ -4,11 +4,11 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
-use krabka_format_config::properties::{Dialect, Refusal, ServerProperties};
+use krabka_format_config::properties::{Dialect, ServerProperties};
 use krabka_format_config::text::TextFile;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::ErrorKind;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place};
 use krabka_format_formatter::internal::filesystem::is_absolute;
 use krabka_format_formatter::internal::shown::Refused;
 use krabka_format_formatter::internal::text_file::EncodingFault;
@@ -33,7 +33,7 @@ impl CommandFiles for NearbyFiles<'_> {
         &self,
         path: Option<&str>,
         dialect: Dialect,
-    ) -> Result<Option<ServerProperties<'_>>, Refusal> {
+    ) -> Result<Option<ServerProperties<'_>>, Diagnostic> {
         let Some(path) = path else {
             return Ok(None);
         };
@@ -54,7 +54,7 @@ impl CommandFiles for NearbyFiles<'_> {
                     Refused(path),
                     MAX_CONFIG_BYTES >> 20
                 );
-                Err(Refusal::new(Code::Usage, text))
+                Err(Diagnostic::new(Code::Usage, text))
             }
             Err(_) => Ok(None),
         }
@@ -97,8 +97,8 @@ pub(super) fn check(path: &str, bytes: &[u8], inputs: &dyn Inputs) -> Checked {
     result.finish()
 }
 
-fn usage(text: &str) -> ConfigProblem {
-    ConfigProblem::from_error(Code::Usage, &text)
+fn usage(text: &str) -> Diagnostic {
+    Diagnostic::new(Code::Usage, &text)
 }
 
 /// The lines that have been checked so far.
@@ -113,11 +113,7 @@ struct FlagFile {
 }
 
 impl FlagFile {
-    fn judge(
-        &mut self,
-        words: &[Vec<u8>],
-        files: &NearbyFiles<'_>,
-    ) -> Result<Judged, ConfigProblem> {
+    fn judge(&mut self, words: &[Vec<u8>], files: &NearbyFiles<'_>) -> Result<Judged, Diagnostic> {
         let is_intact = |word: &&str| !word.contains([char::REPLACEMENT_CHARACTER, '\0']);
         let text = |word: &Vec<u8>| {
             str::from_utf8(word)
@@ -140,7 +136,7 @@ impl FlagFile {
         judged.ok_or_else(|| usage("the command does not format log directories"))
     }
 
-    fn refuse(&mut self, line: usize, error: ConfigProblem) {
+    fn refuse(&mut self, line: usize, error: Diagnostic) {
         self.lacks_node = true;
         let mut finding = to_finding(line, error);
         finding.blocks_other_rules = true;
@@ -194,22 +190,21 @@ impl FlagFile {
 }
 
 /// The findings about a lone flag file name no file.
-fn to_finding(line: usize, problem: ConfigProblem) -> Finding {
-    let mut finding =
-        Finding::from_config_finding(&ConfigFinding::new(&Place::line("", line), problem));
+fn to_finding(line: usize, problem: Diagnostic) -> Finding {
+    let mut finding = Finding::from_diagnostic(&problem.at(&Place::line("", line)));
     finding.file = None;
     finding
 }
 
 /// Moves a finding about the configuration to the line of the command.
-fn config_finding(line: usize, found: &ConfigFinding, node: Option<&CheckedNode>) -> Finding {
+fn config_finding(line: usize, found: &Diagnostic, node: Option<&CheckedNode>) -> Finding {
     let mut places = [Some(found.place()), found.other()].into_iter().flatten();
     let message = match places.find(|place| place.in_file().is_some()) {
         Some(place) => format!("{place}: {}", found.text()),
         None => found.text().into(),
     };
     let mut finding = Finding::new(line, found.code(), message);
-    finding.rule = found.rule().map(|rule| rule.name.into());
+    finding.rule = found.rule_name().map(String::from);
     // The line's own `--ignore` accepts the finding for its format.
     let is_accepted = node.is_some_and(|node| node.options.ignored.contains(&found.code()));
     if found.is_check_error() && !is_accepted {

@@ -4,8 +4,8 @@
 
 use alloc::string::String;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::text::TextFile;
+use krabka_format_formatter::internal::diagnostics::Place;
 use zeroize::Zeroizing;
 
 use super::flag_file::NearbyFiles;
@@ -39,7 +39,7 @@ pub(crate) fn check(input: &Input, inputs: &dyn Inputs) -> Option<InputResult> {
     cluster.register_file(path);
     for (line, problem) in problems {
         let place = Place::line(path, line.saturating_add(1));
-        cluster.add_finding(&ConfigFinding::new(&place, problem));
+        cluster.add_finding(&problem.at(&place));
     }
     Some(InputResult {
         position: input.position,

@@ -8,10 +8,10 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_config::mask::InService as _;
 use krabka_format_config::properties::address::Address;
 use krabka_format_config::properties::keys::ADVERTISED;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 use krabka_format_formatter::internal::voters::reachability::is_own_machine;
 
 use super::networks::Networks;
@@ -27,7 +27,7 @@ declare_rules! {
     fn client_port_closed(client: &str, port: i32) {
         name: "deployment/client-port-closed",
         code: ListenerMismatch,
-        severity: Error,
+        check: Error,
         message: "{client} bootstraps from port {port}, which no client listener uses.",
         help: "Use the port of a client listener.",
     }
@@ -35,7 +35,7 @@ declare_rules! {
     fn client_sent_to_itself(client: &str, name: &str, host: &str) {
         name: "deployment/client-sent-to-itself",
         code: LocalhostAmongHosts,
-        severity: Error,
+        check: Error,
         message: "{client} bootstraps from the listener {name}, which advertises {host}, the \
                   client's own container.",
         help: "Use a listener that advertises the broker's service name.",
@@ -44,7 +44,7 @@ declare_rules! {
     fn client_asks_itself(client: &str) {
         name: "deployment/client-asks-itself",
         code: LocalhostAmongHosts,
-        severity: Error,
+        check: Error,
         message: "{client} bootstraps from localhost, which is its own container.",
         help: "Use the broker's service name, with the port of a listener that advertises that \
                name.",
@@ -53,7 +53,7 @@ declare_rules! {
     fn client_host_unknown(client: &str) {
         name: "deployment/client-host-unknown",
         code: HostUnknown,
-        severity: Error,
+        check: Error,
         message: "{client} bootstraps from a host that is not a service name.",
         help: "Use the broker's service name.",
     }
@@ -61,7 +61,7 @@ declare_rules! {
     fn client_in_other_network(client: &str) {
         name: "deployment/client-in-other-network",
         code: NoCommonNetwork,
-        severity: Error,
+        check: Error,
         message: "{client} shares no network with its bootstrap broker.",
         help: "Attach both services to the same network.",
     }
@@ -246,14 +246,14 @@ impl<'a> Clients<'a> {
     }
 
     /// Returns the most severe finding about the clients of a node.
-    pub(super) fn check(&self, member: &Member, networks: &Networks) -> Option<ConfigFinding> {
+    pub(super) fn check(&self, member: &Member, networks: &Networks) -> Option<Diagnostic> {
         if !member.config().roles.is_broker || !networks.is_alone(&member.placement) {
             return None;
         }
         let machine = &member.placement.machine;
-        let at_variable = |server: &BootstrapServer<'_>, problem| {
+        let at_variable = |server: &BootstrapServer<'_>, problem: Diagnostic| {
             let place = server.place.clone();
-            ConfigFinding::new(&place.in_service(member.node.service.as_ref()), problem)
+            problem.at(&place.in_service(member.node.service.as_ref()))
         };
         let mut findings = Vec::new();
         for server in self
@@ -296,12 +296,12 @@ impl<'a> Clients<'a> {
         }
         findings
             .into_iter()
-            .min_by_key(|finding| finding.severity().is_note())
+            .min_by_key(|finding| !finding.is_fatal())
     }
 }
 
 /// Checks the advertised address, to which a client connects after bootstrapping at `server`.
-fn check_advertised(server: &BootstrapServer<'_>, member: &Member) -> Option<ConfigProblem> {
+fn check_advertised(server: &BootstrapServer<'_>, member: &Member) -> Option<Diagnostic> {
     let listeners = &member.config().listeners;
     let port = i32::from(server.address.port);
     let bound = listeners.bound.iter().find(|bound| bound.port == port)?;
@@ -312,7 +312,7 @@ fn check_advertised(server: &BootstrapServer<'_>, member: &Member) -> Option<Con
         .then(|| client_sent_to_itself(server.client, &bound.name, &advertised.host))
 }
 
-fn downgrade_if_uncertain(error: ConfigProblem, is_certain: bool) -> ConfigProblem {
+fn downgrade_if_uncertain(error: Diagnostic, is_certain: bool) -> Diagnostic {
     if is_certain {
         return error;
     }

@@ -8,8 +8,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::net::IpAddr;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 
 use super::project::Project;
 use super::runtime::{MEMORY_LIMIT, parse_size};
@@ -20,7 +20,7 @@ declare_rules! {
     fn values_conflict(key: StaticText, other: StaticText) {
         name: "compose/values-conflict",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Compose refuses {key} unless {other} has the same value.",
         help: "Keep only {other}.",
     }
@@ -28,7 +28,7 @@ declare_rules! {
     fn undefined(what: StaticText, name: &str, section: StaticText) {
         name: "compose/undefined",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Compose refuses the {what} {name}, which the file does not define.",
         help: "Correct the name, or add it to the top-level key {section}.",
     }
@@ -36,7 +36,7 @@ declare_rules! {
     fn maybe_undefined(what: StaticText, name: &str) {
         name: "compose/maybe-undefined",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the file does not define the {what} {name}, so Compose accepts it \
                   only together with another file.",
         advice: "Add the definition, or pass all files of the project with -f.",
@@ -45,7 +45,7 @@ declare_rules! {
     fn profile_may_be_inactive(name: &str) {
         name: "compose/dependency-in-profile",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether a profile of the service {name} is active. Without one, \
             Compose refuses this dependency.",
         help: "Add required: false, or set COMPOSE_PROFILES.",
@@ -54,7 +54,7 @@ declare_rules! {
     fn dependency_cycle(name: &str) {
         name: "compose/dependency-cycle",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Compose refuses the dependency cycle that includes {name}.",
         help: "Remove an item of depends_on.",
     }
@@ -62,7 +62,7 @@ declare_rules! {
     fn container_name_repeated(name: &str) {
         name: "compose/container-name-repeated",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Compose refuses a second container with the name {name}.",
         help: "Give each container its own name, or remove container_name.",
     }
@@ -70,7 +70,7 @@ declare_rules! {
     fn network_mode_conflict() {
         name: "compose/networks-beside-mode",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Compose refuses network_mode together with networks.",
         help: "Keep only one.",
     }
@@ -78,7 +78,7 @@ declare_rules! {
     fn mount_malformed() {
         name: "compose/mount-malformed",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Compose refuses this mount, which has too many colons.",
         help: "Write SOURCE:TARGET[:MODE].",
     }
@@ -86,7 +86,7 @@ declare_rules! {
     fn mount_target_relative() {
         name: "compose/mount-target-relative",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Docker refuses a mount at a relative path.",
         help: "Write SOURCE:/TARGET.",
     }
@@ -94,7 +94,7 @@ declare_rules! {
     fn restart_unknown() {
         name: "compose/restart-unknown",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Docker refuses this restart policy.",
         help: "Write always, unless-stopped, on-failure or \"no\".",
     }
@@ -102,7 +102,7 @@ declare_rules! {
     fn port_malformed() {
         name: "compose/port-malformed",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Compose refuses this port.",
         help: "Write [[IP:]HOST_PORT:]PORT, with numbers up to 65535.",
     }
@@ -137,7 +137,7 @@ pub(super) fn check(
     project: &Project,
     is_complete: bool,
     files: &FileCache<'_>,
-) -> Vec<ConfigFinding> {
+) -> Vec<Diagnostic> {
     let mut services: Vec<&Service> = project.services.values().collect();
     services.retain(|service| service.items("profiles").is_empty());
     services.sort_by_key(|service| &service.place);
@@ -160,7 +160,7 @@ pub(super) fn check(
             } else {
                 maybe_undefined(StaticText(what), &name)
             };
-            findings.push(ConfigFinding::new(&place, problem));
+            findings.push(problem.at(&place));
         }
     }
     let mut containers = BTreeSet::new();
@@ -171,10 +171,10 @@ pub(super) fn check(
         findings.extend(conflicting_replica_counts(service, files));
         findings.extend(dependency_in_profile(service, project, files));
         for place in malformed_items(service, "ports", is_port, files) {
-            findings.push(ConfigFinding::new(&place, port_malformed()));
+            findings.push(port_malformed().at(&place));
         }
         for place in malformed_items(service, "volumes", is_mount, files) {
-            findings.push(ConfigFinding::new(&place, mount_malformed()));
+            findings.push(mount_malformed().at(&place));
         }
     }
     findings.extend(
@@ -187,7 +187,7 @@ pub(super) fn check(
 }
 
 /// Reports the values that Compose accepts, but that Docker rejects when it creates the container.
-fn refused_by_docker(service: &Service, files: &FileCache<'_>) -> Vec<ConfigFinding> {
+fn refused_by_docker(service: &Service, files: &FileCache<'_>) -> Vec<Diagnostic> {
     let mut findings = Vec::new();
     if let Some(restart) = service.last("restart")
         && let Some(policy) = restart.known(files)
@@ -195,7 +195,7 @@ fn refused_by_docker(service: &Service, files: &FileCache<'_>) -> Vec<ConfigFind
         && !RESTART_POLICIES.contains(&name)
     {
         let problem = restart_unknown();
-        findings.push(ConfigFinding::new(&restart.yaml.place, problem));
+        findings.push(problem.at(&restart.yaml.place));
     }
     for item in service.items("volumes") {
         // Skip Windows paths, whose drive letters add colons.
@@ -205,7 +205,7 @@ fn refused_by_docker(service: &Service, files: &FileCache<'_>) -> Vec<ConfigFind
         let is_relative = |mount: VolumeMount| mount.target.starts_with(char::is_alphanumeric);
         if is_plain && parse_mount(&item, files).is_some_and(is_relative) {
             let problem = mount_target_relative();
-            findings.push(ConfigFinding::new(&item.yaml.place, problem));
+            findings.push(problem.at(&item.yaml.place));
         }
     }
     findings
@@ -276,7 +276,7 @@ fn check_container_name(
     service: &Service,
     earlier: &mut BTreeSet<String>,
     files: &FileCache<'_>,
-) -> Option<ConfigFinding> {
+) -> Option<Diagnostic> {
     let written = service.last("container_name")?;
     let name = written.known(files).filter(|name| !name.is_empty())?;
     let replicas = service
@@ -284,7 +284,7 @@ fn check_container_name(
         .or_else(|| service.last_at(&["deploy", "replicas"]));
     let replicas = replicas.and_then(|number| number.known(files)?.parse::<u32>().ok());
     let is_repeated = !earlier.insert(name.clone()) || replicas > Some(1);
-    let found = || ConfigFinding::new(&written.yaml.place, container_name_repeated(&name));
+    let found = || container_name_repeated(&name).at(&written.yaml.place);
     is_repeated.then(found)
 }
 
@@ -294,7 +294,7 @@ fn dependency_in_profile(
     service: &Service,
     project: &Project,
     files: &FileCache<'_>,
-) -> Option<ConfigFinding> {
+) -> Option<Diagnostic> {
     let scope = &service.definitions.last()?.scope;
     let active = scope
         .variable("COMPOSE_PROFILES", files)
@@ -310,12 +310,12 @@ fn dependency_in_profile(
         let profiles = other.names("profiles", files);
         !is_optional && !profiles.is_empty() && !profiles.keys().any(is_active)
     })?;
-    Some(ConfigFinding::new(&place, profile_may_be_inactive(&name)))
+    Some(profile_may_be_inactive(&name).at(&place))
 }
 
 /// Compose compares `mem_limit` with `deploy.resources.limits` whenever both exist, and treats a
 /// missing `memory` as 0.
-fn conflicting_memory_limits(service: &Service, files: &FileCache<'_>) -> Option<ConfigFinding> {
+fn conflicting_memory_limits(service: &Service, files: &FileCache<'_>) -> Option<Diagnostic> {
     let size = |value: &ScopedValue| parse_size(&value.known(files)?);
     let short_form = service.last("mem_limit")?;
     let limit = size(&short_form).filter(|limit| *limit > 0)?;
@@ -328,21 +328,21 @@ fn conflicting_memory_limits(service: &Service, files: &FileCache<'_>) -> Option
         StaticText("mem_limit"),
         StaticText("deploy.resources.limits.memory"),
     );
-    (limit != other).then(|| ConfigFinding::new(&short_form.yaml.place, problem))
+    (limit != other).then(|| problem.at(&short_form.yaml.place))
 }
 
-fn conflicting_replica_counts(service: &Service, files: &FileCache<'_>) -> Option<ConfigFinding> {
+fn conflicting_replica_counts(service: &Service, files: &FileCache<'_>) -> Option<Diagnostic> {
     let count = |value: &ScopedValue| value.known(files)?.parse::<u32>().ok();
     let scale = service.last("scale")?;
     let replicas = service.last_at(&["deploy", "replicas"])?;
     let problem = values_conflict(StaticText("scale"), StaticText("deploy.replicas"));
-    (count(&scale)? != count(&replicas)?).then(|| ConfigFinding::new(&scale.yaml.place, problem))
+    (count(&scale)? != count(&replicas)?).then(|| problem.at(&scale.yaml.place))
 }
 
-fn check_network_mode(service: &Service, files: &FileCache<'_>) -> Option<ConfigFinding> {
+fn check_network_mode(service: &Service, files: &FileCache<'_>) -> Option<Diagnostic> {
     let mode = service.last("network_mode")?;
     let has_both = !mode.known(files)?.is_empty() && !service.names("networks", files).is_empty();
-    has_both.then(|| ConfigFinding::new(&mode.yaml.place, network_mode_conflict()))
+    has_both.then(|| network_mode_conflict().at(&mode.yaml.place))
 }
 
 /// Returns the lines of the known string items under `key` that fail `is_valid`.
@@ -379,7 +379,7 @@ fn is_port(text: &str) -> bool {
 }
 
 /// Finds the first cycle in `depends_on`, by depth-first search.
-fn find_cycle(services: &[&Service], files: &FileCache<'_>) -> Option<ConfigFinding> {
+fn find_cycle(services: &[&Service], files: &FileCache<'_>) -> Option<Diagnostic> {
     let dependencies = services
         .iter()
         .map(|service| (service.name.as_str(), service.names("depends_on", files)));
@@ -397,7 +397,7 @@ fn find_cycle(services: &[&Service], files: &FileCache<'_>) -> Option<ConfigFind
             };
             match (is_done.get(name.as_str()), dependencies.get(name.as_str())) {
                 (Some(false), _) => {
-                    return Some(ConfigFinding::new(place, dependency_cycle(name)));
+                    return Some(dependency_cycle(name).at(place));
                 }
                 (None, Some(edges)) => {
                     is_done.insert(name, false);

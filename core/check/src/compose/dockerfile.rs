@@ -5,8 +5,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 use krabka_format_formatter::internal::filesystem::join;
 
 use super::interpolation::Interpolation;
@@ -22,7 +21,7 @@ declare_rules! {
     fn instruction_not_checked(name: &str) {
         name: "container/instruction-not-judged",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the effect of this {name} on the image.",
         advice: "Verify that a node starts from the built image, then accept the note.",
     }
@@ -42,7 +41,7 @@ pub(super) struct BuiltImage {
     /// The copied files by their paths in the image.
     pub(super) copies: Vec<(String, Mount)>,
     /// The notes for unsupported instructions, which may change any file of the image.
-    pub(super) not_checked_notes: Vec<ConfigFinding>,
+    pub(super) not_checked_notes: Vec<Diagnostic>,
     /// True if an unsupported instruction may change the start scripts or the configuration.
     pub(super) may_change_script: bool,
 }
@@ -171,9 +170,7 @@ impl DockerfileReader<'_, '_> {
                 .iter()
                 .any(|part| rest.contains(part));
         let not_checked = instruction_not_checked(if is_known { &name } else { "instruction" });
-        self.built
-            .not_checked_notes
-            .push(ConfigFinding::new(place, not_checked));
+        self.built.not_checked_notes.push(not_checked.at(place));
     }
 
     /// Applies an instruction. Returns `None` if it is not supported.

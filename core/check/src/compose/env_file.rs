@@ -2,8 +2,7 @@
 
 use alloc::string::String;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 use zeroize::Zeroizing;
 
 use super::interpolation::{Interpolation, Lookup};
@@ -15,7 +14,7 @@ declare_rules! {
     fn line_malformed() {
         name: "compose/line-malformed",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Compose refuses this line.",
         help: "Write NAME=VALUE.",
     }
@@ -23,7 +22,7 @@ declare_rules! {
     fn variables_in_utf16() {
         name: "compose/variables-in-utf16",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Compose refuses an env file in UTF-16, as PowerShell's > and >> write it.",
         help: "Save the whole file as UTF-8.",
     }
@@ -31,7 +30,7 @@ declare_rules! {
     fn quote_not_closed() {
         name: "compose/quote-not-closed",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "the value has no closing quotation mark.",
         advice: "Add the closing quotation mark.",
     }
@@ -39,7 +38,7 @@ declare_rules! {
     fn carriage_return() {
         name: "compose/carriage-return",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the line ends with CR alone, so Compose may join it with the next \
                   line.",
         help: "Save the file with LF or CR LF.",
@@ -58,16 +57,13 @@ pub(super) struct EnvFileParser<'a> {
 
 impl EnvFileParser<'_> {
     /// Adds the variables of the file. A later line overrides an earlier one.
-    pub(super) fn read(&self, variables: &mut Variables) -> Result<(), ConfigFinding> {
+    pub(super) fn read(&self, variables: &mut Variables) -> Result<(), Diagnostic> {
         match self.file.encoding_quirk {
             Some(EncodingQuirk::Utf16(line)) => {
-                return Err(ConfigFinding::new(
-                    &self.file.line(line),
-                    variables_in_utf16(),
-                ));
+                return Err(variables_in_utf16().at(&self.file.line(line)));
             }
             Some(EncodingQuirk::CarriageReturn(line)) => {
-                return Err(ConfigFinding::new(&self.file.line(line), carriage_return()));
+                return Err(carriage_return().at(&self.file.line(line)));
             }
             None => {}
         }
@@ -89,7 +85,7 @@ impl EnvFileParser<'_> {
         text: &'t str,
         place: &Place,
         variables: &mut Variables,
-    ) -> Result<&'t str, ConfigFinding> {
+    ) -> Result<&'t str, Diagnostic> {
         let text = text.trim_start_matches(is_blank);
         if text.is_empty() || text.starts_with(['#', '\n']) {
             return Ok(split_line(text).1);
@@ -103,7 +99,7 @@ impl EnvFileParser<'_> {
         let name = name.trim();
         let is_name_char = |next: char| next.is_alphanumeric() || "_.-[]\t".contains(next);
         if !name.chars().all(is_name_char) {
-            return Err(ConfigFinding::new(place, line_malformed()));
+            return Err(line_malformed().at(place));
         }
         self.budget.charge(0, place)?;
         let (value, rest) = match rest.strip_prefix(['=', ':']) {
@@ -125,7 +121,7 @@ impl EnvFileParser<'_> {
         text: &'t str,
         place: &Place,
         earlier: &Variables,
-    ) -> Result<(PartialText, &'t str), ConfigFinding> {
+    ) -> Result<(PartialText, &'t str), Diagnostic> {
         if self.is_raw {
             let (value, rest) = split_line(text);
             return Ok((PartialText::new(value), rest));
@@ -137,7 +133,7 @@ impl EnvFileParser<'_> {
             budget: self.budget,
             place,
         };
-        let unclosed = || ConfigFinding::new(place, quote_not_closed());
+        let unclosed = || quote_not_closed().at(place);
         let text = text.trim_start_matches(is_blank);
         if let Some(inside) = text.strip_prefix('\'') {
             let (value, rest) = parse_quoted(inside, '\'').ok_or_else(unclosed)?;

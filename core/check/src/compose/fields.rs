@@ -6,7 +6,7 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigFinding;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 
 use super::service::Service;
 use crate::container::yaml::Yaml;
@@ -94,7 +94,7 @@ fn is_sufficient(limit: &str) -> bool {
 }
 
 /// Returns a note for each unchecked field of a service, and of the volumes that it mounts.
-pub(super) fn report_unchecked(service: &Service, volumes: &[&Yaml]) -> Vec<ConfigFinding> {
+pub(super) fn report_unchecked(service: &Service, volumes: &[&Yaml]) -> Vec<Diagnostic> {
     let mut unchecked = Vec::new();
     let mut reported = BTreeSet::new();
     // Compose merges a field that several definitions have, so report it only once.
@@ -114,7 +114,7 @@ pub(super) fn report_unchecked(service: &Service, volumes: &[&Yaml]) -> Vec<Conf
     reportable
         .map(|field| {
             let place = field.value.place.clone().with_key(field.name);
-            ConfigFinding::new(&place, field_not_checked(field.name))
+            field_not_checked(field.name).at(&place)
         })
         .collect()
 }

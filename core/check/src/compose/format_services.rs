@@ -5,8 +5,8 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigFinding;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_config::mask::InService as _;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::dockerfile::BuiltImage;
 use super::service::Service;
@@ -26,7 +26,7 @@ declare_rules! {
     fn not_awaited(name: &str) {
         name: "formatter/not-awaited",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether formatting finishes before a node starts.",
         help: "Add {name} to the node's depends_on, with condition: \
                service_completed_successfully.",
@@ -35,7 +35,7 @@ declare_rules! {
     fn restarted() {
         name: "formatter/restarted",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: this format service, which Docker restarts whenever it exits.",
         help: "Remove its restart policy.",
     }
@@ -43,7 +43,7 @@ declare_rules! {
     fn krabka_names() {
         name: "formatter/krabka-names",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether the hosts of the initial controllers resolve to the \
                   krabka brokers.",
         advice: "Verify that each host in --initial-controllers resolves to its broker.",
@@ -97,8 +97,8 @@ fn read_process(
     service: &Service,
     image_uid: Option<u32>,
     files: &FileCache<'_>,
-    findings: &mut Vec<ConfigFinding>,
-) -> Result<ContainerProcess, ConfigFinding> {
+    findings: &mut Vec<Diagnostic>,
+) -> Result<ContainerProcess, Diagnostic> {
     let command = service_container::read_command(service, &BuiltImage::default(), files)?;
     let mut mounts = Mounts::default();
     mounts::add_all(service, files, &mut mounts, findings)?;
@@ -115,7 +115,7 @@ fn read_process(
     })
 }
 
-fn report(findings: Vec<ConfigFinding>, service: &Service, deployment: &mut Deployment) {
+fn report(findings: Vec<Diagnostic>, service: &Service, deployment: &mut Deployment) {
     let name = display_name(&service.name);
     for finding in findings {
         deployment
@@ -129,11 +129,11 @@ fn read_format(
     service: &Service,
     formatter: &dyn Formatter,
     files: &mut FileCache<'_>,
-    findings: &mut Vec<ConfigFinding>,
-) -> Result<Option<FormatContainer>, ConfigFinding> {
+    findings: &mut Vec<Diagnostic>,
+) -> Result<Option<FormatContainer>, Diagnostic> {
     let mut process = read_process(service, Some(FORMATTER_UID), files, findings)?;
     process.variables = FormatVariables::of(&Environment::readable_variables(service, files));
-    let at_service = |problem| ConfigFinding::new(&service.place, problem);
+    let at_service = |problem: Diagnostic| problem.at(&service.place);
     let image = formatter_image(service, files);
     if image.is_some_and(|image| image != FormatterImage::Native) {
         findings.push(at_service(runtime_unknown()));
@@ -241,7 +241,7 @@ impl<'a> FormatServices<'a> {
         let mut clusters = BTreeMap::<_, Vec<FormatContainer>>::new();
         for (name, FormatService { service, format }) in self.by_service {
             if !self.awaited.contains(name) {
-                let not_checked = ConfigFinding::new(&service.place, not_awaited(name));
+                let not_checked = not_awaited(name).at(&service.place);
                 report(Vec::from([not_checked]), service, deployment);
             }
             let id = format

@@ -4,8 +4,8 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
-use krabka_format_config::rule::declare_rules;
+use krabka_format_config::mask::InService as _;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::networks::Networks;
 use super::service::{ScopedValue, Service};
@@ -15,10 +15,10 @@ use crate::deployment::member::Member;
 use crate::deployment::probes::ProbeConnection;
 
 declare_rules! {
-    fn never_healthy(cause: &ConfigProblem, waiting: &str) {
+    fn never_healthy(cause: &Diagnostic, waiting: &str) {
         name: "deployment/never-healthy",
         code: ProbeFails,
-        severity: Error,
+        check: Error,
         message: "the healthcheck {cause}, so {waiting} never starts.",
         help: "Point the healthcheck at a broker listener.",
     }
@@ -26,16 +26,16 @@ declare_rules! {
     fn no_healthcheck(waiting: &str) {
         name: "deployment/no-healthcheck",
         code: ProbeFails,
-        severity: Error,
+        check: Error,
         message: "{waiting} waits for service_healthy, but the node has no healthcheck, so it \
             never starts.",
         help: "Add or enable a healthcheck, or wait for service_started.",
     }
 
-    fn may_be_unhealthy(cause: &ConfigProblem) {
+    fn may_be_unhealthy(cause: &Diagnostic) {
         name: "deployment/may-be-unhealthy",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether the healthcheck passes. It {cause}.",
         help: "Point the healthcheck at a broker listener.",
     }
@@ -98,7 +98,7 @@ pub(super) fn check(
     waiting: &HealthDependents<'_>,
     networks: &Networks,
     files: &FileCache<'_>,
-) -> Option<ConfigFinding> {
+) -> Option<Diagnostic> {
     let waiting = waiting.0.get(service.name.as_str());
     let test = match HealthCheck::from_service(service, files) {
         HealthCheck::Test(test) => test,
@@ -114,7 +114,7 @@ pub(super) fn check(
                 .place
                 .clone()
                 .in_service(member.node.service.as_ref());
-            return Some(ConfigFinding::new(&place, no_healthcheck(&waiting?.name)));
+            return Some(no_healthcheck(&waiting?.name).at(&place));
         }
     };
     let words = test.one_or_more().map(|word| word.known(files));
@@ -126,7 +126,7 @@ pub(super) fn check(
         _ => may_be_unhealthy(&failure.cause),
     };
     let place = test.yaml.place.in_service(member.node.service.as_ref());
-    Some(ConfigFinding::new(&place, problem))
+    Some(problem.at(&place))
 }
 
 fn has_known_image(service: &Service, files: &FileCache<'_>) -> bool {

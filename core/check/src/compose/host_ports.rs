@@ -5,8 +5,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 
 use super::service::{ScopedValue, Service};
 use crate::container::files::FileCache;
@@ -15,7 +14,7 @@ declare_rules! {
     fn port_published_twice(port: u16, other: &str) {
         name: "container/port-published-twice",
         code: PortTaken,
-        severity: Error,
+        check: Error,
         message: "{other} publishes host port {port} too, so only one of the services starts.",
         help: "Give each service its own host port.",
     }
@@ -40,7 +39,7 @@ pub(super) fn collisions(
     services: &[&Service],
     is_node: &dyn Fn(&Service) -> bool,
     files: &FileCache<'_>,
-) -> Vec<ConfigFinding> {
+) -> Vec<Diagnostic> {
     let mut by_port = BTreeMap::<u16, Vec<PortBinding<'_>>>::new();
     let mut findings = Vec::new();
     let is_single_local_container = |service: &&&Service| {
@@ -76,7 +75,8 @@ pub(super) fn collisions(
             if let Some(other) = earlier.iter().take(MAX_BINDINGS_PER_PORT).find(collides) {
                 let problem = port_published_twice(port, &other.service.name);
                 findings.push(
-                    ConfigFinding::new(&binding.place, problem)
+                    problem
+                        .at(&binding.place)
                         .contradicted_by(other.place.clone()),
                 );
             }

@@ -1,7 +1,7 @@
 //! Expands `$NAME`, `${NAME}`, `${NAME:-default}` and the other forms of the Compose Specification.
 
-use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 
 use crate::container::limits::{ExpansionBudget, check_depth};
 use crate::container::text::{PartialText, before};
@@ -10,7 +10,7 @@ declare_rules! {
     fn interpolation_malformed() {
         name: "compose/interpolation-malformed",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Compose refuses a ${{…}} expression in this value.",
         help: "Write ${{NAME}} or ${{NAME:-default}}, or $$ for a literal $.",
     }
@@ -27,11 +27,11 @@ pub(super) struct Interpolation<'a> {
 }
 
 impl Interpolation<'_> {
-    pub(super) fn apply(&self, template: &str) -> Result<PartialText, ConfigFinding> {
+    pub(super) fn apply(&self, template: &str) -> Result<PartialText, Diagnostic> {
         self.expand(template, 0)
     }
 
-    fn expand(&self, template: &str, depth: usize) -> Result<PartialText, ConfigFinding> {
+    fn expand(&self, template: &str, depth: usize) -> Result<PartialText, Diagnostic> {
         check_depth(depth, self.place, StaticText("a variable"))?;
         self.budget.charge(template.len(), self.place)?;
         let mut result = PartialText::default();
@@ -58,7 +58,7 @@ impl Interpolation<'_> {
         Ok(result)
     }
 
-    fn look_up(&self, name: &str) -> Result<Option<PartialText>, ConfigFinding> {
+    fn look_up(&self, name: &str) -> Result<Option<PartialText>, Diagnostic> {
         let value = (self.lookup)(name);
         let bytes = value.as_ref().map_or(0, |value| value.text.len());
         self.budget.charge(bytes, self.place)?;
@@ -66,7 +66,7 @@ impl Interpolation<'_> {
     }
 
     /// Evaluates the expression between `${` and `}`.
-    fn expand_braced(&self, inside: &str, depth: usize) -> Result<PartialText, ConfigFinding> {
+    fn expand_braced(&self, inside: &str, depth: usize) -> Result<PartialText, Diagnostic> {
         let (name, rest) = split_name(inside);
         if name.is_empty() {
             return Err(self.malformed());
@@ -93,8 +93,8 @@ impl Interpolation<'_> {
     }
 
     /// The message leaves out the value, which may be a secret.
-    fn malformed(&self) -> ConfigFinding {
-        ConfigFinding::new(self.place, interpolation_malformed())
+    fn malformed(&self) -> Diagnostic {
+        interpolation_malformed().at(self.place)
     }
 }
 

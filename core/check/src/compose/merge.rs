@@ -5,7 +5,7 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigFinding;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 
 use super::service::ScopedValue;
 use crate::container::limits::ExpansionBudget;
@@ -22,7 +22,7 @@ pub(super) fn apply_tags(
     earlier: &mut [ScopedValue],
     later: &Yaml,
     budget: &ExpansionBudget,
-) -> Result<(), ConfigFinding> {
+) -> Result<(), Diagnostic> {
     for (key, tagged) in later.pairs().filter(|(_, value)| has_tag(value)) {
         let mut with_key = earlier
             .iter()

@@ -5,8 +5,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 
 use super::service::{ScopedValue, Service};
 use crate::container::files::{FileCache, resolve};
@@ -19,8 +19,8 @@ pub(super) fn add_all(
     service: &Service,
     files: &FileCache<'_>,
     mounts: &mut Mounts,
-    not_checked_notes: &mut Vec<ConfigFinding>,
-) -> Result<(), ConfigFinding> {
+    not_checked_notes: &mut Vec<Diagnostic>,
+) -> Result<(), Diagnostic> {
     mounts.may_be_incomplete = service.last("volumes_from").is_some();
     // Swarm puts the containers on several machines, each with volumes of its own.
     let mode = service.last_at(&["deploy", "mode"]);
@@ -32,7 +32,7 @@ pub(super) fn add_all(
         let needed = target.missing_variable("volumes");
         if let Some(name) = needed.or_else(|| source.missing_variable("volumes")) {
             let not_checked = field_needs(StaticText("volumes"), &name);
-            not_checked_notes.push(ConfigFinding::new(&mount.place, not_checked));
+            not_checked_notes.push(not_checked.at(&mount.place));
         }
         match target.known() {
             Some(target) => mounts.add(target, mount),
@@ -172,7 +172,7 @@ fn mount_for_source(volume: &ScopedValue, source: Option<&str>) -> Mount {
 fn source_and_target(
     volume: &ScopedValue,
     files: &FileCache<'_>,
-) -> Result<(PartialText, PartialText), ConfigFinding> {
+) -> Result<(PartialText, PartialText), Diagnostic> {
     if let Some(target) = volume.get("target") {
         let source = volume.get("source").map(|source| source.text(files));
         return Ok((source.transpose()?.unwrap_or_default(), target.text(files)?));

@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigProblem, Place};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place};
 use krabka_format_formatter::internal::voters::reachability::{Destination, is_ip_literal};
 
 use super::service::{ScopedValue, Service};
@@ -379,7 +379,7 @@ impl Network for Networks {
         }
     }
 
-    fn undefined_host_problem(&self, _: &Placement, key: &str, host: &str) -> ConfigProblem {
+    fn undefined_host_problem(&self, _: &Placement, key: &str, host: &str) -> Diagnostic {
         host_not_given(key, host)
     }
 }

@@ -5,7 +5,7 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 
-use krabka_format_config::finding::Place;
+use krabka_format_formatter::internal::diagnostics::Place;
 use krabka_format_formatter::internal::filesystem::clean;
 
 use super::consistency::{SECTIONS, referenced_names};

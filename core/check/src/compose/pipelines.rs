@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigFinding;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 
 use crate::container::yaml::Yaml;
 use crate::deployment::fields::field_not_checked;
@@ -38,14 +38,14 @@ pub(super) struct Job {
     /// The equivalent compose document.
     pub(super) document: Yaml,
     /// The notes for the fields that were not converted, each with the name of its service.
-    pub(super) not_checked_notes: Vec<(String, ConfigFinding)>,
+    pub(super) not_checked_notes: Vec<(String, Diagnostic)>,
 }
 
 /// A CI service, converted to Compose fields.
 #[derive(Default)]
 struct ConvertedService {
     fields: Vec<(&'static str, Yaml)>,
-    not_checked_notes: Vec<ConfigFinding>,
+    not_checked_notes: Vec<Diagnostic>,
 }
 
 struct JobService<'a> {
@@ -241,6 +241,6 @@ fn gitlab_job(job_yaml: &Yaml, document: &Yaml) -> Job {
     build_job(services, job_yaml)
 }
 
-fn unchecked_field(key: &str, value: &Yaml) -> ConfigFinding {
-    ConfigFinding::new(&value.place, field_not_checked(key))
+fn unchecked_field(key: &str, value: &Yaml) -> Diagnostic {
+    field_not_checked(key).at(&value.place)
 }

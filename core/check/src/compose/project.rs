@@ -6,10 +6,10 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::properties::providers::Sources;
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::rule::StaticText;
 use krabka_format_formatter::Code;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 
 use super::env_file::EnvFileParser;
 use super::merge::{apply_tags, without_resets};
@@ -24,7 +24,7 @@ declare_rules! {
     fn base_not_found(name: &str) {
         name: "compose/base-not-found",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the service extends {name}, which was not found.",
         advice: "Correct the service and the file under extends.",
     }
@@ -62,7 +62,7 @@ impl<'a> Layer<'a> {
         }
     }
 
-    pub(super) fn file(&self, files: &mut FileCache<'_>) -> Result<Rc<File>, ConfigFinding> {
+    pub(super) fn file(&self, files: &mut FileCache<'_>) -> Result<Rc<File>, Diagnostic> {
         match self.bytes {
             Some(bytes) => {
                 check_compose_size(&self.path, bytes)?;
@@ -101,7 +101,7 @@ pub(super) struct Project {
     /// True if a network is shared with containers of other projects.
     pub(super) has_external_network: bool,
     /// The notes on included files that cannot be read.
-    pub(super) notes: Vec<ConfigFinding>,
+    pub(super) notes: Vec<Diagnostic>,
     /// True if Compose is known to run these files without any other.
     pub(super) has_all_files: bool,
     /// All documents in merge order, except those of files that are only used by `extends`.
@@ -115,7 +115,7 @@ impl Project {
         overlays: &[Layer<'_>],
         selection: &Selection,
         files: &mut FileCache<'_>,
-    ) -> Result<Self, ConfigFinding> {
+    ) -> Result<Self, Diagnostic> {
         let (folder, name) = split_path(&file.path);
         let scope = project_scope(folder, selection, &file.whole(), files)?;
         let mut project = Self::default();
@@ -150,9 +150,7 @@ impl Project {
             .as_ref()
             .and_then(|list| list.missing_variable("COMPOSE_FILE"))
         {
-            project
-                .notes
-                .push(ConfigFinding::new(&file.whole(), path_needs(&name)));
+            project.notes.push(path_needs(&name).at(&file.whole()));
         }
         // `COMPOSE_FILE` does not list this file if the variable is unset, or if the directory
         // search has found the file on its own.
@@ -233,7 +231,7 @@ impl Project {
         scope: &ComposeScope,
         files: &mut FileCache<'_>,
         depth: usize,
-    ) -> Result<(), ConfigFinding> {
+    ) -> Result<(), Diagnostic> {
         for document in files.documents(file)?.iter() {
             files.budget.charge(document.bytes(), &document.place)?;
             for include in document.get("include").map_or(&[][..], Yaml::items) {
@@ -278,7 +276,7 @@ impl Project {
         outer: &ComposeScope,
         files: &mut FileCache<'_>,
         depth: usize,
-    ) -> Result<(), ConfigFinding> {
+    ) -> Result<(), Diagnostic> {
         let read_all = |paths: &Yaml, files: &mut FileCache<'_>| {
             let paths = paths.one_or_more().iter();
             let read = paths.map(|path| outer.with(path).file(files));
@@ -351,13 +349,13 @@ fn project_scope(
     selection: &Selection,
     implied_by: &Place,
     files: &mut FileCache<'_>,
-) -> Result<ComposeScope, ConfigFinding> {
+) -> Result<ComposeScope, Diagnostic> {
     let process = ComposeScope::default();
     // Compose reads these two variables only from the process environment.
     let setting = |name: &str| {
         let value = process.variable(name, files).unwrap_or_default();
         let known = value.known().map(String::from);
-        known.ok_or_else(|| ConfigFinding::new(implied_by, path_needs(name)))
+        known.ok_or_else(|| path_needs(name).at(implied_by))
     };
     let listed = setting("COMPOSE_ENV_FILES")?;
     let disabled = setting("COMPOSE_DISABLE_ENV_FILE")?.to_ascii_lowercase();
@@ -388,7 +386,7 @@ fn scope_with_dotenv(
     outer: &ComposeScope,
     implied_by: &Place,
     files: &mut FileCache<'_>,
-) -> Result<ComposeScope, ConfigFinding> {
+) -> Result<ComposeScope, Diagnostic> {
     let dotenv = files.read_implied(&resolve(folder, ".env"), implied_by)?;
     scope_with_env_files(folder, dotenv.as_slice(), outer, files)
 }
@@ -399,7 +397,7 @@ fn scope_with_env_files(
     dotenv: &[Rc<File>],
     outer: &ComposeScope,
     files: &FileCache<'_>,
-) -> Result<ComposeScope, ConfigFinding> {
+) -> Result<ComposeScope, Diagnostic> {
     let lookup = |name: &str| -> Option<PartialText> { outer.variable(name, files) };
     let mut variables = Variables::new();
     for file in dotenv {
@@ -421,7 +419,7 @@ fn extend(
     document: &Yaml,
     files: &mut FileCache<'_>,
     depth: usize,
-) -> Result<(), ConfigFinding> {
+) -> Result<(), Diagnostic> {
     let ScopedValue { yaml, .. } = &definition;
     files.budget.charge(yaml.bytes(), &yaml.place)?;
     let first_base = service.effective.len();
@@ -444,7 +442,7 @@ fn find_base(
     extends: &ScopedValue,
     document: &Yaml,
     files: &mut FileCache<'_>,
-) -> Result<(ScopedValue, Yaml), ConfigFinding> {
+) -> Result<(ScopedValue, Yaml), Diagnostic> {
     let name = extends.get("service").unwrap_or_else(|| extends.clone());
     let name = name.text(files)?;
     let (scope, documents) = match extends.get("file") {
@@ -462,5 +460,5 @@ fn find_base(
         let base = document.get("services")?.get(&name.text)?;
         Some((scope.with(base), document.clone()))
     });
-    found.ok_or_else(|| ConfigFinding::new(&extends.yaml.place, base_not_found(&name.text)))
+    found.ok_or_else(|| base_not_found(&name.text).at(&extends.yaml.place))
 }

@@ -2,10 +2,10 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::mask::InService as _;
 use krabka_format_config::properties::keys::ADVERTISED;
 use krabka_format_config::properties::listeners::Listener;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::voters::reachability::{is_loopback, is_own_machine};
 
 use super::networks::{Networks, PublishedPort};
@@ -18,7 +18,7 @@ declare_rules! {
     fn published_elsewhere(name: &str, advertised: i32, target: i32, bound: i32) {
         name: "deployment/published-elsewhere",
         code: ListenerMismatch,
-        severity: Error,
+        check: Error,
         message: "the listener {name} advertises host port {advertised}, which maps to container \
                   port {target}.",
         help: "Publish {advertised}:{bound}.",
@@ -28,7 +28,7 @@ declare_rules! {
     fn published_as_other(name: &str, advertised: i32, published: i32) {
         name: "deployment/published-as-other",
         code: ListenerMismatch,
-        severity: Error,
+        check: Error,
         message: "the listener {name} advertises host port {advertised}, but is published on \
                   port {published}.",
         help: "Advertise the published port.",
@@ -37,7 +37,7 @@ declare_rules! {
     fn not_published(name: &str, advertised: i32, bound: i32) {
         name: "deployment/not-published",
         code: ListenerMismatch,
-        severity: Error,
+        check: Error,
         message: "the listener {name} advertises host port {advertised}, which is not published.",
         help: "Publish {advertised}:{bound}.",
         advice: "Add a ports entry that maps the advertised port to the listener's port.",
@@ -46,7 +46,7 @@ declare_rules! {
     fn published_to_loopback(name: &str, host: &str) {
         name: "deployment/published-to-loopback",
         code: ListenerMismatch,
-        severity: Error,
+        check: Error,
         message: "the listener {name} binds to {host}, which published ports cannot reach.",
         help: "Leave the host out of listeners.",
     }
@@ -54,7 +54,7 @@ declare_rules! {
     fn name_of_container(name: &str, host: &str) {
         name: "deployment/name-of-container",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether the Docker host resolves {host}, which the published \
                   listener {name} advertises.",
         help: "Advertise localhost there, or declare the name with --outside-name.",
@@ -63,7 +63,7 @@ declare_rules! {
     fn published_to_nothing(port: i32) {
         name: "deployment/published-to-nothing",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether clients reach the broker, since no listener uses port \
                   {port} or any other published port.",
         help: "Publish the port of a listener.",
@@ -79,7 +79,7 @@ pub(super) fn check(
     members: &[Member],
     networks: &Networks,
     files: &FileCache<'_>,
-) -> Option<ConfigFinding> {
+) -> Option<Diagnostic> {
     let service = networks.service(member.placement.index)?;
     let published = service.published.as_deref()?;
     if !member.config().roles.is_broker || !networks.is_alone(&member.placement) {
@@ -99,9 +99,9 @@ pub(super) fn check(
             return Some(finding);
         };
         let place = port.place.clone().in_service(member.node.service.as_ref());
-        Some(ConfigFinding::new(&place, problem).contradicted_by(finding.place().clone()))
+        Some(problem.at(&place).contradicted_by(finding.place().clone()))
     });
-    if let Some(most_severe) = findings.min_by_key(|finding| finding.severity().is_note()) {
+    if let Some(most_severe) = findings.min_by_key(|finding| !finding.is_fatal()) {
         return Some(most_severe);
     }
     if let Some(problem) = check_only_published_listener(member, published, networks) {
@@ -116,7 +116,7 @@ pub(super) fn check(
         .filter(|_| !published.iter().any(is_open))?;
     let place = first.place.clone().in_service(member.node.service.as_ref());
     let problem = published_to_nothing(first.target);
-    Some(ConfigFinding::new(&place, problem))
+    Some(problem.at(&place))
 }
 
 /// Checks a broker that publishes exactly one listener, other than the inter-broker listener. That
@@ -125,7 +125,7 @@ fn check_only_published_listener(
     member: &Member,
     published: &[PublishedPort],
     networks: &Networks,
-) -> Option<ConfigProblem> {
+) -> Option<Diagnostic> {
     let config = member.config();
     let is_published = |listener: &&Listener| {
         member.broker_listens_on(listener.port)
@@ -160,7 +160,7 @@ fn check_port_mapping(
     listener: &Listener,
     published: &[PublishedPort],
     networks: &Networks,
-) -> Option<ConfigProblem> {
+) -> Option<Diagnostic> {
     let Listener { name, host, port } = listener;
     let is_docker_host = is_own_machine(host) || host == DOCKER_HOST_NAME;
     let target = member.resolve_host(host, None, networks);

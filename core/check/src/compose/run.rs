@@ -8,10 +8,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigFinding;
+use krabka_format_config::mask::InService as _;
 use krabka_format_config::properties::dialect::Dialect;
 use krabka_format_config::properties::providers::Sources;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::clients::Clients;
 use super::dockerfile::Builders;
@@ -41,7 +41,7 @@ declare_rules! {
     fn override_file() {
         name: "compose/override-file",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: an override file is incomplete on its own.",
         help: "Check its base file.",
     }
@@ -49,7 +49,7 @@ declare_rules! {
     fn no_node_in_file() {
         name: "compose/no-node",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the file has no service that runs a node with a known Kafka image.",
         advice: "Pass the compose file that defines the Kafka service.",
     }
@@ -103,7 +103,7 @@ fn check_project(
     options: ComposeOptions<'_>,
     files: &mut FileCache<'_>,
     outline: &mut Outline,
-) -> Result<Checked, ConfigFinding> {
+) -> Result<Checked, Diagnostic> {
     let [base, overlays @ ..] = layers else {
         return Ok(Checked::with(0, Vec::new()));
     };
@@ -131,7 +131,7 @@ fn check_project(
     let mut reader = reader?;
     // A pre-commit hook passes a changed override file without its base.
     if matches!(selection, Selection::Named) && overlays.is_empty() && name.contains(".override.") {
-        return Err(ConfigFinding::new(&file.whole(), override_file()).without_node());
+        return Err(override_file().at(&file.whole()).without_node());
     }
     if reader.nodes.is_empty() {
         reader.deployment.add_unread(&no_node(&file));
@@ -145,7 +145,7 @@ fn check_jobs(
     file: &File,
     options: ComposeOptions<'_>,
     files: &mut FileCache<'_>,
-) -> Result<Checked, ConfigFinding> {
+) -> Result<Checked, Diagnostic> {
     let mut results = Vec::new();
     for job in jobs {
         let project = Project::from_document(&job.document, split_path(&file.path).0);
@@ -167,17 +167,17 @@ fn check_jobs(
     Ok(Checked::joined(results))
 }
 
-fn no_node(file: &File) -> ConfigFinding {
-    ConfigFinding::new(&file.whole(), no_node_in_file()).without_node()
+fn no_node(file: &File) -> Diagnostic {
+    no_node_in_file().at(&file.whole()).without_node()
 }
 
 /// Reads and checks each service. `validation` has the findings of [`validate`].
 fn read_services<'a>(
     project: &'a Project,
-    validation: &[ConfigFinding],
+    validation: &[Diagnostic],
     options: ComposeOptions<'a>,
     files: &mut FileCache<'_>,
-) -> Result<ServiceReader<'a>, ConfigFinding> {
+) -> Result<ServiceReader<'a>, Diagnostic> {
     let mut services: Vec<&Service> = project.services.values().collect();
     services.sort_by_key(|service| (files.position(&service.place), &service.place));
     let volumes = project.section("volumes");
@@ -196,8 +196,7 @@ fn read_services<'a>(
     };
     let mut notes = project.notes.iter().chain(validation);
     // Another file may add services and networks.
-    let is_partial =
-        !reader.fragments.is_empty() || notes.any(|finding| finding.severity().is_note());
+    let is_partial = !reader.fragments.is_empty() || notes.any(|finding| !finding.is_fatal());
     reader.networks.may_have_unknown_names = project.has_external_network || is_partial;
     reader.networks.outside = options.outside.clone();
     for note in &project.notes {
@@ -233,7 +232,7 @@ fn check_ports_and_health(
     waiting: &HealthDependents<'_>,
     networks: &Networks,
     files: &FileCache<'_>,
-) -> Vec<ConfigFinding> {
+) -> Vec<Diagnostic> {
     let mut findings = Vec::new();
     for member in members {
         if member.config().listeners.knows_broker_endpoints() {
@@ -241,7 +240,7 @@ fn check_ports_and_health(
             let both = host_finding
                 .into_iter()
                 .chain(clients.check(member, networks));
-            findings.extend(both.min_by_key(|finding| finding.severity().is_note()));
+            findings.extend(both.min_by_key(|finding| !finding.is_fatal()));
         }
         if let Some(service) = services.get(member.placement.index) {
             findings.extend(health::check(service, member, waiting, networks, files));
@@ -255,7 +254,7 @@ fn validate(
     project: &Project,
     name: &str,
     files: &FileCache<'_>,
-) -> Result<Vec<ConfigFinding>, ConfigFinding> {
+) -> Result<Vec<Diagnostic>, Diagnostic> {
     // Other YAML, such as the values of a chart, may have the key `services` too.
     if !schema_validation::is_about_kafka(project, files) {
         return Ok(Vec::new());
@@ -366,7 +365,7 @@ impl ServiceReader<'_> {
                 files.mounts_of_unchecked.extend(paths);
             }
             if network.replicas.is_none() {
-                let not_checked = ConfigFinding::new(&service.place, replicas_not_known());
+                let not_checked = replicas_not_known().at(&service.place);
                 self.deployment
                     .add_unread(&not_checked.in_service(Some(&display_name(&service.name))));
             }

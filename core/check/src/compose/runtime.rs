@@ -3,8 +3,8 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place};
 
 use super::health::HealthCheck;
 use super::service::{ScopedValue, Service};
@@ -20,15 +20,13 @@ pub(super) fn read(
     service: &Service,
     is_awaited: bool,
     files: &FileCache<'_>,
-    not_checked_notes: &mut Vec<ConfigFinding>,
+    not_checked_notes: &mut Vec<Diagnostic>,
 ) -> Runtime {
     let mut known = |name: &'static str, value: &ScopedValue| {
         let text = value.text(files).ok()?;
         let needed = text.missing_variable(name);
         let not_checked = needed.map(|variable| field_needs(StaticText(name), &variable));
-        not_checked_notes.extend(
-            not_checked.map(|not_checked| ConfigFinding::new(&value.yaml.place, not_checked)),
-        );
+        not_checked_notes.extend(not_checked.map(|not_checked| not_checked.at(&value.yaml.place)));
         text.known().map(String::from)
     };
     let mut security = Security::default();
@@ -58,7 +56,7 @@ pub(super) fn read(
     let limit = limit.and_then(|limit| Some((known("memory", &limit)?, limit.yaml.place)));
     let memory_limit = limit.and_then(|(text, place)| {
         let Some(value) = parse_size(&text) else {
-            not_checked_notes.push(ConfigFinding::new(&place, field_not_checked("memory")));
+            not_checked_notes.push(field_not_checked("memory").at(&place));
             return None;
         };
         // For Docker, 0 means unlimited.

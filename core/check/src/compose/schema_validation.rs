@@ -8,8 +8,8 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use krabka_format_config::definitions::typos::is_within_edit_distance;
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::project::Project;
 use super::schema::{DOCUMENT, Keys, SERVICE, Shape};
@@ -23,7 +23,7 @@ declare_rules! {
     fn key_misspelt(key: &str, meant: StaticText) {
         name: "compose/key-misspelt",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Compose refuses the key {key}.",
         help: "Did you mean {meant}?",
     }
@@ -31,7 +31,7 @@ declare_rules! {
     fn key_misplaced(key: &str) {
         name: "compose/key-misplaced",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Compose refuses the key {key} here.",
         help: "Check its indentation.",
     }
@@ -39,7 +39,7 @@ declare_rules! {
     fn key_unknown(key: &str) {
         name: "compose/key-unknown",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: Compose 5.5 refuses the key {key}, but a newer version may accept \
                   it.",
         help: "Prefix custom keys with x-.",
@@ -48,7 +48,7 @@ declare_rules! {
     fn key_missing(subject: &str, key: StaticText) {
         name: "compose/key-missing",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Compose refuses {subject} without {key}.",
         advice: "Add the missing key, or correct its indentation.",
     }
@@ -56,7 +56,7 @@ declare_rules! {
     fn type_wrong(found: StaticText, subject: &str, advice: StaticText) {
         name: "compose/type-wrong",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Compose refuses {found} as {subject}.",
         help: "{advice}.",
         advice: "Write the value with the type that the finding names, and check its indentation.",
@@ -65,7 +65,7 @@ declare_rules! {
     fn word_unknown(subject: &str, words: StaticText) {
         name: "compose/word-unknown",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Compose refuses this {subject}.",
         help: "Write one of {words}.",
     }
@@ -73,7 +73,7 @@ declare_rules! {
     fn service_name_malformed() {
         name: "compose/service-name-malformed",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Compose refuses this service name.",
         help: "Use only letters, digits and ._-.",
     }
@@ -81,7 +81,7 @@ declare_rules! {
     pub(super) fn item_is_map() {
         name: "compose/item-is-map",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Compose refuses this item.",
         help: "Write NAME=VALUE, and quote an item that contains `: `.",
     }
@@ -118,10 +118,7 @@ pub(super) fn is_about_kafka(project: &Project, files: &FileCache<'_>) -> bool {
 
 /// Fails with the first error, or returns the notes. `is_partial` is true if the project is an
 /// overlay for a file that was not read.
-pub(super) fn check(
-    project: &Project,
-    is_partial: bool,
-) -> Result<Vec<ConfigFinding>, ConfigFinding> {
+pub(super) fn check(project: &Project, is_partial: bool) -> Result<Vec<Diagnostic>, Diagnostic> {
     let mut validator = SchemaValidator::default();
     for (index, document) in project.documents.iter().enumerate() {
         validator.is_merged = is_partial || index > 0;
@@ -143,19 +140,19 @@ struct SchemaValidator {
     /// True if Compose merges the current value with another before validating it, so that it may
     /// be incomplete.
     is_merged: bool,
-    notes: Vec<ConfigFinding>,
+    notes: Vec<Diagnostic>,
 }
 
 impl SchemaValidator {
-    fn check_service(&mut self, service: &Service, is_partial: bool) -> Result<(), ConfigFinding> {
+    fn check_service(&mut self, service: &Service, is_partial: bool) -> Result<(), Diagnostic> {
         let is_name_char = |next: char| next.is_ascii_alphanumeric() || "._-".contains(next);
         if !service.name.chars().all(is_name_char) {
             let problem = service_name_malformed();
-            return Err(ConfigFinding::new(&service.place, problem));
+            return Err(problem.at(&service.place));
         }
         if matches!(&*service.name, "volumes" | "networks") && !service.can_run() {
             let problem = key_misplaced(&service.name);
-            return Err(ConfigFinding::new(&service.place, problem));
+            return Err(problem.at(&service.place));
         }
         let has_unknown_base = is_partial || service.unread_definition.is_some();
         let mut earlier = BTreeSet::new();
@@ -177,7 +174,7 @@ impl SchemaValidator {
         Ok(())
     }
 
-    fn check_field(&mut self, key: &str, value: &Yaml, keys: Keys) -> Result<(), ConfigFinding> {
+    fn check_field(&mut self, key: &str, value: &Yaml, keys: Keys) -> Result<(), Diagnostic> {
         if key.starts_with("x-") || value.is_reset() {
             return Ok(());
         }
@@ -200,20 +197,14 @@ impl SchemaValidator {
             None if is_misplaced => Err(finding_at(value, key_misplaced(name))),
             None => {
                 let place = value.place.clone().with_key(name);
-                self.notes
-                    .push(ConfigFinding::new(&place, key_unknown(name)));
+                self.notes.push(key_unknown(name).at(&place));
                 Ok(())
             }
         }
     }
 
     /// Checks a value. `subject` names it in a message.
-    fn check_value(
-        &mut self,
-        value: &Yaml,
-        shape: Shape,
-        subject: &str,
-    ) -> Result<(), ConfigFinding> {
+    fn check_value(&mut self, value: &Yaml, shape: Shape, subject: &str) -> Result<(), Diagnostic> {
         // Merging drops a null value, and turns a string into a list.
         let is_fixed_by_merge =
             value.is_null() || (value.text().is_some() && !value.is_number_or_bool);
@@ -263,8 +254,8 @@ impl SchemaValidator {
     }
 }
 
-fn finding_at(value: &Yaml, problem: ConfigProblem) -> ConfigFinding {
-    ConfigFinding::new(&value.place, problem)
+fn finding_at(value: &Yaml, problem: Diagnostic) -> Diagnostic {
+    problem.at(&value.place)
 }
 
 /// Returns the shape, or the one of its alternatives, that has the type of the value.
@@ -304,7 +295,7 @@ fn describe_type(value: &Yaml) -> StaticText {
     })
 }
 
-fn wrong_type(value: &Yaml, shape: Shape, subject: &str) -> ConfigProblem {
+fn wrong_type(value: &Yaml, shape: Shape, subject: &str) -> Diagnostic {
     let advice = match usual_shape(shape) {
         _ if value.is_null() => "Fill it in, or remove it",
         Shape::List(_) if subject == "environment" => {

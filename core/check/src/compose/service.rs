@@ -7,8 +7,7 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 
 use super::interpolation::Interpolation;
 use crate::container::file::File;
@@ -21,7 +20,7 @@ declare_rules! {
     fn remote_file() {
         name: "compose/remote-file",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: a remote file, which check does not download.",
         help: "Run: docker compose config | krabka-format check -",
     }
@@ -29,7 +28,7 @@ declare_rules! {
     pub(super) fn path_needs(variable: &str) {
         name: "compose/path-needs",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: a file whose path needs the variable {variable}.",
         advice: "Set the variable in the environment or in .env, or give it a default.",
     }
@@ -106,7 +105,7 @@ impl ScopedValue {
     }
 
     /// Returns the interpolated string, which is empty for a value that is not a scalar.
-    pub(super) fn text(&self, files: &FileCache<'_>) -> Result<PartialText, ConfigFinding> {
+    pub(super) fn text(&self, files: &FileCache<'_>) -> Result<PartialText, Diagnostic> {
         let interpolation = Interpolation {
             lookup: &|name| self.scope.variable(name, files),
             budget: &files.budget,
@@ -131,19 +130,19 @@ impl ScopedValue {
     }
 
     /// Resolves the value as a local path. Fails with a note for a URL or an unset variable.
-    pub(super) fn path(&self, files: &FileCache<'_>) -> Result<String, ConfigFinding> {
+    pub(super) fn path(&self, files: &FileCache<'_>) -> Result<String, Diagnostic> {
         let path = self.text(files)?;
         if path.text.contains("://") || path.text.starts_with("git@") {
-            return Err(ConfigFinding::new(&self.yaml.place, remote_file()));
+            return Err(remote_file().at(&self.yaml.place));
         }
         match path.missing_variable("its path") {
             None => Ok(self.scope.resolve(&path.text)),
-            Some(name) => Err(ConfigFinding::new(&self.yaml.place, path_needs(&name))),
+            Some(name) => Err(path_needs(&name).at(&self.yaml.place)),
         }
     }
 
     /// Reads the file that the value names.
-    pub(super) fn file(&self, files: &mut FileCache<'_>) -> Result<Rc<File>, ConfigFinding> {
+    pub(super) fn file(&self, files: &mut FileCache<'_>) -> Result<Rc<File>, Diagnostic> {
         let path = self.path(files)?;
         files.read(&path, &self.yaml.place)
     }
@@ -167,7 +166,7 @@ pub(super) struct Service {
     /// The definitions after `!reset` and `!override` are applied.
     pub(super) effective: Vec<ScopedValue>,
     /// The note about a base definition or an overlay file that could not be read.
-    pub(super) unread_definition: Option<ConfigFinding>,
+    pub(super) unread_definition: Option<Diagnostic>,
 }
 
 impl Service {

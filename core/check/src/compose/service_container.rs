@@ -4,11 +4,10 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::image_table::traits::SHARED_CONFIG;
 use krabka_format_config::images::bitnami::names::MOUNTED_CONFIG;
 use krabka_format_config::mask::is_name_of_secret;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 
 use super::dockerfile::{self, Builders, BuiltImage};
 use super::service::{ScopedValue, Service};
@@ -29,7 +28,7 @@ declare_rules! {
     fn dollar_in_secret(name: &str) {
         name: "compose/dollar-in-secret",
         code: ValueAsTyped,
-        severity: Note,
+        check: Note,
         message: "{name} contains a $, so Compose reads the text after it as a variable, which \
                   is not set.",
         help: "Set that variable. If the $ is part of the secret, write $$.",
@@ -38,7 +37,7 @@ declare_rules! {
     fn service_incomplete() {
         name: "compose/only-a-part",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the service looks incomplete, as if another file or service adds \
                   settings to it.",
         advice: "Pass all files of the project with -f, in the same order as for Compose.",
@@ -47,7 +46,7 @@ declare_rules! {
     fn no_image() {
         name: "compose/no-image",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the service has no image.",
         help: "Check the output of `docker compose config` for all files of the project.",
     }
@@ -55,7 +54,7 @@ declare_rules! {
     fn image_needs(variable: &str) {
         name: "compose/image-needs",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: its image needs the variable {variable}.",
         advice: "Set the variable in the environment or in .env, or give it a default.",
     }
@@ -82,7 +81,7 @@ pub(super) fn read_container(
     service: &Service,
     project: &ProjectContext<'_>,
     files: &mut FileCache<'_>,
-) -> Result<Option<ContainerSpec>, ConfigFinding> {
+) -> Result<Option<ContainerSpec>, Diagnostic> {
     let image = service.last("image").map(|image| image.text(files));
     let image = image.transpose()?;
     let builder = project.builders.of(service, image.as_ref());
@@ -111,13 +110,13 @@ pub(super) fn read_container(
             Influence::AddsKeys
         };
     if is_incomplete {
-        not_checked_notes.push(ConfigFinding::new(&service.place, service_incomplete()));
+        not_checked_notes.push(service_incomplete().at(&service.place));
     }
     let mut findings = field_and_secret_notes(service, project, &environment, files);
     if let Some(name) = image.and_then(|image| image.missing_variable("image"))
         && let Some(field) = service.last("image")
     {
-        findings.push(ConfigFinding::new(&field.yaml.place, image_needs(&name)));
+        findings.push(image_needs(&name).at(&field.yaml.place));
     }
     let mut runtime = runtime::read(service, project.is_awaited, files, &mut findings);
     let mounts = all_mounts(service, built.copies, project, files, &mut findings)?;
@@ -160,8 +159,8 @@ fn all_mounts(
     copies: Vec<(String, Mount)>,
     project: &ProjectContext<'_>,
     files: &FileCache<'_>,
-    findings: &mut Vec<ConfigFinding>,
-) -> Result<Mounts, ConfigFinding> {
+    findings: &mut Vec<Diagnostic>,
+) -> Result<Mounts, Diagnostic> {
     let mut mounts = Mounts::default();
     for (target, copy) in copies {
         mounts.add(&target, copy);
@@ -184,7 +183,7 @@ fn field_and_secret_notes(
     project: &ProjectContext<'_>,
     environment: &Environment,
     files: &FileCache<'_>,
-) -> Vec<ConfigFinding> {
+) -> Vec<Diagnostic> {
     let names = mounts::volume_names(service, files);
     let volumes = names
         .iter()
@@ -196,10 +195,7 @@ fn field_and_secret_notes(
     let mut findings = fields::report_unchecked(service, &volumes);
     for (name, assignment) in &environment.variables {
         if assignment.value.has_stray_dollar() && is_name_of_secret(name) {
-            findings.push(ConfigFinding::new(
-                &assignment.place,
-                dollar_in_secret(name),
-            ));
+            findings.push(dollar_in_secret(name).at(&assignment.place));
         }
     }
     findings
@@ -231,7 +227,7 @@ pub(super) fn read_command(
     service: &Service,
     built: &BuiltImage,
     files: &FileCache<'_>,
-) -> Result<ServiceCommand, ConfigFinding> {
+) -> Result<ServiceCommand, Diagnostic> {
     let mut arguments = Vec::new();
     let mut place = service.place.clone();
     // An entrypoint of the service discards the command of the image.
@@ -321,7 +317,7 @@ fn runs_kafka_image(service: &Service, files: &FileCache<'_>) -> bool {
 }
 
 /// Returns the note on a service that may run a node, although its image is not known.
-fn unknown_image_note(service: &Service, files: &mut FileCache<'_>) -> Option<ConfigFinding> {
+fn unknown_image_note(service: &Service, files: &mut FileCache<'_>) -> Option<Diagnostic> {
     let has_image = service.last("image").or(service.last("build")).is_some();
     if !has_image && service.unread_definition.is_some() {
         return service.unread_definition.clone();
@@ -341,5 +337,5 @@ fn unknown_image_note(service: &Service, files: &mut FileCache<'_>) -> Option<Co
                 .any(|name| is_set(&environment.variables, name))
     }) || runs_kafka_image(service, files)
         || (has_mounts && mounts.has_server_properties());
-    is_node.then(|| ConfigFinding::new(&service.place, problem))
+    is_node.then(|| problem.at(&service.place))
 }

@@ -4,10 +4,9 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigFinding;
-use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::ErrorKind;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use zeroize::Zeroizing;
 
 use super::env_file::EnvFileParser;
@@ -20,7 +19,7 @@ declare_rules! {
     fn value_not_text(name: &str) {
         name: "compose/value-not-text",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Compose refuses a list or map for {name}.",
         help: "Quote the value.",
     }
@@ -28,7 +27,7 @@ declare_rules! {
     fn blank_in_name() {
         name: "compose/blank-in-name",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Compose refuses a space before the =.",
         advice: "Write NAME=VALUE without a space in or after the name.",
     }
@@ -38,15 +37,12 @@ declare_rules! {
 pub(super) struct Environment {
     pub(super) variables: Variables,
     /// The notes on the files of `env_file` that cannot be read.
-    pub(super) unread: Vec<ConfigFinding>,
+    pub(super) unread: Vec<Diagnostic>,
 }
 
 impl Environment {
     /// Reads the variables. `environment` overrides `env_file`.
-    pub(super) fn read(
-        service: &Service,
-        files: &mut FileCache<'_>,
-    ) -> Result<Self, ConfigFinding> {
+    pub(super) fn read(service: &Service, files: &mut FileCache<'_>) -> Result<Self, Diagnostic> {
         let mut inline = Variables::new();
         for environment in service.merged("environment") {
             add_map(&environment, files, &mut inline)?;
@@ -145,7 +141,7 @@ fn inherited_value(
     name: &str,
     entry: &ScopedValue,
     files: &FileCache<'_>,
-) -> Result<PartialText, ConfigFinding> {
+) -> Result<PartialText, Diagnostic> {
     let value = entry.scope.variable(name, files);
     let value = value.unwrap_or_else(|| PartialText::unset(name));
     files.budget.charge(value.text.len(), &entry.yaml.place)?;
@@ -157,14 +153,14 @@ fn add_map(
     map: &ScopedValue,
     files: &FileCache<'_>,
     variables: &mut Variables,
-) -> Result<(), ConfigFinding> {
+) -> Result<(), Diagnostic> {
     for (name, yaml) in map.yaml.pairs() {
         let place = yaml.place.clone();
         let entry = map.scope.with(yaml);
         let value = match yaml.text() {
             Some(_) => entry.text(files)?,
             None if yaml.is_null() => inherited_value(name, &entry, files)?,
-            None => return Err(ConfigFinding::new(&place, value_not_text(name))),
+            None => return Err(value_not_text(name).at(&place)),
         };
         variables.insert(name.into(), Assignment { place, value });
     }
@@ -176,7 +172,7 @@ fn add_list(
     list: &ScopedValue,
     files: &FileCache<'_>,
     variables: &mut Variables,
-) -> Result<(), ConfigFinding> {
+) -> Result<(), Diagnostic> {
     if list.yaml.is_map() {
         return Ok(());
     }
@@ -184,7 +180,7 @@ fn add_list(
         let place = yaml.place.clone();
         let entry = list.scope.with(yaml);
         if yaml.is_map() {
-            return Err(ConfigFinding::new(&place, item_is_map()));
+            return Err(item_is_map().at(&place));
         }
         let item = entry.text(files)?;
         let (name, value): (String, _) = match item.text.split_once('=') {
@@ -195,7 +191,7 @@ fn add_list(
             ),
         };
         if name.ends_with(char::is_whitespace) {
-            return Err(ConfigFinding::new(&place, blank_in_name()));
+            return Err(blank_in_name().at(&place));
         }
         variables.insert(name, Assignment { place, value });
     }

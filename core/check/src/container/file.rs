@@ -3,8 +3,8 @@
 use alloc::string::String;
 use alloc::sync::Arc;
 
-use krabka_format_config::finding::Place;
 use krabka_format_config::text::first_wide_line;
+use krabka_format_formatter::internal::diagnostics::Place;
 use zeroize::Zeroizing;
 
 /// The text of a file, with line endings normalised to LF.

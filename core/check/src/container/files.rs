@@ -6,12 +6,10 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::properties::providers::Sources;
-use krabka_format_config::rule::declare_rules;
 use krabka_format_config::text::TextFile;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault};
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, Place, declare_rules};
 use krabka_format_formatter::internal::filesystem::{clean, is_absolute, join};
 use zeroize::Zeroizing;
 
@@ -23,7 +21,7 @@ declare_rules! {
     fn undecodable(fault: Detail<'_>) {
         name: "compose/undecodable",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "{fault}",
         meaning: "the file's text encoding cannot be read.",
         advice: "Save the file as UTF-8.",
@@ -32,7 +30,7 @@ declare_rules! {
     fn too_many_files(most: usize) {
         name: "compose/too-many-files",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "the compose file refers to more than {most} files.",
         help: "Split the compose file.",
     }
@@ -40,7 +38,7 @@ declare_rules! {
     pub(crate) fn unreadable(path: &str, why: Detail<'_>) {
         name: "compose/unreadable",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: {path} cannot be read: {why}.",
         advice: "Correct the path or its permissions. If the file is generated, create it before the \
                  check.",
@@ -49,7 +47,7 @@ declare_rules! {
     fn implied_unreadable(path: &str, why: Detail<'_>) {
         name: "compose/implied-unreadable",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: Compose also reads {path}, which cannot be read: {why}.",
         help: "With --sandbox, pass the file's directory.",
     }
@@ -77,10 +75,9 @@ impl<'a> FileCache<'a> {
     }
 
     /// Decodes and adds a file that the caller has already read.
-    pub(crate) fn add(&mut self, path: &str, bytes: &[u8]) -> Result<Rc<File>, ConfigFinding> {
-        let decoded = TextFile::decode(bytes).map_err(|error| {
-            ConfigFinding::new(&Place::line(path, error.line), undecodable(&error.fault))
-        })?;
+    pub(crate) fn add(&mut self, path: &str, bytes: &[u8]) -> Result<Rc<File>, Diagnostic> {
+        let decoded = TextFile::decode(bytes)
+            .map_err(|error| undecodable(&error.fault).at(&Place::line(path, error.line)))?;
         let mut text = Zeroizing::new(String::with_capacity(bytes.len().saturating_add(1)));
         for (_, line) in decoded.lines() {
             text.push_str(str::from_utf8(line).unwrap_or_default());
@@ -104,15 +101,14 @@ impl<'a> FileCache<'a> {
         &mut self,
         path: &str,
         referenced_at: &Place,
-    ) -> Result<Rc<File>, ConfigFinding> {
+    ) -> Result<Rc<File>, Diagnostic> {
         if let Some(file) = self.texts.get(path) {
             return Ok(Rc::clone(file));
         }
         if self.texts.len() >= MAX_FILES {
-            return Err(ConfigFinding::new(referenced_at, too_many_files(MAX_FILES)));
+            return Err(too_many_files(MAX_FILES).at(referenced_at));
         }
-        let to_note =
-            |fault: Fault| ConfigFinding::new(referenced_at, unreadable(path, &fault.kind));
+        let to_note = |fault: Fault| unreadable(path, &fault.kind).at(referenced_at);
         let bytes = self.sources.file(path).map_err(to_note)?;
         self.add(path, &Zeroizing::new(bytes))
     }
@@ -125,7 +121,7 @@ impl<'a> FileCache<'a> {
         &mut self,
         path: &str,
         implied_by: &Place,
-    ) -> Result<Option<Rc<File>>, ConfigFinding> {
+    ) -> Result<Option<Rc<File>>, Diagnostic> {
         let read = self.read(path, implied_by);
         if read.is_ok() {
             return read.map(Some);
@@ -143,7 +139,7 @@ impl<'a> FileCache<'a> {
             }) => Ok(None),
             Err(fault) => {
                 let problem = implied_unreadable(path, &fault.kind);
-                Err(ConfigFinding::new(implied_by, problem))
+                Err(problem.at(implied_by))
             }
         }
     }
@@ -154,7 +150,7 @@ impl<'a> FileCache<'a> {
     }
 
     /// Returns the YAML documents of a file.
-    pub(crate) fn documents(&mut self, file: &File) -> Result<Rc<[Yaml]>, ConfigFinding> {
+    pub(crate) fn documents(&mut self, file: &File) -> Result<Rc<[Yaml]>, Diagnostic> {
         if let Some(documents) = self.parsed.get(&file.path) {
             return Ok(Rc::clone(documents));
         }

@@ -5,9 +5,8 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::properties::address::UNKNOWN_HOST;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 use zeroize::Zeroizing;
 
 use super::text::{PartialText, UNKNOWN};
@@ -16,7 +15,7 @@ declare_rules! {
     fn host_needs(name: &str, variable: &str) {
         name: "deployment/host-needs",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: a host in {name}, which needs {variable}.",
         advice: "Set the variable for the check, or give it a default.",
     }
@@ -31,7 +30,7 @@ pub(crate) fn checkable_value(
     name: &str,
     value: &PartialText,
     place: &Place,
-    notes: &mut Vec<ConfigFinding>,
+    notes: &mut Vec<Diagnostic>,
 ) -> Option<Zeroizing<String>> {
     // Swarm and Helm fill in templates, such as `{{.Task.Slot}}`.
     if value.text.contains("{{") {
@@ -43,7 +42,7 @@ pub(crate) fn checkable_value(
     let list = with_unknown_hosts(name, &value.text)?;
     if value.needs_user_input() {
         let needed = value.missing_variable(name).unwrap_or_default();
-        notes.push(ConfigFinding::new(place, host_needs(name, &needed)));
+        notes.push(host_needs(name, &needed).at(place));
     }
     Some(Zeroizing::new(list))
 }

@@ -4,14 +4,14 @@
 
 use core::cell::Cell;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 
 declare_rules! {
     fn file_too_large(mebibytes: usize) {
         name: "compose/file-too-large",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "the file exceeds the limit of {mebibytes} MiB for a compose file.",
         help: "Split the file, or skip it with --exclude.",
     }
@@ -19,7 +19,7 @@ declare_rules! {
     pub(super) fn too_deep(what: StaticText, most: usize) {
         name: "compose/too-deep",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "{what} is nested more than {most} levels deep, or refers to itself.",
         advice: "Remove the circular reference, or reduce the nesting.",
     }
@@ -27,7 +27,7 @@ declare_rules! {
     fn too_large(mebibytes: usize) {
         name: "compose/too-large",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "with aliases and variables expanded, the files of this cluster have more than \
                   {mebibytes} MiB.",
         help: "Pass fewer files, or split this one.",
@@ -36,7 +36,7 @@ declare_rules! {
     pub(crate) fn replicas_not_known() {
         name: "deployment/replicas-not-known",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the other replicas, since the number of replicas is not known.",
         help: "Set the replica count to a number.",
     }
@@ -66,26 +66,19 @@ pub(crate) const VALUE_BYTES: usize = 64;
 pub(crate) const MAX_COMPOSE_BYTES: usize = 4 << 20;
 
 /// Refuses a compose file by its size, before it is decoded.
-pub(crate) fn check_compose_size(path: &str, bytes: &[u8]) -> Result<(), ConfigFinding> {
+pub(crate) fn check_compose_size(path: &str, bytes: &[u8]) -> Result<(), Diagnostic> {
     if bytes.len() <= MAX_COMPOSE_BYTES {
         return Ok(());
     }
-    Err(ConfigFinding::new(
-        &Place::file(path),
-        file_too_large(MAX_COMPOSE_BYTES >> 20),
-    ))
+    Err(file_too_large(MAX_COMPOSE_BYTES >> 20).at(&Place::file(path)))
 }
 
 /// Refuses a depth beyond the limit. `what` is the subject of the message.
-pub(crate) fn check_depth(
-    depth: usize,
-    place: &Place,
-    what: StaticText,
-) -> Result<(), ConfigFinding> {
+pub(crate) fn check_depth(depth: usize, place: &Place, what: StaticText) -> Result<(), Diagnostic> {
     if depth <= MAX_DEPTH {
         return Ok(());
     }
-    Err(ConfigFinding::new(place, too_deep(what, MAX_DEPTH)))
+    Err(too_deep(what, MAX_DEPTH).at(place))
 }
 
 /// Guards against "billion laughs" inputs, in which a small file expands to a huge amount of text.
@@ -107,12 +100,12 @@ impl ExpansionBudget {
 
     /// Charges for a value of this size. Fails with an error at `place` once the budget is
     /// exceeded.
-    pub(crate) fn charge(&self, bytes: usize, place: &Place) -> Result<(), ConfigFinding> {
+    pub(crate) fn charge(&self, bytes: usize, place: &Place) -> Result<(), Diagnostic> {
         let bytes = bytes.saturating_add(VALUE_BYTES);
         self.used.set(self.used.get().saturating_add(bytes));
         if self.used.get().saturating_sub(self.granted) <= MAX_EXPANDED_MIB << 20 {
             return Ok(());
         }
-        Err(ConfigFinding::new(place, too_large(MAX_EXPANDED_MIB)))
+        Err(too_large(MAX_EXPANDED_MIB).at(place))
     }
 }

@@ -4,10 +4,8 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::properties::entry::Entry;
-use krabka_format_config::rule::declare_rules;
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, Place, declare_rules};
 use krabka_format_formatter::internal::java::properties::load_with_lines;
 use zeroize::Zeroizing;
 
@@ -21,7 +19,7 @@ declare_rules! {
     fn mounted_file_malformed(error: Detail<'_>) {
         name: "compose/mounted-file-malformed",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "{error}",
         meaning: "a mounted configuration is not a valid Java properties file.",
         advice: "Correct the mounted file. Write a literal backslash as two backslashes.",
@@ -35,7 +33,7 @@ pub(crate) fn read_properties(
     path: &str,
     referenced_at: &Place,
     files: &mut FileCache<'_>,
-) -> Result<Option<Vec<Entry>>, ConfigFinding> {
+) -> Result<Option<Vec<Entry>>, Diagnostic> {
     if let Some(path) = mounts.bind_source(path) {
         let file = files.read(&path, referenced_at)?;
         return parse(&file.text, &|line| file.line(line), &files.budget).map(Some);
@@ -80,7 +78,7 @@ pub(crate) fn with_line_number(place: &Place, number: usize) -> Place {
 pub(crate) fn parse_embedded_properties(
     mounted: &MountedText,
     budget: &ExpansionBudget,
-) -> Result<Vec<Entry>, ConfigFinding> {
+) -> Result<Vec<Entry>, Diagnostic> {
     let place_of = |line: usize| match (mounted.first_line, mounted.place.in_file()) {
         (Some(first), Some(key)) => {
             let number = first.saturating_add(line).saturating_sub(1);
@@ -95,11 +93,10 @@ fn parse(
     text: &str,
     place_of: &dyn Fn(usize) -> Place,
     budget: &ExpansionBudget,
-) -> Result<Vec<Entry>, ConfigFinding> {
+) -> Result<Vec<Entry>, Diagnostic> {
     budget.charge(text.len(), &place_of(1))?;
-    let pairs = load_with_lines(text.as_bytes()).map_err(|(line, error)| {
-        ConfigFinding::new(&place_of(line), mounted_file_malformed(&error))
-    })?;
+    let pairs = load_with_lines(text.as_bytes())
+        .map_err(|(line, error)| mounted_file_malformed(&error).at(&place_of(line)))?;
     let entry = |(line, key, value): (usize, String, String)| {
         let place = place_of(line);
         budget.charge(0, &place)?;

@@ -5,7 +5,7 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::Place;
+use krabka_format_formatter::internal::diagnostics::Place;
 use krabka_format_formatter::internal::filesystem::{clean, join};
 use zeroize::Zeroizing;
 

@@ -3,9 +3,9 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::Place;
 use krabka_format_config::image_table::traits::{ImageUser, Writers};
 use krabka_format_config::properties::node_environment::Runner;
+use krabka_format_formatter::internal::diagnostics::Place;
 
 /// A value, and the line that sets it.
 #[derive(Clone)]

@@ -5,9 +5,9 @@ use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString as _};
 
-use krabka_format_config::finding::Place;
 use krabka_format_config::mask::Secret;
 use krabka_format_config::mask::{Masked, has_secret};
+use krabka_format_formatter::internal::diagnostics::Place;
 use zeroize::Zeroizing;
 
 use crate::harmless_fields::is_masked_setting;

@@ -9,8 +9,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use granit_parser::{ErrorKind, Event, Parser, ScalarStyle, ScanError, StrInput, Tag};
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 use krabka_format_formatter::internal::pasted::invisible_character;
 use zeroize::Zeroizing;
 
@@ -23,7 +23,7 @@ declare_rules! {
     fn not_yaml(why: &str) {
         name: "compose/not-yaml",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "invalid YAML: {why}.",
         advice: "Correct the indentation or the quoting in or above this line.",
     }
@@ -31,7 +31,7 @@ declare_rules! {
     fn yaml_cut() {
         name: "compose/yaml-cut",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "the YAML ends too early.",
         advice: "Close each bracket and quotation mark, and check that the file is complete.",
     }
@@ -39,7 +39,7 @@ declare_rules! {
     fn value_missing() {
         name: "compose/value-missing",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "invalid YAML: a value is missing.",
         advice: "Add the value, or remove the incomplete entry.",
     }
@@ -47,7 +47,7 @@ declare_rules! {
     fn alias_in_anchor() {
         name: "compose/alias-in-anchor",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "the alias is inside its anchor.",
         advice: "Move the alias out of the value that its anchor names.",
     }
@@ -55,7 +55,7 @@ declare_rules! {
     fn key_not_text() {
         name: "compose/key-not-text",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "a key must be a string, not a list or a map.",
         advice: "Quote the key. If the file is a template, check the rendered file.",
     }
@@ -63,7 +63,7 @@ declare_rules! {
     fn key_repeated(key: &str) {
         name: "compose/key-repeated",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "Compose refuses the repeated key {key}.",
         help: "Keep only one.",
     }
@@ -71,7 +71,7 @@ declare_rules! {
     fn merge_not_map() {
         name: "compose/merge-not-map",
         code: ComposeFile,
-        severity: Error,
+        check: Error,
         message: "the merge key << accepts only maps.",
         help: "Write <<: *ANCHOR or <<: [*ONE, *OTHER].",
     }
@@ -79,7 +79,7 @@ declare_rules! {
     fn often_not_yaml() {
         name: "compose/often-not-yaml",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: too many lines, such as this one, use syntax that only Go's YAML \
                   parser accepts.",
         advice: "Run: docker compose config | krabka-format check -",
@@ -88,7 +88,7 @@ declare_rules! {
     fn alias_across_documents() {
         name: "compose/alias-across-documents",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the anchor of this alias is in an earlier document.",
         advice: "Define the anchor in the YAML document that uses it.",
     }
@@ -96,7 +96,7 @@ declare_rules! {
     fn unrendered(example: StaticText) {
         name: "deployment/template",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: this is a template.",
         help: "Check the file that it renders{example}",
         advice: "Check the file that it renders, as in: helm template CHART | krabka-format check -",
@@ -105,7 +105,7 @@ declare_rules! {
 
 /// Returns the note for the template at `path`. Helm renders neither Jinja's templates, nor
 /// properties or compose files.
-pub(crate) fn template(path: &str) -> ConfigProblem {
+pub(crate) fn template(path: &str) -> Diagnostic {
     let name = path.rsplit('/').next().unwrap_or(path);
     let extension = name.rsplit_once('.').map(|(_, extension)| extension);
     let may_be_for_helm =
@@ -367,7 +367,7 @@ pub(crate) fn parse(
     file: &File,
     budget: &ExpansionBudget,
     repeated_keys: RepeatedKeys,
-) -> Result<Vec<Yaml>, ConfigFinding> {
+) -> Result<Vec<Yaml>, Diagnostic> {
     parse_leniently(file, budget, repeated_keys).map_err(|error| {
         // Valid YAML may contain template delimiters too, so look for them only after a failure.
         let line = file
@@ -379,7 +379,7 @@ pub(crate) fn parse(
         {
             let place = file.whole();
             let path = place.in_file().map_or("", |line| &line.path);
-            return ConfigFinding::new(&place, template(path));
+            return template(path).at(&place);
         }
         error
     })
@@ -402,7 +402,7 @@ fn parse_leniently(
     file: &File,
     budget: &ExpansionBudget,
     repeated_keys: RepeatedKeys,
-) -> Result<Vec<Yaml>, ConfigFinding> {
+) -> Result<Vec<Yaml>, Diagnostic> {
     let mut reader = YamlReader::new(&file.text, file, budget, repeated_keys);
     let documents = reader.documents();
     let Some(mut text) = reader.rewritten else {
@@ -415,7 +415,7 @@ fn parse_leniently(
         reread = reread.saturating_add(text.len());
         if reread > MAX_REREAD_BYTES {
             let place = file.line(error.marker().line());
-            return Err(ConfigFinding::new(&place, often_not_yaml()));
+            return Err(often_not_yaml().at(&place));
         }
         text = next;
     }
@@ -459,7 +459,7 @@ impl<'a> YamlReader<'a> {
         }
     }
 
-    fn documents(&mut self) -> Result<Vec<Yaml>, ConfigFinding> {
+    fn documents(&mut self) -> Result<Vec<Yaml>, Diagnostic> {
         let mut documents = Vec::new();
         loop {
             match self.next_event()? {
@@ -472,9 +472,9 @@ impl<'a> YamlReader<'a> {
         }
     }
 
-    fn next_event(&mut self) -> Result<Event<'a>, ConfigFinding> {
+    fn next_event(&mut self) -> Result<Event<'a>, Diagnostic> {
         let next = self.parser.next();
-        let next = next.ok_or_else(|| ConfigFinding::new(&self.place, yaml_cut()))?;
+        let next = next.ok_or_else(|| yaml_cut().at(&self.place))?;
         let (event, span) = next.map_err(|error| self.handle_scan_error(&error))?;
         if span.start.line() != self.line {
             self.line = span.start.line();
@@ -483,7 +483,7 @@ impl<'a> YamlReader<'a> {
         Ok(event)
     }
 
-    fn handle_scan_error(&mut self, error: &ScanError) -> ConfigFinding {
+    fn handle_scan_error(&mut self, error: &ScanError) -> Diagnostic {
         self.rewritten = rewrite_as_standard(self.text, error);
         let problem = match error.kind() {
             ErrorKind::UnknownAnchor if is_alias_across_documents(self.text, error) => {
@@ -492,7 +492,7 @@ impl<'a> YamlReader<'a> {
             ErrorKind::RecursionLimitExceeded => too_deep(YAML, MAX_DEPTH),
             _ => not_yaml(&self.describe(error)),
         };
-        ConfigFinding::new(&self.file.line(error.marker().line()), problem)
+        problem.at(&self.file.line(error.marker().line()))
     }
 
     /// Describes a parse error, and any invisible character near it. A pasted non-ASCII space after
@@ -508,7 +508,7 @@ impl<'a> YamlReader<'a> {
     }
 
     /// Reads the value that begins with `event`, inside `depth` collections.
-    fn read_value(&mut self, event: Event<'a>, depth: usize) -> Result<Yaml, ConfigFinding> {
+    fn read_value(&mut self, event: Event<'a>, depth: usize) -> Result<Yaml, Diagnostic> {
         let place = self.place.clone();
         check_depth(depth, &place, YAML)?;
         self.budget.charge(0, &place)?;
@@ -536,7 +536,7 @@ impl<'a> YamlReader<'a> {
             }
             Event::SequenceStart { anchor_id, tag, .. } => (self.read_list(inner)?, anchor_id, tag),
             Event::MappingStart { anchor_id, tag, .. } => (self.read_map(inner)?, anchor_id, tag),
-            _ => return Err(ConfigFinding::new(&place, value_missing())),
+            _ => return Err(value_missing().at(&place)),
         };
         let tag = tag.as_deref().map(Tag::suffix);
         let is_reset = tag == Some("reset");
@@ -551,7 +551,7 @@ impl<'a> YamlReader<'a> {
         Ok(value)
     }
 
-    fn read_key(&mut self, event: Event<'a>, depth: usize) -> Result<Rc<str>, ConfigFinding> {
+    fn read_key(&mut self, event: Event<'a>, depth: usize) -> Result<Rc<str>, Diagnostic> {
         // Fast path: half of all scalars are keys, and nearly all are words that need no `Yaml`.
         if let Event::Scalar {
             value,
@@ -568,7 +568,7 @@ impl<'a> YamlReader<'a> {
         let place = self.place.clone();
         let key = self.read_value(event, depth)?;
         let text = key.text().map(Rc::from);
-        text.ok_or_else(|| ConfigFinding::new(&place, key_not_text()))
+        text.ok_or_else(|| key_not_text().at(&place))
     }
 
     /// Interns a key, because a long file repeats the same few keys.
@@ -581,15 +581,15 @@ impl<'a> YamlReader<'a> {
         }
     }
 
-    fn resolve_alias(&self, anchor: usize, depth: usize) -> Result<Yaml, ConfigFinding> {
+    fn resolve_alias(&self, anchor: usize, depth: usize) -> Result<Yaml, Diagnostic> {
         let value = self.anchors.get(&anchor);
-        let value = value.ok_or_else(|| ConfigFinding::new(&self.place, alias_in_anchor()))?;
+        let value = value.ok_or_else(|| alias_in_anchor().at(&self.place))?;
         check_depth(depth.saturating_add(value.depth), &self.place, YAML)?;
         self.budget.charge(value.bytes, &self.place)?;
         Ok(value.clone())
     }
 
-    fn read_list(&mut self, depth: usize) -> Result<YamlContent, ConfigFinding> {
+    fn read_list(&mut self, depth: usize) -> Result<YamlContent, Diagnostic> {
         let mut items = Vec::new();
         loop {
             match self.next_event()? {
@@ -599,7 +599,7 @@ impl<'a> YamlReader<'a> {
         }
     }
 
-    fn read_map(&mut self, depth: usize) -> Result<YamlContent, ConfigFinding> {
+    fn read_map(&mut self, depth: usize) -> Result<YamlContent, Diagnostic> {
         let mut pairs = Vec::with_capacity(2);
         loop {
             let event = self.next_event()?;
@@ -616,14 +616,14 @@ impl<'a> YamlReader<'a> {
         if let Some(Pair { key, value }) = sort_and_dedup(&mut pairs)
             && self.repeated_keys == RepeatedKeys::Reject
         {
-            return Err(ConfigFinding::new(&value.place, key_repeated(&key)));
+            return Err(key_repeated(&key).at(&value.place));
         }
         let Some(position) = pairs.iter().position(|pair| *pair.key == *MERGE_KEY) else {
             return Ok(YamlContent::Map(pairs));
         };
         let merged = pairs.remove(position).value;
         if merged.is_null() || !merged.one_or_more().iter().all(Yaml::is_map) {
-            return Err(ConfigFinding::new(&merged.place, merge_not_map()));
+            return Err(merge_not_map().at(&merged.place));
         }
         // The map's own keys override merged ones, and an earlier merged map overrides a later one.
         let others = merged.one_or_more().iter().rev().flat_map(Yaml::map);

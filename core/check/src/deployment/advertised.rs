@@ -1,9 +1,8 @@
 //! Checks that each address in a broker's `advertised.listeners` leads back to that listener.
 
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
 use krabka_format_config::properties::keys::ADVERTISED;
 use krabka_format_config::properties::listeners::Listener;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::voters::reachability::{is_ip_literal, is_loopback};
 
 use super::member::Member;
@@ -14,16 +13,16 @@ declare_rules! {
     fn host_maybe_outside(key: &str, host: &str) {
         name: "deployment/host-maybe-outside",
         code: HostUnlikely,
-        severity: Note,
+        check: Note,
         message: "{key} has the host {host}, which is not a service name. That works only if it \
                   resolves to the machine that publishes the port.",
         advice: "Use the service's name, or declare the host with --outside-name.",
     }
 
-    pub(crate) fn clients_may_fail(cause: &ConfigProblem) {
+    pub(crate) fn clients_may_fail(cause: &Diagnostic) {
         name: "deployment/clients-may-fail",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether clients reach the broker, since {cause}",
         advice: "Advertise a host and a port that the clients of this listener can reach.",
     }
@@ -31,7 +30,7 @@ declare_rules! {
     pub(crate) fn advertised_port_differs(name: &str, advertised: i32, bound: i32) {
         name: "deployment/advertised-port-differs",
         code: ListenerMismatch,
-        severity: Error,
+        check: Error,
         message: "the listener {name} advertises port {advertised} of its own container, but \
             listens on port {bound}.",
         help: "Use the same port in listeners and advertised.listeners.",
@@ -40,7 +39,7 @@ declare_rules! {
     pub(crate) fn not_advertised(name: &str) {
         name: "deployment/not-advertised",
         code: ListenerMismatch,
-        severity: Error,
+        check: Error,
         message: "the listener {name} is not advertised, so its clients get no address for the \
                   broker.",
         help: "Add it to advertised.listeners.",
@@ -81,7 +80,7 @@ impl AddressUsers {
     }
 
     /// Downgrades an error to a "not checked" note if nothing shows that the address is used.
-    pub(crate) fn downgrade_if_unused(self, error: ConfigProblem) -> ConfigProblem {
+    pub(crate) fn downgrade_if_unused(self, error: Diagnostic) -> Diagnostic {
         if self == Self::SomeClients {
             return clients_may_fail(&error);
         }
@@ -95,7 +94,7 @@ pub(super) fn check(
     reach: &Reachability<'_>,
     member: &Member,
     follower: Option<&Member>,
-) -> Option<ConfigFinding> {
+) -> Option<Diagnostic> {
     let listeners = &member.config().listeners;
     // Without `advertised.listeners`, the rules for `listeners` cover the hosts.
     listeners.advertised.as_ref()?;
@@ -124,7 +123,7 @@ pub(super) fn check(
             _ => check_foreign_host(reach, member, listener, &target, users),
         }
     });
-    let most_severe = problems.min_by_key(|problem| problem.severity().is_note())?;
+    let most_severe = problems.min_by_key(|problem| !problem.is_fatal())?;
     Some(member.node.finding(ADVERTISED, most_severe))
 }
 
@@ -135,7 +134,7 @@ fn check_foreign_host(
     listener: &Listener,
     target: &HostTarget,
     users: AddressUsers,
-) -> Option<ConfigProblem> {
+) -> Option<Diagnostic> {
     let host = listener.host.as_str();
     let other = target
         .machine()
@@ -180,7 +179,7 @@ fn check_port(
     member: &Member,
     listener: &Listener,
     users: AddressUsers,
-) -> Option<ConfigProblem> {
+) -> Option<Diagnostic> {
     let bound = member.bound_port(&listener.name)?;
     // For port 0, the system chooses a free one.
     if bound == listener.port || bound == 0 || listener.port == 0 {
@@ -205,7 +204,7 @@ fn check_loopback_bind(
     member: &Member,
     listener: &Listener,
     users: AddressUsers,
-) -> Option<ConfigProblem> {
+) -> Option<Diagnostic> {
     let bound = member.bound_listener(&listener.name)?;
     (is_loopback(&bound.host) && users != AddressUsers::Followers)
         .then(|| users.downgrade_if_unused(listener_on_loopback(&bound.name, &bound.host)))

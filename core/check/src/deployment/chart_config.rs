@@ -3,11 +3,11 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::properties::dialect::Dialect;
 use krabka_format_config::properties::entry::Entry;
 use krabka_format_config::properties::node::NodeConfig;
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 
 use super::member::InitialVoters;
 use crate::container::text::Variables;
@@ -16,7 +16,7 @@ declare_rules! {
     pub(crate) fn chart_needs(what: StaticText) {
         name: "deployment/chart-needs",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: this init container, which needs {what}.",
         advice: "Pass the whole output of helm template, with its ConfigMaps and Secrets.",
     }
@@ -24,7 +24,7 @@ declare_rules! {
     fn chart_ignores(name: &str) {
         name: "deployment/chart-ignores",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: {name}, which sets no key because Bitnami's chart supplies a \
                   configuration file.",
         help: "Set the key in that file.",
@@ -48,7 +48,7 @@ pub(crate) struct ChartConfig {
     /// The path of the file with the initial controllers, if the node's container mounts it too.
     pub(crate) voters_file: Option<&'static str>,
     pub(crate) initial_voters: Option<InitialVoters>,
-    pub(crate) findings: Vec<ConfigFinding>,
+    pub(crate) findings: Vec<Diagnostic>,
 }
 
 impl ChartConfig {
@@ -58,11 +58,11 @@ impl ChartConfig {
         config: &NodeConfig,
         variables: &Variables,
         dialect: Dialect,
-    ) -> Vec<ConfigFinding> {
+    ) -> Vec<Diagnostic> {
         let mut findings = Vec::new();
         for (name, assignment) in variables {
             if name.starts_with("KAFKA_CFG_") && name != ROLES_VARIABLE {
-                findings.push(ConfigFinding::new(&assignment.place, chart_ignores(name)));
+                findings.push(chart_ignores(name).at(&assignment.place));
             }
         }
         let Some(is_dynamic) = self.is_for_dynamic_quorum else {
@@ -93,10 +93,7 @@ impl ChartConfig {
         } else {
             return findings;
         };
-        findings.push(ConfigFinding::new(
-            &self.place,
-            chart_needs(StaticText(needed)),
-        ));
+        findings.push(chart_needs(StaticText(needed)).at(&self.place));
         findings
     }
 }

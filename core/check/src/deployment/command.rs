@@ -8,10 +8,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::image_table::Image;
 use krabka_format_config::image_table::steps::Step;
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::command_influence::Scripts;
 use super::influence::Influence;
@@ -28,7 +28,7 @@ declare_rules! {
     fn command_replaces_script() {
         name: "compose/command-replaces-script",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the command replaces the start script.",
         advice: "Use the image's own command, or check the server.properties that your command \
                  starts.",
@@ -37,7 +37,7 @@ declare_rules! {
     pub(super) fn command_unsupported(what: StaticText) {
         name: "deployment/command-not-followed",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the command replaces the start script and uses {what}, which \
                   check cannot analyse.",
         advice: "Check the server.properties that the command generates.",
@@ -46,7 +46,7 @@ declare_rules! {
     fn command_before_script(what: StaticText) {
         name: "deployment/command-before-script",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the command uses {what}, which check cannot analyse and which may \
                   change settings.",
         advice: "Move the step out of the command, or verify that it changes no Kafka setting.",
@@ -55,7 +55,7 @@ declare_rules! {
     fn needs_earlier_format() {
         name: "deployment/needs-earlier-format",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: how the log directory gets formatted. Without meta.properties, \
                   the command exits here.",
         help: "Verify that an init container or another service formats the volume first.",
@@ -64,7 +64,7 @@ declare_rules! {
     pub(super) fn guard_not_known() {
         name: "deployment/guard-not-known",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether the command gets past this test, whose result these files \
                   do not show.",
         advice: "Verify that the tested file, variable or service exists at startup, then accept \
@@ -74,7 +74,7 @@ declare_rules! {
     fn command_ends() {
         name: "deployment/command-ends",
         code: CommandFails,
-        severity: Error,
+        check: Error,
         message: "the command exits here, before it starts the node.",
         help: "Correct the exit, exec or && in this line, or the command that fails under set -e.",
     }
@@ -99,7 +99,7 @@ pub(super) enum StartMethod {
     /// Not at all, or in a way that cannot be analysed. `reason` is reported if the container turns
     /// out to be a node.
     Unrecognized {
-        reason: ConfigFinding,
+        reason: Diagnostic,
         purpose: Purpose,
     },
 }
@@ -120,14 +120,14 @@ pub(super) struct Launch {
     /// The variables that the node gets, if the command changes them.
     pub(super) variables: Option<Variables>,
     /// The note for an unsupported step before the start script.
-    pub(super) not_checked: Option<ConfigFinding>,
+    pub(super) not_checked: Option<Diagnostic>,
     /// The influence of that step.
     pub(super) influence: Influence,
     pub(super) trace: Trace,
     /// True if the command exits before starting the node once the log directories are formatted.
     pub(super) starts_only_once: bool,
     /// The note for a command that starts the node only on an already formatted volume.
-    pub(super) unformatted_note: Option<ConfigFinding>,
+    pub(super) unformatted_note: Option<Diagnostic>,
 }
 
 impl Launch {
@@ -150,7 +150,7 @@ pub(super) fn analyze(
     command: &[Argument],
     context: ShellContext<'_>,
     files: &mut FileCache<'_>,
-) -> Result<Launch, ConfigFinding> {
+) -> Result<Launch, Diagnostic> {
     if command.is_empty() {
         return Ok(Launch::new(StartMethod::Script));
     }
@@ -168,7 +168,7 @@ pub(super) fn analyze(
             && first.trace.storage_calls.is_empty()
         {
             let place = first.trace.last_place.as_ref().unwrap_or(context.place);
-            unformatted_note = Some(ConfigFinding::new(place, needs_earlier_format()));
+            unformatted_note = Some(needs_earlier_format().at(place));
             first = restart;
         }
     }
@@ -259,19 +259,19 @@ fn classify_by_words(
         };
         Launch::new(StartMethod::Unrecognized { reason, purpose })
     };
-    let to_finding = |problem| ConfigFinding::new(&interpretation.place, problem);
+    let to_finding = |problem: Diagnostic| problem.at(&interpretation.place);
     let Stop::Unsupported(what) = interpretation.stop else {
         let is_client = !scan.may_start_node();
         let reason = match &interpretation.trace.failure {
             Some(failure) => failure.clone(),
-            None if is_client => ConfigFinding::new(context.place, command_replaces_script()),
+            None if is_client => command_replaces_script().at(context.place),
             None => {
                 let place = interpretation
                     .trace
                     .last_place
                     .as_ref()
                     .unwrap_or(context.place);
-                ConfigFinding::new(place, command_ends())
+                command_ends().at(place)
             }
         };
         return unrecognized(reason, is_client);

@@ -9,7 +9,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem::take;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::image_table::Image;
 use krabka_format_config::images::configure::is_format_failure;
 use krabka_format_config::images::{Container, Translation, Variable, run_script};
@@ -26,9 +25,9 @@ use krabka_format_config::properties::node_environment::{
 use krabka_format_config::properties::providers::Sources;
 use krabka_format_config::properties::review::{Review, UNCHECKED_INITIAL_CONTROLLERS};
 use krabka_format_config::properties::server_properties::ServerProperties;
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::rule::StaticText;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, Place, declare_rules};
 use krabka_format_formatter::internal::format::Quorum;
 use zeroize::Zeroizing;
 
@@ -58,7 +57,7 @@ declare_rules! {
     pub(crate) fn image_unknown(image: &str) {
         name: "compose/image-unknown",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the start script of its image {image} is not known.",
         advice: "Copy the generated server.properties out of the container, and check that file.",
     }
@@ -66,7 +65,7 @@ declare_rules! {
     fn release_unknown(relation: StaticText) {
         name: "compose/release-unknown",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the image's Kafka version is {relation}.",
         advice: "For a newer image, upgrade krabka-format. For an older one, test it by starting a \
                  node.",
@@ -75,7 +74,7 @@ declare_rules! {
     fn image_withdrawn() {
         name: "container/image-withdrawn",
         code: ImageWithdrawn,
-        severity: Note,
+        check: Note,
         message: "Docker Hub reportedly no longer has this tag of bitnami/kafka.",
         help: "If the pull fails, use bitnamilegacy/kafka, which gets no updates.",
     }
@@ -83,7 +82,7 @@ declare_rules! {
     pub(crate) fn needs_zookeeper() {
         name: "compose/needs-zookeeper",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: this node needs ZooKeeper, which Kafka supports only before 4.0.",
         advice: "Only KRaft nodes can be checked.",
     }
@@ -91,7 +90,7 @@ declare_rules! {
     fn may_have_more_keys() {
         name: "compose/may-have-more-keys",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: a mounted file, or this build of the image, may set more keys.",
         advice: "Check the final server.properties of the running container.",
     }
@@ -99,7 +98,7 @@ declare_rules! {
     fn may_be_changed(error: Detail<'_>) {
         name: "inputs/may-be-changed",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: a variable that was not read may change these settings. As they are \
                   written: {error}.",
         help: "Check the file that Kafka finally reads.",
@@ -108,7 +107,7 @@ declare_rules! {
     fn zookeeper_removed() {
         name: "container/zookeeper-removed",
         code: StartScript,
-        severity: Error,
+        check: Error,
         message: "the image's start script fails: the image has Kafka 4, which has no ZooKeeper \
                   mode.",
         help: "Pin the image tag that the cluster has run with, or configure KRaft for a new \
@@ -118,7 +117,7 @@ declare_rules! {
     fn file_not_given() {
         name: "deployment/file-not-given",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the server.properties that the command passes to Kafka is not \
                   among these files.",
         advice: "Mount the file from the repository or from a ConfigMap, or check it separately.",
@@ -127,7 +126,7 @@ declare_rules! {
     fn nothing_formats() {
         name: "deployment/nothing-formats",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: how the log directories get formatted, since kafka-server-start \
                   does not format them.",
         advice: "Run kafka-storage format --ignore-formatted before kafka-server-start.",
@@ -136,7 +135,7 @@ declare_rules! {
     fn service_variable(name: &str) {
         name: "kubernetes/service-variable",
         code: ServiceVariable,
-        severity: Error,
+        check: Error,
         message: "Kubernetes sets {name} in the pod for this Service, which makes the image's \
                   start script fail.",
         help: "Set enableServiceLinks: false in the pod.",
@@ -177,7 +176,7 @@ pub(crate) struct CheckedContainer {
     /// The initial voters that the command, or Bitnami's chart, formats the node with.
     pub(super) initial_voters: Option<InitialVoters>,
     /// The note to report unless another container formats the node.
-    pub(super) unformatted_note: Option<ConfigFinding>,
+    pub(super) unformatted_note: Option<Diagnostic>,
     pub(crate) mounts: Mounts,
 }
 
@@ -199,7 +198,7 @@ impl CheckedContainer {
             .as_ref()
             .map_or(place, |it| &it.call().place);
         let problems = storage_commands::check_directories(launch, config).into_iter();
-        (self.review.findings).extend(problems.map(|it| ConfigFinding::new(place, it)));
+        (self.review.findings).extend(problems.map(|it| it.at(place)));
         if let Some(format) = &commands.format {
             self.generates_cluster_id |= format.generates_cluster_id();
             if let Some(checked) = format.check(node, &mut self.review, formatter) {
@@ -215,10 +214,10 @@ impl CheckedContainer {
         } else if launch.unformatted_note.is_some() {
             self.unformatted_note.clone_from(&launch.unformatted_note);
         } else if let StartMethod::Server(server) = &launch.start {
-            let not_checked = ConfigFinding::new(&server.place, nothing_formats());
+            let not_checked = nothing_formats().at(&server.place);
             self.unformatted_note = Some(not_checked);
         } else if launch.trace.steps.skips_format {
-            self.unformatted_note = Some(ConfigFinding::new(place, nothing_formats()));
+            self.unformatted_note = Some(nothing_formats().at(place));
         }
     }
 }
@@ -245,11 +244,11 @@ pub(crate) struct ContainerSpec {
     /// The configuration that Bitnami's chart generates, which replaces the variables.
     pub(crate) chart: Option<ChartConfig>,
     /// The notes about unread sources, such as a missing env file, that may set more variables.
-    pub(crate) not_checked_notes: Vec<ConfigFinding>,
+    pub(crate) not_checked_notes: Vec<Diagnostic>,
     /// The influence of those sources.
     pub(crate) influence: Influence,
     /// The other findings of the platform's reader.
-    pub(crate) findings: Vec<ConfigFinding>,
+    pub(crate) findings: Vec<Diagnostic>,
 }
 
 /// The facts about a container's start that the container rules need.
@@ -270,7 +269,7 @@ impl ContainerSpec {
         dialect: Dialect,
         formatter: &dyn Formatter,
         files: &mut FileCache<'_>,
-    ) -> Result<Option<CheckedContainer>, ConfigFinding> {
+    ) -> Result<Option<CheckedContainer>, Diagnostic> {
         for (name, assignment) in self.service_variables.clone() {
             self.variables.entry(name).or_insert(assignment);
         }
@@ -281,8 +280,7 @@ impl ContainerSpec {
         }
         let dialect = self.image_dialect(dialect)?;
         if self.reference.is_some_and(|image| image.is_withdrawn) {
-            self.findings
-                .push(ConfigFinding::new(&self.place, image_withdrawn()));
+            self.findings.push(image_withdrawn().at(&self.place));
         }
         let commands = StorageCommands::read(&launch, &self.variables)?;
         self.record_command(&launch, &commands);
@@ -344,7 +342,7 @@ impl ContainerSpec {
         launch: &Launch,
         formatter: &dyn Formatter,
         files: &mut FileCache<'_>,
-    ) -> Result<(), ConfigFinding> {
+    ) -> Result<(), Diagnostic> {
         let formats = self.other_formats();
         if launch.trace.storage_calls.is_empty() {
             return formats.check(formatter, files);
@@ -385,8 +383,7 @@ impl ContainerSpec {
         notes.extend(launch.not_checked.clone());
         self.findings.extend(commands.unknown_format.clone());
         if let Some(guard) = &launch.trace.guard {
-            self.findings
-                .push(ConfigFinding::new(guard, guard_not_known()));
+            self.findings.push(guard_not_known().at(guard));
         }
     }
 
@@ -403,7 +400,7 @@ impl ContainerSpec {
     }
 
     /// Returns the dialect for the image's Kafka version. Fails if that version is too old.
-    fn image_dialect(&mut self, default: Dialect) -> Result<Dialect, ConfigFinding> {
+    fn image_dialect(&mut self, default: Dialect) -> Result<Dialect, Diagnostic> {
         match self.reference.map(|reference| reference.release) {
             Some(ImageVersion::Known(dialect)) => Ok(dialect),
             Some(ImageVersion::Latest | ImageVersion::Unspecified) | None => Ok(default),
@@ -412,12 +409,12 @@ impl ContainerSpec {
                     "newer than the known ones, so only the rules that need no version apply",
                 );
                 self.findings
-                    .push(ConfigFinding::new(&self.place, release_unknown(relation)));
+                    .push(release_unknown(relation).at(&self.place));
                 Ok(Dialect::NOT_KNOWN)
             }
             Some(ImageVersion::Older) => {
                 let relation = StaticText("older than the known ones");
-                Err(ConfigFinding::new(&self.place, release_unknown(relation)))
+                Err(release_unknown(relation).at(&self.place))
             }
         }
     }
@@ -436,7 +433,7 @@ impl ContainerSpec {
     }
 
     /// Analyses the command, and updates the variables to those that the node receives.
-    fn analyze_command(&mut self, files: &mut FileCache<'_>) -> Result<Launch, ConfigFinding> {
+    fn analyze_command(&mut self, files: &mut FileCache<'_>) -> Result<Launch, Diagnostic> {
         let mut launch = command::analyze(&self.command, self.shell_context(), files)?;
         if let Some(variables) = launch.variables.take() {
             self.variables = variables;
@@ -457,7 +454,7 @@ impl ContainerSpec {
         start: &StartInfo<'_>,
         machine: &str,
         dialect: Dialect,
-    ) -> Result<CheckedContainer, ConfigFinding> {
+    ) -> Result<CheckedContainer, Diagnostic> {
         forget_provider_values(&mut keys.entries);
         let file = ServerProperties::of_keys(
             self.place.clone(),
@@ -470,8 +467,7 @@ impl ContainerSpec {
         }
         if !keys.is_complete && self.not_checked_notes.is_empty() {
             let problem = may_have_more_keys();
-            self.not_checked_notes
-                .push(ConfigFinding::new(&self.place, problem));
+            self.not_checked_notes.push(problem.at(&self.place));
         }
         let node_environment = NodeEnvironment {
             java_options: keys.java_options,
@@ -500,17 +496,17 @@ impl ContainerSpec {
         let mut findings = review.findings.iter().chain(&keys.script_faults);
         if !has_roles
             && !keys.is_complete
-            && findings.all(|finding| finding.severity().is_note())
+            && findings.all(|finding| !finding.is_fatal())
             && let Some(not_checked) = self.not_checked_notes.first()
         {
             return Err(not_checked.clone());
         }
         if !keys.script_faults.is_empty() {
             // Kafka would report the same missing setting as the start script.
-            let is_omission = |finding: &ConfigFinding| *finding.place() == self.place;
+            let is_omission = |finding: &Diagnostic| *finding.place() == self.place;
             review
                 .findings
-                .retain(|finding| finding.severity().is_note() || !is_omission(finding));
+                .retain(|finding| !finding.is_fatal() || !is_omission(finding));
         }
         let findings = [
             keys.script_faults,
@@ -540,11 +536,11 @@ impl ContainerSpec {
     }
 
     /// Returns the finding for a node in `ZooKeeper` mode, which the `latest` images lack.
-    fn zookeeper_finding(&self, file: &ServerProperties<'_>, is_complete: bool) -> ConfigFinding {
+    fn zookeeper_finding(&self, file: &ServerProperties<'_>, is_complete: bool) -> Diagnostic {
         if self.has_latest_kafka() && !file.dialect.is_known && is_complete {
             return file.finding(ZOOKEEPER, zookeeper_removed());
         }
-        ConfigFinding::new(&self.place, needs_zookeeper())
+        needs_zookeeper().at(&self.place)
     }
 
     /// Adds the inputs that the user could still supply to the summary of what was not checked.
@@ -603,11 +599,11 @@ impl ContainerSpec {
         let failing = review
             .findings
             .iter()
-            .filter(|finding| finding.is_not_checked() || !finding.severity().is_note());
+            .filter(|finding| finding.is_not_checked() || finding.is_fatal());
         let failing: BTreeSet<Place> = failing
             .map(|finding| finding.place().without_key())
             .collect();
-        let is_new = |finding: &ConfigFinding| {
+        let is_new = |finding: &Diagnostic| {
             let line = finding.place().without_key();
             !finding.is_not_checked() || line == self.place || !failing.contains(&line)
         };
@@ -676,13 +672,13 @@ impl ContainerSpec {
         commands: &StorageCommands<'_>,
         dialect: Dialect,
         files: &mut FileCache<'_>,
-    ) -> Result<Translation, ConfigFinding> {
+    ) -> Result<Translation, Diagnostic> {
         let image = self.reference.map(|reference| reference.image);
         let mut keys = match (&launch.start, image) {
             (StartMethod::Script, Some(image)) => self.translate(image, dialect, files)?,
             (StartMethod::Server(server), _) => {
                 let problem = command_unsupported(StaticText("a server argument"));
-                let not_checked = ConfigFinding::new(&server.place, problem);
+                let not_checked = problem.at(&server.place);
                 let (path, overrides) = server
                     .arguments
                     .split_first()
@@ -702,7 +698,7 @@ impl ContainerSpec {
             }
             (StartMethod::Unrecognized { reason, .. }, Some(_)) => return Err(reason.clone()),
             (_, None) => {
-                return Err(ConfigFinding::new(&self.place, image_unknown(&self.image)));
+                return Err(image_unknown(&self.image).at(&self.place));
             }
         };
         if let Some(chart) = &self.chart {
@@ -731,7 +727,7 @@ impl ContainerSpec {
             // recreated.
             for error in &mut keys.script_faults {
                 if *error.place() == place {
-                    *error = ConfigFinding::new(&place, service_variable(name));
+                    *error = service_variable(name).at(&place);
                 }
             }
         }
@@ -743,10 +739,9 @@ impl ContainerSpec {
         &mut self,
         path: &str,
         files: &mut FileCache<'_>,
-    ) -> Result<Translation, ConfigFinding> {
+    ) -> Result<Translation, Diagnostic> {
         let entries = mounted::read_properties(&self.mounts, path, &self.command_place, files)?;
-        let entries =
-            entries.ok_or_else(|| ConfigFinding::new(&self.command_place, file_not_given()))?;
+        let entries = entries.ok_or_else(|| file_not_given().at(&self.command_place))?;
         self.findings.extend(edit_mistakes::find(&entries));
         let option = |name: &&str| match self.variables.get(*name) {
             Some(assignment) => assignment.value.known(),
@@ -795,7 +790,7 @@ impl ContainerSpec {
         image: Image,
         dialect: Dialect,
         files: &mut FileCache<'_>,
-    ) -> Result<Translation, ConfigFinding> {
+    ) -> Result<Translation, Diagnostic> {
         let has_all_variables = self.not_checked_notes.is_empty();
         let mut variables = Vec::new();
         for (name, Assignment { place, value }) in &self.variables {
@@ -854,7 +849,7 @@ impl ContainerSpec {
         &mut self,
         path: &str,
         files: &mut FileCache<'_>,
-    ) -> Result<Option<Vec<Entry>>, ConfigFinding> {
+    ) -> Result<Option<Vec<Entry>>, Diagnostic> {
         let Some(found) = self.mounts.find(path) else {
             return Ok(None);
         };
@@ -877,7 +872,7 @@ fn skip_overridable_errors(review: &mut Review, overridable: &[Place]) {
         let is_overridable = overridable.contains(&finding.place().without_key());
         if is_overridable && finding.is_check_error() {
             let problem = may_be_changed(&finding.text().trim_end_matches('.'));
-            *finding = ConfigFinding::new(finding.place(), problem);
+            *finding = problem.at(finding.place());
         }
     }
 }

@@ -1,8 +1,7 @@
 //! Checks that the file passed to `--add-scram-file` is mounted in the container, and is valid.
 
-use krabka_format_config::finding::ConfigProblem;
-use krabka_format_config::rule::{StaticText, declare_rules};
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 use krabka_format_formatter::internal::seed::parse_scram_file;
 
 use crate::container::mounts::{MountSource, Mounts, VolumeKind};
@@ -13,7 +12,7 @@ declare_rules! {
     fn credentials_not_mounted() {
         name: "formatter/credentials-not-mounted",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "nothing is mounted at the path of --add-scram-file, so formatting fails.",
         help: "Mount the file in this container.",
     }
@@ -21,7 +20,7 @@ declare_rules! {
     fn credentials_not_among_keys() {
         name: "formatter/credentials-not-among-keys",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "the mounted object has no key with the file name in --add-scram-file, so \
                   formatting fails.",
         help: "Make the file name match the key.",
@@ -30,7 +29,7 @@ declare_rules! {
     fn credentials_not_known(reason: StaticText) {
         name: "formatter/credentials-not-known",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the file passed to --add-scram-file, which {reason}.",
         advice: "Pass the Secret too. Test a mounted file with --dry-run, and accept the note.",
     }
@@ -38,7 +37,7 @@ declare_rules! {
     fn credentials_refused(cause: Detail<'_>) {
         name: "formatter/credentials-refused",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "krabka-format refuses the file passed to --add-scram-file: {cause}",
         advice: "Correct the named line of the credentials file.",
     }
@@ -48,7 +47,7 @@ const NOT_GIVEN: StaticText = StaticText("is not among these files");
 const NOT_OPENED: StaticText = StaticText("check does not open, because it holds passwords");
 
 /// Checks the credentials file at `path`. No image contains one, so it must be mounted.
-pub(super) fn check(path: &PartialText, mounts: &Mounts) -> Option<ConfigProblem> {
+pub(super) fn check(path: &PartialText, mounts: &Mounts) -> Option<Diagnostic> {
     let Some(path) = path.known().filter(|path| path.starts_with('/')) else {
         return Some(credentials_not_known(NOT_GIVEN));
     };

@@ -5,12 +5,10 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigFinding;
-use krabka_format_config::mask::masked;
+use krabka_format_config::mask::{InService as _, masked};
 use krabka_format_config::properties::keys::NODE_ID;
-use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 
 use super::container_spec::CheckedContainer;
 use super::groups::{MAX_PROFILES, NodeGroup, group_into_clusters};
@@ -25,7 +23,7 @@ declare_rules! {
     fn cluster_ids_differ(id: &str, other: Detail<'_>, expected: &str) {
         name: "cluster/cluster-ids-differ",
         code: ClusterIdMismatch,
-        severity: Error,
+        check: Error,
         message: "the cluster id is {id}, but {other} has {expected}.",
         help: "Give all nodes of a quorum the same id.",
     }
@@ -33,7 +31,7 @@ declare_rules! {
     fn too_many_profiles(most: usize) {
         name: "deployment/too-many-profiles",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the nodes of a cluster beyond its first {most} profiles or \
             variants.",
         advice: "Check each profile separately: docker compose --profile NAME config | krabka-format \
@@ -43,7 +41,7 @@ declare_rules! {
     fn cluster_id_generated() {
         name: "deployment/cluster-id-generated",
         code: ClusterIdMissing,
-        severity: Error,
+        check: Error,
         message: "the node has no fixed cluster id, so it generates one that the other nodes \
                   refuse.",
         help: "Give all nodes the same id (KAFKA_KRAFT_CLUSTER_ID for Bitnami). If a node has run, \
@@ -67,14 +65,14 @@ pub(crate) struct NodeCandidate {
     /// A name that it shares with its replicas, and with no other container.
     pub(crate) workload: Arc<str>,
     pub(crate) placement: Placement,
-    pub(crate) reviewed: Result<CheckedContainer, ConfigFinding>,
+    pub(crate) reviewed: Result<CheckedContainer, Diagnostic>,
     pub(crate) initial_voters: Option<InitialVoters>,
     /// The ports that it may open in addition to its listeners, if they are known.
     pub(crate) auxiliary_ports: Option<BTreeSet<i32>>,
 }
 
 /// The platform-specific rules, which receive the nodes of one cluster.
-pub(crate) type PlatformRules<'a> = &'a dyn Fn(&[Member]) -> Vec<ConfigFinding>;
+pub(crate) type PlatformRules<'a> = &'a dyn Fn(&[Member]) -> Vec<Diagnostic>;
 
 /// The nodes that have been read so far.
 #[derive(Default)]
@@ -98,7 +96,7 @@ impl Deployment {
     }
 
     /// Adds a finding about input that could not be read, and that may define nodes.
-    pub(crate) fn add_unread(&mut self, finding: &ConfigFinding) {
+    pub(crate) fn add_unread(&mut self, finding: &Diagnostic) {
         self.has_unknown_nodes = true;
         self.cluster.add_finding(finding);
     }
@@ -208,7 +206,7 @@ fn sort_key(node: &ClusterNode) -> impl Ord {
 }
 
 /// Applies the rules that also hold between the nodes of different clusters.
-fn check_shared_resources(members: &[Member]) -> Vec<ConfigFinding> {
+fn check_shared_resources(members: &[Member]) -> Vec<Diagnostic> {
     let mut findings = volumes::check_shared_directories(members);
     findings.extend(shared_namespace::port_conflicts(members));
     findings
@@ -248,7 +246,7 @@ impl Comparison<'_> {
 
     /// Compares the known parts of all nodes. Notes are left out, since a partly known node already
     /// has a note, and an unknown setting often answers the others.
-    fn errors_in_known_parts(mut self, mut members: Vec<Member>) -> Vec<ConfigFinding> {
+    fn errors_in_known_parts(mut self, mut members: Vec<Member>) -> Vec<Diagnostic> {
         sort(&mut members);
         self.has_unknown_nodes |= members.iter().any(|member| !member.knows_endpoints);
         let mut findings = check_shared_resources(&members);
@@ -265,7 +263,7 @@ impl Comparison<'_> {
             let nodes = self.check_routes(group.members, is_complete, &mut findings);
             findings.extend(rules::check_all(&nodes, is_complete));
         }
-        findings.retain(|finding| !finding.severity().is_note());
+        findings.retain(|finding| finding.is_fatal());
         findings
     }
 
@@ -274,7 +272,7 @@ impl Comparison<'_> {
         self,
         members: Vec<Member>,
         is_complete: bool,
-        findings: &mut Vec<ConfigFinding>,
+        findings: &mut Vec<Diagnostic>,
     ) -> Vec<ClusterNode> {
         let reach = Reachability::new(&members, self.network, self.has_unknown_nodes);
         findings.extend(reach.check(is_complete, advertised::check));
@@ -303,13 +301,13 @@ pub(crate) fn into_result(cluster: Cluster) -> Checked {
 
 /// Checks that all nodes have the same cluster id. A controller rejects requests with another id
 /// (`KafkaRaftClient`).
-fn check_cluster_ids(members: &[Member]) -> Vec<ConfigFinding> {
+fn check_cluster_ids(members: &[Member]) -> Vec<Diagnostic> {
     let mut findings = Vec::new();
     for member in members {
         if member.generates_cluster_id && members.len() > 1 {
             let place = member.config().places.whole.clone();
             let place = place.in_service(member.node.service.as_ref());
-            findings.push(ConfigFinding::new(&place, cluster_id_generated()));
+            findings.push(cluster_id_generated().at(&place));
         }
     }
     let mut known = members.iter().filter_map(|member| {
@@ -322,7 +320,7 @@ fn check_cluster_ids(members: &[Member]) -> Vec<ConfigFinding> {
     if let Some((first, expected)) = known.next() {
         for (place, id) in known.filter(|(_, id)| *id != expected) {
             let problem = cluster_ids_differ(id, &first, expected);
-            findings.push(ConfigFinding::new(&place, problem).contradicted_by(first.clone()));
+            findings.push(problem.at(&place).contradicted_by(first.clone()));
         }
     }
     findings

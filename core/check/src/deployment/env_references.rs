@@ -5,8 +5,7 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 
 use crate::container::text::Variables;
 
@@ -14,7 +13,7 @@ declare_rules! {
     fn reference_too_early(name: &str, variable: &str) {
         name: "kubernetes/reference-too-early",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "$({name}) in {variable} is not expanded, since Kubernetes expands only earlier \
                   variables.",
         help: "Define {name} earlier in env.",
@@ -23,7 +22,7 @@ declare_rules! {
     fn reference_not_replaced(name: &str, variable: &str) {
         name: "kubernetes/reference-not-replaced",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: $({name}) in {variable} is not expanded, since no earlier \
                   variable has that name.",
         advice: "Define the referenced variable earlier in env.",
@@ -50,11 +49,7 @@ pub(crate) struct UnexpandedReference {
 impl EnvReferences {
     /// Reports the unexpanded references. If a name is merely defined too late, that finding
     /// replaces Kafka's error about the resulting value.
-    pub(super) fn report_unexpanded(
-        &self,
-        variables: &Variables,
-        findings: &mut Vec<ConfigFinding>,
-    ) {
+    pub(super) fn report_unexpanded(&self, variables: &Variables, findings: &mut Vec<Diagnostic>) {
         for reference in &self.unexpanded {
             let name = &reference.name;
             let variable = &reference.variable;
@@ -66,22 +61,16 @@ impl EnvReferences {
             if !is_effective || variable.ends_with("_COMMAND") {
                 continue;
             }
-            let is_error_here = |finding: &ConfigFinding| {
-                !finding.severity().is_note() && finding.place().without_key() == *place
+            let is_error_here = |finding: &Diagnostic| {
+                finding.is_fatal() && finding.place().without_key() == *place
             };
             let has_error = findings.iter().any(is_error_here);
             let is_address = variable.ends_with("LISTENERS") || variable.ends_with("VOTERS");
             if reference.is_set_later && (is_address || has_error) {
                 findings.retain(|finding| !is_error_here(finding));
-                findings.push(ConfigFinding::new(
-                    place,
-                    reference_too_early(name, variable),
-                ));
+                findings.push(reference_too_early(name, variable).at(place));
             } else if !has_error {
-                findings.push(ConfigFinding::new(
-                    place,
-                    reference_not_replaced(name, variable),
-                ));
+                findings.push(reference_not_replaced(name, variable).at(place));
             }
         }
     }

@@ -5,7 +5,8 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::declare_rules;
 
 use crate::container::yaml::Yaml;
 
@@ -13,7 +14,7 @@ declare_rules! {
     pub(crate) fn field_not_checked(name: &str) {
         name: "container/field-not-judged",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the effect of the field {name} on the node.",
         advice: "No rule covers this field. Verify that the node starts with it, then accept the \
                  note.",
@@ -22,7 +23,7 @@ declare_rules! {
     pub(crate) fn field_needs(name: StaticText, variable: &str) {
         name: "container/field-needs",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the field {name}, which needs {variable}.",
         advice: "Set the variable for the check, or give it a default.",
     }

@@ -3,10 +3,9 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_config::properties::NoSources;
-use krabka_format_config::properties::{Dialect, Refusal, Review, ServerProperties};
-use krabka_format_config::rule::declare_rules;
+use krabka_format_config::properties::{Dialect, Review, ServerProperties};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 use krabka_format_formatter::internal::format::Quorum;
 use krabka_format_formatter::internal::seed::parse_scram_file;
 
@@ -28,7 +27,7 @@ declare_rules! {
     fn writes_nothing() {
         name: "formatter/writes-nothing",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "with --dry-run, the format command writes nothing, so the node does not start.",
         help: "Remove the flag.",
     }
@@ -36,7 +35,7 @@ declare_rules! {
     fn founding_unguarded() {
         name: "formatter/founding-unguarded",
         code: FoundingUnguarded,
-        severity: Note,
+        check: Note,
         message: "the format command sets initial controllers at each start, so nodes that lose \
                   their volumes bootstrap a new, empty cluster.",
         help: "Add --found-until and --replaced-nodes.",
@@ -49,7 +48,7 @@ pub(super) fn check(
     is_ours: bool,
     scram_file: Option<&PartialText>,
     mounts: &Mounts,
-) -> Vec<ConfigProblem> {
+) -> Vec<Diagnostic> {
     let voters = InitialVoters::of_request(&node.request, &Place::Defaults).voters;
     let is_initial_voter = voters.contains_key(&node.request.node_id().get());
     let is_unguarded = is_ours && is_initial_voter && node.options.found_until_ms.is_none();
@@ -84,7 +83,7 @@ impl CommandFiles for MountedFiles<'_> {
         &self,
         path: Option<&str>,
         dialect: Dialect,
-    ) -> Result<Option<ServerProperties<'_>>, Refusal> {
+    ) -> Result<Option<ServerProperties<'_>>, Diagnostic> {
         let Some((path, text)) = path.and_then(|path| Some((path, self.0.text_at(path)?))) else {
             return Ok(None);
         };
@@ -131,13 +130,13 @@ impl OtherFormats<'_> {
         call: FormatCall<'_>,
         place: &Place,
         formatter: &dyn Formatter,
-    ) -> Result<(), ConfigFinding> {
+    ) -> Result<(), Diagnostic> {
         let kafka = Some(self.kafka());
         let error = match (FormatCall { kafka, ..call }).judge(formatter) {
             Ok(judged) => judged.and_then(|it| it.problems.into_iter().find(is_error)),
             Err(error) => Some(error),
         };
-        error.map_or(Ok(()), |error| Err(ConfigFinding::new(place, error)))
+        error.map_or(Ok(()), |error| Err(error.at(place)))
     }
 
     /// Returns the first error of a format in the command, or in a script that it names. The caller
@@ -146,7 +145,7 @@ impl OtherFormats<'_> {
         &self,
         formatter: &dyn Formatter,
         files: &mut FileCache<'_>,
-    ) -> Result<(), ConfigFinding> {
+    ) -> Result<(), Diagnostic> {
         let mounted_files = MountedFiles(self.mounts);
         let variables = &FormatVariables::of(self.variables);
         let words: Vec<PartialText> = self.command.iter().map(|it| it.value.clone()).collect();
@@ -187,16 +186,13 @@ impl OtherFormats<'_> {
             if let Some((line, error)) = problems.find(|(_, problem)| is_error(problem)) {
                 let line = first_line.map(|first| first.saturating_add(line));
                 let in_script = line.map(|line| mounted::with_line_number(place, line));
-                return Err(ConfigFinding::new(
-                    in_script.as_ref().unwrap_or(place),
-                    error,
-                ));
+                return Err(error.at(in_script.as_ref().unwrap_or(place)));
             }
         }
         Ok(())
     }
 }
 
-fn is_error(problem: &ConfigProblem) -> bool {
-    !problem.severity().is_note()
+fn is_error(problem: &Diagnostic) -> bool {
+    problem.is_fatal()
 }

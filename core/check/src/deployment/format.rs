@@ -7,13 +7,13 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_config::images::Variable;
+use krabka_format_config::mask::InService as _;
 use krabka_format_config::properties::review::UNCHECKED_INITIAL_CONTROLLERS;
 use krabka_format_config::properties::{Dialect, NodeConfig};
-use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::ids::GivenClusterId;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 use krabka_format_formatter::internal::features::ZeroCheckpointRecords;
 use krabka_format_formatter::internal::flags::Flag;
 use krabka_format_formatter::internal::format::{CheckedRequest, Quorum};
@@ -34,7 +34,7 @@ declare_rules! {
     pub(crate) fn unrecognised_run() {
         name: "formatter/other-command",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: this krabka-format command, which is neither the node's only \
                   format command nor doctor.",
         advice: "Use one format command for each node, or review this command and accept the note.",
@@ -43,7 +43,7 @@ declare_rules! {
     fn user_not_known() {
         name: "formatter/user-not-known",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether the node and the format command run as the same user.",
         help: "Set the same numeric user id on both containers.",
     }
@@ -51,7 +51,7 @@ declare_rules! {
     fn owner_not_known() {
         name: "formatter/owner-not-known",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether the node can use the formatted files, which belong to a \
                   different user.",
         help: "Run both containers as the same user.",
@@ -60,7 +60,7 @@ declare_rules! {
     fn format_not_writing() {
         name: "formatter/format-not-writing",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether the format command can write to its log directories.",
         help: "Mount them read-write.",
     }
@@ -68,7 +68,7 @@ declare_rules! {
     fn program_missing() {
         name: "formatter/program-missing",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "the krabka-format image has neither this program nor a shell.",
         help: "Keep the image's entrypoint, and pass only arguments.",
     }
@@ -76,7 +76,7 @@ declare_rules! {
     fn only_formats() {
         name: "formatter/only-formats",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "the krabka-format-init image only formats: it has no other command.",
         help: "Pass the flags of a format, or use the krabka-format image.",
     }
@@ -84,7 +84,7 @@ declare_rules! {
     pub(crate) fn runtime_unknown() {
         name: "formatter/runtime-unknown",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether the runtime can run this image and return its exit code.",
         help: "Use crun or wasmtime as the runtime, or use the krabka-format image.",
     }
@@ -92,7 +92,7 @@ declare_rules! {
     fn lost_and_found(path: &str) {
         name: "formatter/lost-and-found",
         code: LostAndFound,
-        severity: Note,
+        check: Note,
         message: "the log directory {path} is the root of a PVC. On ext4 it contains lost+found, \
                   which makes the format fail.",
         help: "For a new node, use a directory below it.",
@@ -101,7 +101,7 @@ declare_rules! {
     fn second_run_refused() {
         name: "formatter/second-run-refused",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "the format command runs before each start and refuses a formatted directory, \
                   so the node starts only once.",
         help: "Add --ignore-formatted.",
@@ -110,7 +110,7 @@ declare_rules! {
     fn files_of_other_user(formatter: i64, node: i64) {
         name: "formatter/files-of-other-user",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "the format command runs as user {formatter}, so the node, as user {node}, \
                   cannot use the formatted files.",
         help: "Run both containers as user {node}.",
@@ -119,7 +119,9 @@ declare_rules! {
     fn layout_of_krabka() {
         name: "formatter/layout-of-krabka",
         code: FormatDiffers,
-        severity: StrictNote,
+        format: Silent,
+        check: Strict,
+        doctor: Note,
         message: "the init container formats for krabka, but the node is Apache Kafka.",
         help: "Add --kafka-version.",
     }
@@ -127,7 +129,7 @@ declare_rules! {
     fn seed_for_krabka() {
         name: "formatter/seed-for-krabka",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "the init container formats for krabka, so Apache Kafka starts without the \
                   requested metadata.version, features and users.",
         help: "Add --kafka-version.",
@@ -136,7 +138,7 @@ declare_rules! {
     fn release_too_late(version: &str, release: &str) {
         name: "formatter/release-too-late",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "the init container writes metadata.version {version}, which the image's Kafka \
                   {release} does not support.",
         help: "Pass --kafka-version {release}, and do not request a newer metadata.version.",
@@ -145,7 +147,7 @@ declare_rules! {
     fn other_node_id(formatted: i32, id: i32) {
         name: "formatter/other-node-id",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "the init container formats for node {formatted}, but the node has the id {id}.",
         help: "Derive both ids from the same variable.",
     }
@@ -153,7 +155,7 @@ declare_rules! {
     pub(super) fn other_cluster_id(formatted: &str, id: &str) {
         name: "formatter/other-cluster-id",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "the init container formats for the cluster {formatted}, but the node starts \
             with {id}.",
         help: "Use the same cluster id in both containers.",
@@ -162,7 +164,7 @@ declare_rules! {
     fn directory_not_formatted(path: &str) {
         name: "formatter/directory-not-formatted",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "the init container does not format the node's log directory {path}.",
         help: "Pass that directory to --log-dir, on a volume that both containers mount.",
     }
@@ -170,7 +172,7 @@ declare_rules! {
     fn other_metadata_directory(path: &str) {
         name: "formatter/other-metadata-directory",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "the node has its metadata log in {path}, but the init container writes it \
             elsewhere.",
         help: "Pass that directory to --metadata-log-dir.",
@@ -179,7 +181,7 @@ declare_rules! {
     fn no_first_voters() {
         name: "formatter/no-first-voters",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "the controller has no controller.quorum.voters, and the init container sets no \
                   initial controllers, so no leader is elected.",
         help: "Pass --initial-controllers.",
@@ -188,7 +190,7 @@ declare_rules! {
     fn other_listener_name(formatted: &str, name: &str) {
         name: "formatter/other-listener-name",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "the init container records the listener {formatted} for the voters, but the \
             node has {name}.",
         help: "Pass --controller-listener-name {name}.",
@@ -228,12 +230,12 @@ impl FormatterImage {
     }
 
     /// Reports a program or a command that this image lacks.
-    pub(crate) fn check_entrypoint(self, process: &ContainerProcess) -> Option<ConfigProblem> {
+    pub(crate) fn check_entrypoint(self, process: &ContainerProcess) -> Option<Diagnostic> {
         self.check_program(process)
             .or_else(|| self.check_command(process))
     }
 
-    fn check_command(self, process: &ContainerProcess) -> Option<ConfigProblem> {
+    fn check_command(self, process: &ContainerProcess) -> Option<Diagnostic> {
         let words = process
             .words
             .iter()
@@ -247,7 +249,7 @@ impl FormatterImage {
     }
 
     /// Reports an entrypoint that is neither in this image nor on a mount.
-    fn check_program(self, process: &ContainerProcess) -> Option<ConfigProblem> {
+    fn check_program(self, process: &ContainerProcess) -> Option<Diagnostic> {
         let program = process
             .words
             .first()
@@ -302,7 +304,7 @@ pub(crate) struct FormatContainer {
     words: Words,
     node: CheckedNode,
     /// The errors of the file of `--config`, which need not be the node's.
-    config_errors: Vec<ConfigFinding>,
+    config_errors: Vec<Diagnostic>,
 }
 
 /// Returns whether an image is krabka's, by its name without registry, owner and tag.
@@ -340,13 +342,13 @@ impl FormatContainer {
         mut process: ContainerProcess,
         name: &Arc<str>,
         formatter: &dyn Formatter,
-        findings: &mut Vec<ConfigFinding>,
-    ) -> Result<Option<Self>, ConfigFinding> {
+        findings: &mut Vec<Diagnostic>,
+    ) -> Result<Option<Self>, Diagnostic> {
         process.place = process.place.in_service(Some(name));
         let Some((tool, arguments)) = process.format_command() else {
             return Ok(None);
         };
-        let at_command = |problem| ConfigFinding::new(&process.place, problem);
+        let at_command = |problem: Diagnostic| problem.at(&process.place);
         let files = MountedFiles(&process.mounts);
         let call = FormatCall {
             variables: &process.variables,
@@ -366,7 +368,7 @@ impl FormatContainer {
         };
         node.name = Some(Arc::clone(name));
         let mut config_errors = judged.config_findings;
-        config_errors.retain(ConfigFinding::is_check_error);
+        config_errors.retain(Diagnostic::is_check_error);
         let format = Self {
             tool,
             words: Words::read(tool.syntax(), arguments),
@@ -385,14 +387,14 @@ impl FormatContainer {
     /// Turns problems into findings at the line of the format command.
     pub(crate) fn findings(
         &self,
-        problems: impl IntoIterator<Item = ConfigProblem>,
-    ) -> Vec<ConfigFinding> {
-        let finding = |problem| ConfigFinding::new(&self.process.place, problem);
+        problems: impl IntoIterator<Item = Diagnostic>,
+    ) -> Vec<Diagnostic> {
+        let finding = |problem: Diagnostic| problem.at(&self.process.place);
         problems.into_iter().map(finding).collect()
     }
 
     /// Checks the format command on its own.
-    fn check(&self) -> Vec<ConfigFinding> {
+    fn check(&self) -> Vec<Diagnostic> {
         let request = self.request();
         let is_ours = self.tool != Tool::KrabkaOwn;
         let scram_file = self.words.get(Flag::AddScramFile);
@@ -413,7 +415,7 @@ impl FormatContainer {
 
     /// Notes a log directory at the root of a PVC. Both this program and krabka's formatter refuse a
     /// directory with a foreign entry.
-    pub(super) fn check_lost_and_found(&self) -> Option<ConfigProblem> {
+    pub(super) fn check_lost_and_found(&self) -> Option<Diagnostic> {
         let mut paths = self.request().log_directories().iter();
         let is_root = |path: &&String| {
             self.process
@@ -435,7 +437,7 @@ impl FormatContainer {
     ///
     /// With a container's umask, a new directory has mode 0755. A node that runs as another user
     /// stops with `AccessDeniedException`.
-    pub(super) fn check_user(&self, node_uid: Option<u32>) -> Option<ConfigProblem> {
+    pub(super) fn check_user(&self, node_uid: Option<u32>) -> Option<Diagnostic> {
         let (Some(format_uid), Some(node_uid)) = (self.process.user, node_uid) else {
             return Some(user_not_known());
         };
@@ -460,7 +462,7 @@ impl FormatContainer {
         &self,
         node: &mut CheckedContainer,
         user: Option<u32>,
-    ) -> Vec<ConfigFinding> {
+    ) -> Vec<Diagnostic> {
         let request = self.request();
         let review = &node.review;
         let mut problems = Vec::new();
@@ -486,7 +488,7 @@ impl FormatContainer {
         }
         first_format::check_against_config(&self.node, &mut node.review, &self.process.place);
         // The node reports an error of a configuration that both read.
-        let is_reported = |error: &ConfigFinding| {
+        let is_reported = |error: &Diagnostic| {
             let mut of_node = node.review.findings.iter();
             of_node.any(|finding| finding.code() == error.code())
         };
@@ -494,7 +496,7 @@ impl FormatContainer {
             .config_errors
             .iter()
             .filter(|error| !is_reported(error));
-        problems.extend(errors.map(|error| error.original_problem().clone()));
+        problems.extend(errors.map(|error| error.cause()));
         node.generates_cluster_id = false;
         node.review
             .not_checked
@@ -512,7 +514,7 @@ impl FormatContainer {
 
     /// Reports krabka's layout on a Kafka node. Kafka starts on it, but the requested bootstrap records
     /// reach the metadata log only from a file that this version reads.
-    fn check_layout(&self, dialect: Dialect) -> Option<ConfigProblem> {
+    fn check_layout(&self, dialect: Dialect) -> Option<Diagnostic> {
         let request = self.request();
         if request.layout() == Layout::Kafka {
             return None;
@@ -533,14 +535,14 @@ impl FormatContainer {
     }
 
     /// A node stops on a `metadata.version` that it does not know (`BootstrapMetadata`).
-    fn check_metadata_version(&self, dialect: Dialect, is_unstable: bool) -> Option<ConfigProblem> {
+    fn check_metadata_version(&self, dialect: Dialect, is_unstable: bool) -> Option<Diagnostic> {
         let version = self.request().features().metadata_version();
         let release = dialect.release;
         (dialect.is_known && version > release.latest(is_unstable))
             .then(|| release_too_late(version.name(), release.name()))
     }
 
-    pub(super) fn check_node_id(&self, id: i32) -> Option<ConfigProblem> {
+    pub(super) fn check_node_id(&self, id: i32) -> Option<Diagnostic> {
         let formatted = self.request().node_id().get();
         (formatted != id).then(|| other_node_id(formatted, id))
     }
@@ -551,7 +553,7 @@ impl FormatContainer {
         &self,
         paths: &[String],
         mounts: &Mounts,
-    ) -> Option<ConfigProblem> {
+    ) -> Option<Diagnostic> {
         if self.process.mounts.may_be_incomplete || mounts.may_be_incomplete {
             return None;
         }
@@ -571,7 +573,7 @@ impl FormatContainer {
             .then(|| other_metadata_directory(metadata))
     }
 
-    fn check_quorum(&self, config: &NodeConfig) -> Option<ConfigProblem> {
+    fn check_quorum(&self, config: &NodeConfig) -> Option<Diagnostic> {
         let is_dynamic = config.roles.is_controller && !config.quorum.is_static();
         if is_dynamic && *self.request().quorum() == Quorum::Static {
             return Some(no_first_voters());
@@ -586,11 +588,8 @@ impl FormatContainer {
     }
 }
 
-fn as_finding(finding: &Finding, place: &Place) -> ConfigFinding {
-    ConfigFinding::new(
-        place,
-        ConfigProblem::from_error(finding.code, &finding.message),
-    )
+fn as_finding(finding: &Finding, place: &Place) -> Diagnostic {
+    Diagnostic::new(finding.code, &finding.message).at(place)
 }
 
 /// Checks that the format commands of one cluster agree, using the rules for a file of flags.
@@ -599,7 +598,7 @@ fn as_finding(finding: &Finding, place: &Place) -> ConfigFinding {
 pub(crate) fn check_cluster(
     formats: impl Iterator<Item = FormatContainer>,
     lacks_a_replica: bool,
-) -> Vec<ConfigFinding> {
+) -> Vec<Diagnostic> {
     let mut places = Vec::new();
     let mut nodes = Vec::new();
     let mut findings = Vec::new();

@@ -4,13 +4,14 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::Place;
 use krabka_format_config::images::Variable;
+use krabka_format_config::mask::InService as _;
 use krabka_format_config::properties::address::{Address, is_unknown_host};
 use krabka_format_config::properties::dialect::Dialect;
 use krabka_format_config::properties::keys::{BOOTSTRAP_SERVERS, VOTERS};
 use krabka_format_config::properties::listeners::Listener;
 use krabka_format_config::properties::node::NodeConfig;
+use krabka_format_formatter::internal::diagnostics::Place;
 use krabka_format_formatter::internal::format::{CheckedRequest, Quorum};
 use krabka_format_formatter::internal::voters::reachability::is_own_machine;
 use krabka_format_formatter::internal::voters::{Endpoint, parse_initial_controllers};

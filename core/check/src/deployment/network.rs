@@ -7,7 +7,7 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::sync::Arc;
 
-use krabka_format_config::finding::ConfigProblem;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 
 use crate::cluster::outside::OutsideNames;
 
@@ -98,5 +98,5 @@ pub(crate) trait Network {
     fn dns_scope(&self, placement: &Placement) -> &str;
 
     /// Describes a [`HostTarget::ProbablyUndefined`] host that should resolve to `intended`.
-    fn undefined_host_problem(&self, intended: &Placement, key: &str, host: &str) -> ConfigProblem;
+    fn undefined_host_problem(&self, intended: &Placement, key: &str, host: &str) -> Diagnostic;
 }

@@ -4,10 +4,9 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigProblem;
 use krabka_format_config::image_table::Image;
 use krabka_format_config::properties::address::{Address, is_unknown_host};
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::voters::reachability::{is_loopback, is_own_machine};
 
 use super::container_spec::ContainerSpec;
@@ -18,7 +17,7 @@ declare_rules! {
     fn probed_host_unknown(host: &str) {
         name: "deployment/probed-host-unknown",
         code: ProbeFails,
-        severity: Error,
+        check: Error,
         message: "connects to the host {host}, which is not a service name",
         meaning: "a health check connects to a host that is not the name of a service.",
         advice: "Probe localhost or the service's own name.",
@@ -27,7 +26,7 @@ declare_rules! {
     fn probed_port_closed(port: i32) {
         name: "deployment/probed-port-closed",
         code: ProbeFails,
-        severity: Error,
+        check: Error,
         message: "connects to port {port}, which no listener uses",
         meaning: "a health check connects to a port that no listener has.",
         advice: "Probe one of the ports in listeners.",
@@ -36,7 +35,7 @@ declare_rules! {
     fn probed_other_interface(name: &str, host: &str) {
         name: "deployment/probed-other-interface",
         code: ProbeFails,
-        severity: Error,
+        check: Error,
         message: "connects to an address other than {host}, which the listener {name} binds to",
         meaning: "a health check connects to an address that the listener is not bound to.",
         advice: "Probe the listener's host, or bind the listener to all interfaces.",
@@ -45,7 +44,7 @@ declare_rules! {
     fn probed_with_http(name: &str) {
         name: "deployment/probed-with-http",
         code: ProbeFails,
-        severity: Error,
+        check: Error,
         message: "sends HTTP to the listener {name}",
         meaning: "a health check sends HTTP to a Kafka listener.",
         advice: "Use a TCP probe or one of Kafka's command-line tools.",
@@ -54,7 +53,7 @@ declare_rules! {
     fn probed_controller(name: &str) {
         name: "deployment/probed-controller",
         code: ProbeFails,
-        severity: Error,
+        check: Error,
         message: "sends a broker request to the controller listener {name}",
         meaning: "a health check sends a broker request to a controller listener.",
         advice: "Probe a broker listener, or only open a TCP connection.",
@@ -63,7 +62,7 @@ declare_rules! {
     fn probed_for_outside(name: &str, port: i32) {
         name: "deployment/probed-for-outside",
         code: ProbeFails,
-        severity: Error,
+        check: Error,
         message: "connects to the listener {name}, whose advertised port {port} is closed inside \
                   the container",
         meaning: "a health check uses a listener whose advertised port is closed inside the container.",
@@ -127,7 +126,7 @@ pub(crate) struct ProbeConnection {
 
 /// The reason why a probe gets no answer.
 pub(crate) struct ProbeFailure {
-    pub(crate) cause: ConfigProblem,
+    pub(crate) cause: Diagnostic,
     /// False if the probe may still pass.
     pub(crate) is_certain: bool,
 }

@@ -6,12 +6,11 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
 use krabka_format_config::properties::address::Address;
 use krabka_format_config::properties::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
 use krabka_format_config::properties::listeners::Listener;
-use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::Code;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::voters::reachability::{is_loopback, is_own_machine};
 
 use super::member::{ControllerAddress, InitialVoters, Member};
@@ -23,7 +22,7 @@ declare_rules! {
     pub(crate) fn host_not_given(key: &str, host: &str) {
         name: "deployment/host-not-given",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the host {host} in {key}, which these files do not define.",
         help: "Correct the host, or declare it with --outside-name.",
     }
@@ -31,7 +30,7 @@ declare_rules! {
     fn host_of_no_node(key: &str, host: &str) {
         name: "deployment/host-of-no-node",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the host {host} in {key}, whose container is not a node of this \
                   cluster.",
         help: "Correct the host, or declare a proxy with --outside-name.",
@@ -40,7 +39,7 @@ declare_rules! {
     fn controller_not_given(host: &str) {
         name: "deployment/controller-not-given",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the controllers, since these files define none.",
         help: "Pass their files too, or --outside-name {host}.",
     }
@@ -48,7 +47,7 @@ declare_rules! {
     fn voter_among_containers(key: &str, host: &str) {
         name: "deployment/voter-among-containers",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the host {host} in {key}, which stands for one voter, but \
                   resolves to several containers.",
         help: "Use a name that resolves only to that voter, such as POD.SERVICE.",
@@ -57,7 +56,7 @@ declare_rules! {
     fn listener_host_not_given(name: &str, host: &str) {
         name: "deployment/listener-host-not-given",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether the node can bind the listener {name}, since these files \
                   do not assign the host {host} to this container.",
         help: "Leave the host out of listeners.",
@@ -66,7 +65,7 @@ declare_rules! {
     fn host_unknown(key: &str, host: &str, meant: &str) {
         name: "deployment/host-unknown",
         code: HostUnknown,
-        severity: Error,
+        check: Error,
         message: "{key} has the host {host}, which is not a service name.",
         help: "Write {meant}.",
         advice: "Use the name of the node's service as the host.",
@@ -75,7 +74,7 @@ declare_rules! {
     fn host_of_other(key: &str, host: &str, other: &str, meant: &str) {
         name: "deployment/host-of-other",
         code: HostUnknown,
-        severity: Error,
+        check: Error,
         message: "{key} has the host {host} for {meant}, but that host resolves to {other}.",
         help: "Use a host that resolves to {meant}.",
     }
@@ -83,7 +82,7 @@ declare_rules! {
     fn listener_host_foreign(name: &str, host: &str) {
         name: "deployment/listener-host-foreign",
         code: HostUnknown,
-        severity: Error,
+        check: Error,
         message: "the listener {name} has the host {host}, which is not a name of this \
                   container, so the node cannot bind to it.",
         help: "Leave the host out of listeners.",
@@ -92,7 +91,7 @@ declare_rules! {
     pub(super) fn listener_on_loopback(name: &str, host: &str) {
         name: "deployment/listener-on-loopback",
         code: LocalhostAmongHosts,
-        severity: Error,
+        check: Error,
         message: "the listener {name} has the host {host}, so nothing can connect to it by the \
             container's name.",
         help: "Leave the host out of listeners.",
@@ -101,7 +100,7 @@ declare_rules! {
     fn no_common_network(key: &str, host: &str) {
         name: "deployment/no-common-network",
         code: NoCommonNetwork,
-        severity: Error,
+        check: Error,
         message: "{key} has the host {host}, but the nodes share no network in which this name \
                   resolves.",
         help: "Attach the nodes to the same network.",
@@ -110,24 +109,25 @@ declare_rules! {
     fn first_port_differs(listed: u16, name: &str, port: i32) {
         name: "deployment/first-port-differs",
         code: FormatDiffers,
-        severity: StrictNote,
+        format: Silent,
+        check: Strict,
+        doctor: Note,
         message: "the init container records port {listed} for this voter, but its listener \
             {name} has port {port}.",
         help: "Use the same port in the format command and in listeners.",
     }
 
-    fn all_first_ports_differ(first: &ConfigProblem) {
+    fn all_first_ports_differ(first: &Diagnostic) {
         name: "deployment/all-first-ports-differ",
         code: ListenerMismatch,
-        severity: Error,
+        check: Error,
         message: "the voters cannot reach each other: {first}",
         advice: "Use the port of each controller's listener in --initial-controllers.",
     }
 }
 
 /// A rule that checks a broker, given any other broker of its cluster.
-pub(super) type BrokerRule =
-    fn(&Reachability<'_>, &Member, Option<&Member>) -> Option<ConfigFinding>;
+pub(super) type BrokerRule = fn(&Reachability<'_>, &Member, Option<&Member>) -> Option<Diagnostic>;
 
 /// The nodes of one cluster, indexed for the reachability rules.
 pub(super) struct Reachability<'a> {
@@ -176,11 +176,7 @@ impl<'a> Reachability<'a> {
 
     /// Checks every node. `is_complete` is true if all nodes of the cluster are known, in which
     /// case another rule reports a missing voter.
-    pub(super) fn check(
-        &self,
-        is_complete: bool,
-        check_advertised: BrokerRule,
-    ) -> Vec<ConfigFinding> {
+    pub(super) fn check(&self, is_complete: bool, check_advertised: BrokerRule) -> Vec<Diagnostic> {
         let is_broker = |member: &&Member| member.config().roles.is_broker;
         let brokers: Vec<&Member> = self.members.iter().filter(is_broker).take(2).collect();
         let mut findings = self.check_initial_ports();
@@ -189,12 +185,12 @@ impl<'a> Reachability<'a> {
             let address_finding = member
                 .controllers()
                 .filter_map(|controller| self.check_controller(member, controller, is_complete))
-                .min_by_key(|finding| finding.severity().is_note());
+                .min_by_key(|finding| !finding.is_fatal());
             let controller_finding = match self.check_bootstrap_servers(member) {
-                Some(error) if !error.severity().is_note() => Some(error),
+                Some(error) if error.is_fatal() => Some(error),
                 note => address_finding.or(note),
             };
-            let earlier = controller_finding.as_ref().map(ConfigFinding::code);
+            let earlier = controller_finding.as_ref().map(Diagnostic::code);
             findings.extend(controller_finding);
             findings.extend(servers::check_bootstrap_ports(&member.node, &|server| {
                 self.server_port(member, server)
@@ -228,7 +224,7 @@ impl<'a> Reachability<'a> {
         host: &str,
         target: &HostTarget,
         intended: &Member,
-    ) -> Option<ConfigProblem> {
+    ) -> Option<Diagnostic> {
         match target {
             HostTarget::Undefined => Some(host_unknown(key, host, intended.node.name())),
             HostTarget::ProbablyUndefined => Some(self.network.undefined_host_problem(
@@ -257,7 +253,7 @@ impl<'a> Reachability<'a> {
         key: &str,
         host: &str,
         target: &HostTarget,
-    ) -> Option<ConfigProblem> {
+    ) -> Option<Diagnostic> {
         match target {
             HostTarget::Direct(machine) | HostTarget::Forwarded(machine) => {
                 let is_explained = self.member_on(machine).is_some()
@@ -277,7 +273,7 @@ impl<'a> Reachability<'a> {
         member: &Member,
         controller: ControllerAddress<'_>,
         is_complete: bool,
-    ) -> Option<ConfigFinding> {
+    ) -> Option<Diagnostic> {
         let ControllerAddress { id, address, key } = controller;
         let host = address.host.as_str();
         let target = member.resolve(address, self.network);
@@ -297,7 +293,7 @@ impl<'a> Reachability<'a> {
             None if self.controllers.is_empty() && may_lack_nodes => controller_not_given(host),
             None => self.note_if_unverified(key, host, &target)?,
         };
-        Some(ConfigFinding::new(&member.place(key), problem))
+        Some(problem.at(&member.place(key)))
     }
 
     fn server_port(&self, member: &Member, server: &Address) -> ServerPort {
@@ -323,26 +319,22 @@ impl<'a> Reachability<'a> {
     ///
     /// This is an error only if all ports are wrong. A voter with a wrong port can still win the
     /// first election, and the leader then records the right port.
-    fn check_initial_ports(&self) -> Vec<ConfigFinding> {
+    fn check_initial_ports(&self) -> Vec<Diagnostic> {
         let wrong = self.members.iter().filter_map(|member| {
             let initial = member.initial_voters.as_ref()?;
             Some((initial, self.check_initial_port(member, initial)?))
         });
-        let wrong: Vec<(&InitialVoters, ConfigProblem)> = wrong.collect();
-        let finding = |(initial, problem): &(&InitialVoters, ConfigProblem)| {
+        let wrong: Vec<(&InitialVoters, Diagnostic)> = wrong.collect();
+        let finding = |(initial, problem): &(&InitialVoters, Diagnostic)| {
             if wrong.len() > 1 && wrong.len() >= initial.voters.len() {
-                return ConfigFinding::new(&initial.place, all_first_ports_differ(problem));
+                return all_first_ports_differ(problem).at(&initial.place);
             }
-            ConfigFinding::new(&initial.place, problem.clone())
+            problem.clone().at(&initial.place)
         };
         wrong.iter().map(finding).collect()
     }
 
-    fn check_initial_port(
-        &self,
-        member: &Member,
-        initial: &InitialVoters,
-    ) -> Option<ConfigProblem> {
+    fn check_initial_port(&self, member: &Member, initial: &InitialVoters) -> Option<Diagnostic> {
         let config = member.config();
         let listed = initial.voters.get(&config.node_id.get())?.port;
         let name = config.listeners.quorum_listener_name()?;
@@ -353,7 +345,7 @@ impl<'a> Reachability<'a> {
 
     /// Reports a broker for which no bootstrap server resolves. It has no other way to find a
     /// dynamic quorum (`RequestManager`).
-    fn check_bootstrap_servers(&self, member: &Member) -> Option<ConfigFinding> {
+    fn check_bootstrap_servers(&self, member: &Member) -> Option<Diagnostic> {
         let config = member.config();
         if config.roles.is_controller || config.quorum.is_static() {
             return None;
@@ -368,12 +360,12 @@ impl<'a> Reachability<'a> {
         });
         let first = problems.next()??;
         let place = member.place(BOOTSTRAP_SERVERS);
-        (problems.all(|problem| problem.is_some())).then(|| ConfigFinding::new(&place, first))
+        (problems.all(|problem| problem.is_some())).then(|| first.at(&place))
     }
 
     /// A node stops if it cannot resolve the host of a listener, or if the address is not its own
     /// (`Acceptor.openServerSocket`).
-    fn check_bind_host(&self, member: &Member, listener: &Listener) -> Option<ConfigFinding> {
+    fn check_bind_host(&self, member: &Member, listener: &Listener) -> Option<Diagnostic> {
         let Listener { name, host, .. } = listener;
         let problem = match member.resolve_host(host, None, self.network) {
             HostTarget::Direct(machine) if machine == member.placement.machine => return None,
@@ -398,7 +390,7 @@ impl<'a> Reachability<'a> {
     }
 
     /// Reports a listener that other containers need, but that binds to the loopback interface.
-    fn check_loopback_bind(&self, member: &Member, brokers: &[&Member]) -> Option<ConfigFinding> {
+    fn check_loopback_bind(&self, member: &Member, brokers: &[&Member]) -> Option<Diagnostic> {
         let config = member.config();
         let machine = &member.placement.machine;
         let is_elsewhere = |other: &&Member| other.placement.machine != *machine;
@@ -430,7 +422,7 @@ impl<'a> Reachability<'a> {
 
     /// Reports a single combined node whose controller binds to loopback, while its broker connects
     /// to that controller by the container's name.
-    fn check_own_controller(&self, member: &Member) -> Option<ConfigFinding> {
+    fn check_own_controller(&self, member: &Member) -> Option<Diagnostic> {
         let config = member.config();
         let own = config.quorum.voters.get(&config.node_id.get())?;
         let listener = member.bound_listener(&config.listeners.quorum_listener_name()?)?;

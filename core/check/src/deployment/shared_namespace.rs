@@ -3,9 +3,8 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::properties::keys::LISTENERS;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::voters::reachability::is_wildcard;
 
 use super::member::Member;
@@ -14,14 +13,14 @@ declare_rules! {
     fn port_of_neighbour(port: i32, other: &str) {
         name: "container/port-of-neighbour",
         code: PortTaken,
-        severity: Error,
+        check: Error,
         message: "{other} listens on port {port} too, and both nodes share a network namespace.",
         help: "Give each node its own ports.",
     }
 }
 
 /// Reports each node that binds the port of an earlier node, even one of another cluster.
-pub(super) fn port_conflicts(members: &[Member]) -> Vec<ConfigFinding> {
+pub(super) fn port_conflicts(members: &[Member]) -> Vec<Diagnostic> {
     let mut first_with_port = BTreeMap::new();
     let mut findings = Vec::new();
     for member in members {

@@ -5,14 +5,12 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_config::images::Variable;
 use krabka_format_config::properties::NoSources;
-use krabka_format_config::properties::{
-    Dialect, Entry, NodeConfig, Refusal, Review, ServerProperties,
-};
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::properties::{Dialect, Entry, NodeConfig, Review, ServerProperties};
+use krabka_format_config::rule::StaticText;
 use krabka_format_formatter::Code;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 use krabka_format_formatter::internal::flags::{Command, Flag};
 use krabka_format_formatter::internal::format::{CheckedRequest, Quorum};
 use zeroize::Zeroizing;
@@ -32,7 +30,7 @@ declare_rules! {
     pub(super) fn cluster_id_at_each_start() {
         name: "deployment/cluster-id-at-each-start",
         code: ClusterIdMismatch,
-        severity: Error,
+        check: Error,
         message: "the command generates a new cluster id at each start, so the second start fails \
                   on the formatted volume, also with --ignore-formatted.",
         help: "Use one fixed id on all nodes. For a node that has run, krabka-format info shows it.",
@@ -41,7 +39,7 @@ declare_rules! {
     fn formats_only_once() {
         name: "deployment/formats-only-once",
         code: AlreadyFormatted,
-        severity: Error,
+        check: Error,
         message: "at the second start, this format command refuses the formatted volume, and the \
                   script exits before it starts the node.",
         help: "Add --ignore-formatted.",
@@ -50,7 +48,7 @@ declare_rules! {
     fn format_without_voters() {
         name: "deployment/format-without-voters",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "the controller has no controller.quorum.voters, and this format command sets \
                   no initial controllers.",
         help: "Pass --standalone or --initial-controllers.",
@@ -59,7 +57,7 @@ declare_rules! {
     fn format_not_checked(what: StaticText) {
         name: "deployment/format-not-judged",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: this kafka-storage command, which has {what}.",
         advice: "Write the arguments of kafka-storage literally, or test the command on an empty \
                  directory.",
@@ -68,7 +66,7 @@ declare_rules! {
     fn tests_other_directory() {
         name: "deployment/tests-other-directory",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: restarts, since the command looks for meta.properties outside the \
                   log directories.",
         advice: "Test for meta.properties in a log directory, or format with --ignore-formatted.",
@@ -77,7 +75,7 @@ declare_rules! {
     fn creates_in_log_directory() {
         name: "deployment/creates-in-log-directory",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the subdirectory that the command creates in a log directory, \
                   which may keep a broker from starting.",
         advice: "Create the directory outside the log directories.",
@@ -86,7 +84,7 @@ declare_rules! {
     fn credentials_on_broker() {
         name: "formatter/credentials-on-broker",
         code: StrictRefusal,
-        severity: Error,
+        check: Error,
         message: "the format command uses --strict, and refuses credentials on a node that is \
                   not a controller, where they have no effect.",
         help: "Remove --add-scram-file from this node.",
@@ -108,7 +106,7 @@ pub(super) struct StorageCommands<'a> {
     /// True if `kafka-storage properties` writes the variables into the file of the node.
     pub(super) writes_variables: bool,
     /// The note for a format that cannot be compared with the node.
-    pub(super) unknown_format: Option<ConfigFinding>,
+    pub(super) unknown_format: Option<Diagnostic>,
 }
 
 /// Resolves a path argument against the working directory of the call.
@@ -124,7 +122,7 @@ fn subcommand(call: &Invocation) -> Option<&str> {
 impl<'a> StorageCommands<'a> {
     /// Finds out what the calls are for. Fails on a call that may write the configuration in another
     /// way. `variables` is the node's environment.
-    pub(super) fn read(launch: &'a Launch, variables: &Variables) -> Result<Self, ConfigFinding> {
+    pub(super) fn read(launch: &'a Launch, variables: &Variables) -> Result<Self, Diagnostic> {
         let mut calls = launch.trace.storage_calls.iter();
         match Self::read_calls(launch, variables) {
             // A format changes no setting, so the rules about the configuration still apply.
@@ -136,7 +134,7 @@ impl<'a> StorageCommands<'a> {
         }
     }
 
-    fn read_calls(launch: &'a Launch, variables: &Variables) -> Result<Self, ConfigFinding> {
+    fn read_calls(launch: &'a Launch, variables: &Variables) -> Result<Self, Diagnostic> {
         let server = match &launch.start {
             StartMethod::Server(server) => Some(server),
             StartMethod::Script | StartMethod::Unrecognized { .. } => None,
@@ -190,12 +188,12 @@ impl<'a> StorageCommands<'a> {
     }
 }
 
-fn not_checked(call: &Invocation, what: &'static str) -> ConfigFinding {
-    ConfigFinding::new(&call.place, format_not_checked(StaticText(what)))
+fn not_checked(call: &Invocation, what: &'static str) -> Diagnostic {
+    format_not_checked(StaticText(what)).at(&call.place)
 }
 
 /// Checks the directories that a command tests or creates.
-pub(super) fn check_directories(launch: &Launch, config: &NodeConfig) -> Vec<ConfigProblem> {
+pub(super) fn check_directories(launch: &Launch, config: &NodeConfig) -> Vec<Diagnostic> {
     let paths = config.storage.paths();
     let trace = &launch.trace;
     let is_log_directory = |path: &String| paths.contains(&resolve("/", path));
@@ -228,7 +226,7 @@ impl CommandFiles for FormattedNode<'_> {
         &self,
         _: Option<&str>,
         dialect: Dialect,
-    ) -> Result<Option<ServerProperties<'_>>, Refusal> {
+    ) -> Result<Option<ServerProperties<'_>>, Diagnostic> {
         let entries = self.entries.into();
         Ok(Some(ServerProperties::of_keys(
             self.place.clone(),
@@ -278,8 +276,7 @@ impl NodeFormat<'_> {
         };
         // The node's own rules have said the same about its configuration or its cluster id.
         let is_reported = |code: Code| review.findings.iter().any(|it| it.code() == code);
-        problems
-            .retain(|it| it.rule().is_some() || !it.code().is_note() || !is_reported(it.code()));
+        problems.retain(|it| it.rule_name().is_some() || it.is_fatal() || !is_reported(it.code()));
         if let Some(checked) = &checked {
             problems.extend(check_quorum(&checked.request, config));
             problems.extend(self.check_restart(node, &checked.request, review.dialect));
@@ -289,7 +286,7 @@ impl NodeFormat<'_> {
             problems.extend(first_format::check(checked, is_drop_in, file, node.mounts));
         }
         let place = &self.call.place;
-        let findings = problems.into_iter().map(|it| ConfigFinding::new(place, it));
+        let findings = problems.into_iter().map(|it| it.at(place));
         review.findings.extend(findings);
         first_format::check_against_config(checked.as_ref()?, review, place);
         checked
@@ -301,7 +298,7 @@ impl NodeFormat<'_> {
         config: &NodeConfig,
         dialect: Dialect,
         formatter: &dyn Formatter,
-    ) -> Result<(Option<CheckedNode>, Vec<ConfigProblem>), ConfigProblem> {
+    ) -> Result<(Option<CheckedNode>, Vec<Diagnostic>), Diagnostic> {
         // `--override` applies only to the server, so the format sees other values.
         let affects_format = |word: &PartialText| {
             let keys = [
@@ -353,7 +350,7 @@ impl NodeFormat<'_> {
         node: &FormattedNode<'_>,
         request: &CheckedRequest,
         dialect: Dialect,
-    ) -> Option<ConfigProblem> {
+    ) -> Option<Diagnostic> {
         let mut paths = request.log_directories().iter();
         let is_persistent = paths.any(|path| node.mounts.is_persistent(path));
         let generates_id = self.generates_cluster_id();
@@ -375,7 +372,7 @@ impl NodeFormat<'_> {
 }
 
 /// Notes a quorum flag whose effect depends on the formats of other containers, which are not compared.
-fn check_quorum(request: &CheckedRequest, config: &NodeConfig) -> Option<ConfigProblem> {
+fn check_quorum(request: &CheckedRequest, config: &NodeConfig) -> Option<Diagnostic> {
     let is_controller = config.roles.is_controller;
     let is_independent = match request.quorum() {
         Quorum::Static => true,

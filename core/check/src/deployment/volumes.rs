@@ -3,9 +3,8 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::properties::storage::Storage;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::member::{Member, StoredDirectory};
 use crate::container::mounts::Mounts;
@@ -14,7 +13,7 @@ declare_rules! {
     fn directory_shared(path: &str, other: &str) {
         name: "deployment/directory-shared",
         code: DirectoryShared,
-        severity: Error,
+        check: Error,
         message: "{path} is also a log directory of {other} on a shared volume, so only one of \
                   the nodes starts.",
         help: "Give each node its own volume.",
@@ -23,7 +22,7 @@ declare_rules! {
     fn replicas_share_directory(path: &str) {
         name: "deployment/replicas-share-directory",
         code: DirectoryShared,
-        severity: Error,
+        check: Error,
         message: "all replicas share the directory {path} on one volume, so only one of them \
                   starts.",
         help: "Give each node its own volume.",
@@ -53,7 +52,7 @@ pub(super) fn stored_directories(storage: &Storage, mounts: &Mounts) -> Vec<Stor
 ///
 /// The second node to start fails on the other's node id in `meta.properties`, or on its lock
 /// (`MetaPropertiesEnsemble.verify`, `LogManager.lockLogDirs`).
-pub(super) fn check_shared_directories(members: &[Member]) -> Vec<ConfigFinding> {
+pub(super) fn check_shared_directories(members: &[Member]) -> Vec<Diagnostic> {
     let mut members_by_directory = BTreeMap::<&str, Vec<&Member>>::new();
     let mut findings = Vec::new();
     for member in members {

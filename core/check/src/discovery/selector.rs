@@ -4,6 +4,8 @@ use alloc::string::String;
 
 use krabka_format_formatter::Code;
 
+use crate::report::Finding;
+
 /// A set of findings to ignore.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Selector {
@@ -14,10 +16,10 @@ pub enum Selector {
 }
 
 impl Selector {
-    pub(crate) fn selects(&self, code: Code, rule: Option<&str>) -> bool {
+    pub(crate) fn selects(&self, finding: &Finding) -> bool {
         match self {
-            Self::Code(selected) => *selected == code,
-            Self::Rule(selected) => rule == Some(selected),
+            Self::Code(code) => finding.has_code(*code),
+            Self::Rule(name) => finding.rule.as_ref() == Some(name),
         }
     }
 }

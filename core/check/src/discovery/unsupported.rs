@@ -1,7 +1,7 @@
 //! Reports the files that may describe a node, but that `check` cannot evaluate, such as templates.
 
-use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 
 use super::evidence::{Producer, defines_node};
 use crate::cluster::Cluster;
@@ -14,7 +14,7 @@ declare_rules! {
     fn chart() {
         name: "deployment/chart",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: this is a Helm chart.",
         help: "Run: helm template CHART | krabka-format check -",
     }
@@ -22,7 +22,7 @@ declare_rules! {
     fn script() {
         name: "deployment/script",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: this is a script.",
         help: "Check the server.properties that it writes, or describe its container in a \
                compose file and check that.",
@@ -31,7 +31,7 @@ declare_rules! {
     fn other_yaml(next_step: StaticText) {
         name: "deployment/other-yaml",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: this is neither a compose file nor a manifest.",
         help: "{next_step}",
         advice: "Check the server.properties or the manifests that the file produces. For a Helm \
@@ -41,7 +41,7 @@ declare_rules! {
     fn kind_unknown() {
         name: "inputs/kind-unknown",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: check does not read this kind of file.",
         help: "Pass a server.properties, a compose file, manifests, or a file of format flags.",
     }
@@ -49,7 +49,7 @@ declare_rules! {
     fn too_large() {
         name: "deployment/too-large",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the file is longer than 64 MiB.",
         advice: "Split the file, or leave it out with --exclude.",
     }
@@ -57,7 +57,7 @@ declare_rules! {
     fn log() {
         name: "inputs/log",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: this is a server log.",
         help: "Pass it to krabka-format doctor.",
     }
@@ -91,12 +91,12 @@ impl Unsupported {
     }
 
     /// Returns the note for a file whose content is not at hand.
-    pub(crate) fn note(self, path: &str) -> ConfigFinding {
+    pub(crate) fn note(self, path: &str) -> Diagnostic {
         self.note_for_content(path, &[])
     }
 
     /// Returns the note, whose advice depends on the tool that reads the file.
-    pub(crate) fn note_for_content(self, path: &str, text: &[u8]) -> ConfigFinding {
+    pub(crate) fn note_for_content(self, path: &str, text: &[u8]) -> Diagnostic {
         let problem = match self {
             Self::Template => template(path),
             Self::Chart => chart(),
@@ -112,7 +112,7 @@ impl Unsupported {
             Self::Template | Self::OtherYaml => defines_node(path, text),
             Self::Chart | Self::Script | Self::TooLarge | Self::Log | Self::Unknown => false,
         };
-        let note = ConfigFinding::new(&Place::file(path), problem);
+        let note = problem.at(&Place::file(path));
         if has_node { note.omitting_node() } else { note }
     }
 }
@@ -134,7 +134,7 @@ const fn next_step(producer: Producer) -> &'static str {
     }
 }
 
-pub(crate) fn single_finding_result(found: &ConfigFinding) -> Checked {
+pub(crate) fn single_finding_result(found: &Diagnostic) -> Checked {
     let mut cluster = Cluster::default();
     cluster.add_finding(found);
     into_result(cluster)

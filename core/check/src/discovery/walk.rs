@@ -7,13 +7,11 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_config::rule::declare_rules;
 use krabka_format_config::text::TextFile;
 use krabka_format_formatter::filesystem::{
     Directory, Entry, EntryKind, ErrorKind, Fault, Operation,
 };
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, Place, declare_rules};
 use krabka_format_formatter::internal::filesystem::join;
 use zeroize::Zeroizing;
 
@@ -33,7 +31,7 @@ declare_rules! {
     pub(crate) fn nothing_found(skipped: Detail<'_>) {
         name: "inputs/nothing-found",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: no file here describes a Kafka node. Files that {skipped} were \
                   skipped.",
         advice: "Check the path and the --exclude patterns. Pass a file directly if .gitignore \
@@ -43,7 +41,7 @@ declare_rules! {
     pub(crate) fn no_configuration() {
         name: "inputs/no-configuration",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: no file here describes a Kafka node, or is named like a \
                   configuration.",
         help: "For log directories, run krabka-format doctor DIR...",
@@ -52,7 +50,7 @@ declare_rules! {
     pub(crate) fn version_unknown(fact: Detail<'_>) {
         name: "inputs/version-unknown",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the rules that depend on the Kafka version. {fact}",
         advice: "Upgrade krabka-format, or pass a known version to --kafka-version.",
     }
@@ -60,7 +58,7 @@ declare_rules! {
     fn link_not_followed() {
         name: "inputs/link-not-followed",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: this symlink is broken, or points outside the searched directory or \
                   to a file that --tracked leaves out.",
         help: "Pass its target, or skip it with --exclude.",
@@ -69,7 +67,7 @@ declare_rules! {
     pub(crate) fn index_not_read() {
         name: "inputs/index-not-read",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: which files Git tracks. The search has followed .gitignore instead.",
         help: "--tracked needs a repository whose top directory can be read, and no split index: \
                run git update-index --no-split-index.",
@@ -78,7 +76,7 @@ declare_rules! {
     fn too_deep(most: usize) {
         name: "inputs/too-deep",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the directory is more than {most} levels deep.",
         help: "Pass it directly, or skip it with --exclude.",
     }
@@ -115,7 +113,7 @@ pub(crate) struct DiscoveredFiles {
     pub(crate) scripts: Vec<String>,
     pub(crate) charts: Vec<Chart>,
     /// The "not checked" notes for paths that could not be read or followed.
-    pub(crate) unchecked: Vec<ConfigFinding>,
+    pub(crate) unchecked: Vec<Diagnostic>,
     /// True if any file is named like a configuration, if a path was left out, or if the directory is
     /// a Git repository.
     pub(crate) has_candidates: bool,
@@ -294,7 +292,7 @@ impl<'a> DirectoryWalk<'a> {
             let below = directory.open_directory(name);
             below.and_then(|below| self.add_directory(&*below, &path, depth.saturating_add(1)))
         } else {
-            let note = ConfigFinding::new(&Place::file(&*path), too_deep(MAX_DEPTH));
+            let note = too_deep(MAX_DEPTH).at(&Place::file(&*path));
             return self.found.unchecked.push(note);
         };
         match added {
@@ -323,7 +321,7 @@ impl<'a> DirectoryWalk<'a> {
     }
 
     fn add_unfollowed_link(&mut self, path: &str) {
-        let note = ConfigFinding::new(&Place::file(path), link_not_followed());
+        let note = link_not_followed().at(&Place::file(path));
         self.found.unchecked.push(note);
     }
 
@@ -436,12 +434,12 @@ fn may_be_configuration(name: &str) -> bool {
 
 /// Returns the "not checked" note for an unreadable path, unless it is missing or not a regular
 /// file.
-pub(crate) fn unreadable_note(path: &str, fault: &Fault) -> Option<ConfigFinding> {
+pub(crate) fn unreadable_note(path: &str, fault: &Fault) -> Option<Diagnostic> {
     let is_no_file = matches!(
         fault.kind,
         ErrorKind::NotFound | ErrorKind::IsADirectory | ErrorKind::NotARegularFile
     );
     // A name that is not UTF-8 was decoded lossily, so its file exists but is not found.
     (!is_no_file || path.contains('\u{fffd}'))
-        .then(|| ConfigFinding::new(&Place::file(path), unreadable(path, &fault.kind)))
+        .then(|| unreadable(path, &fault.kind).at(&Place::file(path)))
 }

@@ -4,17 +4,18 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, PlannedBootstrap};
-use krabka_format_config::properties::{Dialect, Refusal, ServerProperties};
+use krabka_format_config::finding::PlannedBootstrap;
+use krabka_format_config::properties::{Dialect, ServerProperties};
+use krabka_format_formatter::Code;
 use krabka_format_formatter::format::RunOptions;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::flags::Command;
 use krabka_format_formatter::internal::format::CheckedRequest;
-use krabka_format_formatter::{Code, Note};
 
 /// The format commands of this program. The crate of the command line implements this.
 pub trait Formatter {
     /// Runs a command on empty disks, up to its first write. Returns `None` if it is no format.
-    fn first_format(&self, format: &FirstFormat<'_>) -> Result<Option<FirstRun>, Refusal>;
+    fn first_format(&self, format: &FirstFormat<'_>) -> Result<Option<FirstRun>, Diagnostic>;
 
     /// Describes the flag that one argument has swallowed, whatever the rest of its text is.
     fn joined_flag(&self, argument: &str, command: Command) -> Option<String>;
@@ -56,7 +57,7 @@ pub trait CommandFiles {
         &self,
         path: Option<&str>,
         dialect: Dialect,
-    ) -> Result<Option<ServerProperties<'_>>, Refusal>;
+    ) -> Result<Option<ServerProperties<'_>>, Diagnostic>;
 
     /// Returns the file of `--add-scram-file`.
     fn credentials(&self, _path: &str) -> Option<&str> {
@@ -69,9 +70,9 @@ pub trait CommandFiles {
 pub struct FirstRun {
     pub node: CheckedNode,
     /// The notes and warnings, apart from those about the configuration.
-    pub notes: Vec<Note>,
+    pub notes: Vec<Diagnostic>,
     /// The findings about the configuration of `kafka-storage format`.
-    pub config_findings: Vec<ConfigFinding>,
+    pub config_findings: Vec<Diagnostic>,
     /// The codes of the warnings that refuse the run.
     pub refused_for: Vec<Code>,
     /// True if the run had to assume a configuration.

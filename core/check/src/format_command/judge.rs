@@ -1,19 +1,20 @@
 //! Turns the answer of the real command into findings, as far as it holds.
 
 use alloc::format;
-use alloc::string::String;
+use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use krabka_format_config::definitions::typos::is_within_edit_distance;
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
-use krabka_format_config::properties::{Dialect, Refusal};
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::properties::Dialect;
+use krabka_format_config::rule::StaticText;
 use krabka_format_formatter::features::KrabkaRelease;
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{
+    Detail, Diagnostic, FormatEffect, declare_rules,
+};
 use krabka_format_formatter::internal::flags::Flag;
 use krabka_format_formatter::internal::format::{IGNORE_VARIABLE, how_to_accept};
 use krabka_format_formatter::internal::pasted::invisible_character;
-use krabka_format_formatter::{Code, ExitCode, Note};
+use krabka_format_formatter::{Code, ExitCode};
 
 use super::formatter::{
     CheckedNode, CommandFiles, FirstFormat, FirstRun, Formatter, KnownVariables,
@@ -27,7 +28,7 @@ declare_rules! {
     pub(super) fn format_needs(variable: &str) {
         name: "formatter/format-needs",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the format command, which needs {variable}.",
         advice: "Supply the named variable, object or file to the check.",
     }
@@ -35,7 +36,7 @@ declare_rules! {
     fn flag_misspelt(meant: StaticText) {
         name: "deployment/format-flag-misspelt",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "kafka-storage format fails on an unknown flag.",
         help: "Write {meant}.",
         advice: "Correct the flag's spelling, as the finding suggests.",
@@ -44,7 +45,7 @@ declare_rules! {
     fn flag_of_other_tool(tool: StaticText, flag: Detail<'_>) {
         name: "formatter/flag-of-other-tool",
         code: Usage,
-        severity: Error,
+        check: Error,
         message: "the command runs {tool}, which has no flag {flag}.",
         help: "Remove the flag, or format with this project's image or binary.",
     }
@@ -52,7 +53,7 @@ declare_rules! {
     fn other_tool_may_accept(refusal: Detail<'_>) {
         name: "formatter/other-tool-may-accept",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether the program that runs this format accepts it. krabka-format \
                   would not: {refusal}",
         advice: "Correct the command, or test it on an empty directory and accept the note.",
@@ -61,7 +62,7 @@ declare_rules! {
     fn strict_refusal(code: StaticText) {
         name: "formatter/strict-refusal",
         code: StrictRefusal,
-        severity: Error,
+        check: Error,
         message: "the format command uses --strict, and fails on the warning {code}.",
         help: "Fix the note with that code, or add --ignore {code} to the format command.",
     }
@@ -69,7 +70,7 @@ declare_rules! {
     fn unsafe_format(code: StaticText) {
         name: "formatter/unsafe-format",
         code: UnsafeFormat,
-        severity: Error,
+        check: Error,
         message: "the format command is refused, because of the warning {code}.",
         help: "Fix the note with that code, or add --ignore {code} to the format command.",
     }
@@ -95,15 +96,15 @@ pub(crate) struct Judged {
     /// The command, unless it has a gap.
     pub(crate) node: Option<CheckedNode>,
     /// The gap, the warnings that refuse the format, and its other notes.
-    pub(crate) problems: Vec<ConfigProblem>,
+    pub(crate) problems: Vec<Diagnostic>,
     /// The codes of those warnings.
     pub(crate) refused_for: Vec<Code>,
     /// The findings about the file of `--config`.
-    pub(crate) config_findings: Vec<ConfigFinding>,
+    pub(crate) config_findings: Vec<Diagnostic>,
 }
 
 impl Judged {
-    fn with_gap(gap: ConfigProblem) -> Self {
+    fn with_gap(gap: Diagnostic) -> Self {
         Self {
             problems: Vec::from([gap]),
             ..Self::default()
@@ -152,7 +153,7 @@ impl Doubt {
 /// The unknown word with the widest effect, and the gap that names it.
 struct Unknown {
     doubt: Doubt,
-    gap: ConfigProblem,
+    gap: Diagnostic,
 }
 
 impl Unknown {
@@ -182,7 +183,7 @@ impl<'a> FormatCall<'a> {
     ///
     /// # Errors
     /// The command has an invalid value, whatever its unknown words are.
-    pub(crate) fn judge(self, formatter: &dyn Formatter) -> Result<Option<Judged>, ConfigProblem> {
+    pub(crate) fn judge(self, formatter: &dyn Formatter) -> Result<Option<Judged>, Diagnostic> {
         if self.may_format() {
             self.run(formatter)
         } else {
@@ -191,10 +192,7 @@ impl<'a> FormatCall<'a> {
     }
 
     /// Like [`Self::judge`], for words that are meant as a format, even if they do not begin like one.
-    pub(crate) fn run(
-        mut self,
-        formatter: &dyn Formatter,
-    ) -> Result<Option<Judged>, ConfigProblem> {
+    pub(crate) fn run(mut self, formatter: &dyn Formatter) -> Result<Option<Judged>, Diagnostic> {
         let mut words = Words::read(self.tool.syntax(), self.words);
         self.check_flags_of_tool(&words)?;
         // Any other word may be a whole script.
@@ -202,7 +200,7 @@ impl<'a> FormatCall<'a> {
         let flag_like = words.rest.iter().filter(|word| word.text.starts_with("--"));
         for word in partly_known.chain(flag_like) {
             if let Some(text) = formatter.joined_flag(&word.text, self.tool.syntax()) {
-                return Err(ConfigProblem::from_error(Code::Usage, &text));
+                return Err(Diagnostic::new(Code::Usage, &text));
             }
         }
         let unknown = self.widest_unknown(&words);
@@ -229,10 +227,10 @@ impl<'a> FormatCall<'a> {
             {
                 Ok(Some(Judged::with_gap(gap)))
             }
-            (Err(refusal), _) if self.may_accept(&refusal, &words) => {
-                Ok(Some(Judged::with_gap(other_tool_may_accept(&refusal.text))))
-            }
-            (Err(refusal), _) => Err(ConfigProblem::from_error(refusal.code, &refusal.text)),
+            (Err(refusal), _) if self.may_accept(&refusal, &words) => Ok(Some(Judged::with_gap(
+                other_tool_may_accept(&refusal.text()),
+            ))),
+            (Err(refusal), _) => Err(Diagnostic::new(refusal.code(), refusal.text())),
         }
     }
 
@@ -250,7 +248,7 @@ impl<'a> FormatCall<'a> {
 
     /// Refuses a flag that only this program has, if another one runs. For a `kafka-storage` of
     /// unknown origin, such a flag shows that it is the drop-in.
-    fn check_flags_of_tool(&mut self, words: &Words) -> Result<(), ConfigProblem> {
+    fn check_flags_of_tool(&mut self, words: &Words) -> Result<(), Diagnostic> {
         let (own, theirs) = (self.tool.syntax(), self.tool.flags());
         let is_only_ours =
             |name: &str| theirs.last_flag_in(name).is_none() && own.last_flag_in(name).is_some();
@@ -352,15 +350,15 @@ impl<'a> FormatCall<'a> {
     }
 
     /// Returns whether another program runs the command, and may accept what this one refuses.
-    fn may_accept(&self, refusal: &Refusal, words: &Words) -> bool {
+    fn may_accept(&self, refusal: &Diagnostic, words: &Words) -> bool {
         match self.tool {
             Tool::KrabkaFormat | Tool::DropIn => false,
-            Tool::KrabkaOwn => !refusal.applies_to_other_tool(),
+            Tool::KrabkaOwn => !refusal.is_rejected_by_kafka(),
             Tool::KafkaOwn | Tool::AnyKafkaStorage => {
                 // A vendor's build, or a later Kafka, may have more flags and features.
                 let is_known = self.kafka.is_some_and(Dialect::is_known_apache);
                 let has_unknown_flag = self.unknown_flags(words).next().is_some();
-                !refusal.applies_to_other_tool()
+                !refusal.is_rejected_by_kafka()
                     || !is_known && (has_unknown_flag || is_about_levels(refusal))
             }
         }
@@ -390,7 +388,7 @@ impl<'a> FormatCall<'a> {
             Tool::KrabkaOwn => run
                 .notes
                 .iter()
-                .map(|note| note_problem(note, false))
+                .map(|note| as_printed(note).at_most(FormatEffect::Note))
                 .collect(),
             Tool::KafkaOwn | Tool::AnyKafkaStorage => Vec::new(),
         };
@@ -409,36 +407,38 @@ impl<'a> FormatCall<'a> {
     }
 }
 
-fn is_about_levels(refusal: &Refusal) -> bool {
-    refusal.code.exit_code() == ExitCode::Feature || refusal.code == Code::ScramUnsupported
+fn is_about_levels(refusal: &Diagnostic) -> bool {
+    refusal.code().exit_code() == ExitCode::Feature || refusal.code() == Code::ScramUnsupported
 }
 
 /// Returns the notes of a run, and an error for each warning that refuses it.
-fn warnings(run: &FirstRun) -> Vec<ConfigProblem> {
+fn warnings(run: &FirstRun) -> Vec<Diagnostic> {
     let options = &run.node.options;
     let (refusal, cause) = if options.strict {
         (Code::StrictRefusal, "uses --strict, and fails on")
     } else {
         (Code::UnsafeFormat, "is refused, because of")
     };
-    let to_problem = |note: &Note| {
-        let code = note.code;
+    let to_problem = |note: &Diagnostic| {
+        let code = note.code();
         // Other nodes can reach only one of such voters, so `--ignore` does not accept them.
         if code == Code::VotersSameAddress && !options.strict {
-            return ConfigProblem::from_error(Code::VoterAddressRepeated, note);
+            return Diagnostic::new(Code::VoterAddressRepeated, note);
         }
-        if !run.refused_for.contains(&code) || !options.refuses(code, note.severity()) {
-            return note_problem(note, true);
+        if !run.refused_for.contains(&code) || !options.refuses(note) {
+            return as_printed(note).at_most(FormatEffect::Warn);
         }
         let consent = how_to_accept(&[code], None);
-        let text = format!("the format command {cause} the warning {code}: {note}{consent}");
-        ConfigProblem::from_error(refusal, &text)
+        let mut refusing = note.cause();
+        refusing.set_text(format!(
+            "the format command {cause} the warning {code}: {note}{consent}"
+        ));
+        refusing.having_refused(refusal)
     };
-    let is_open = |note: &&Note| {
-        note.code == Code::VotersSameAddress || !options.ignored.contains(&note.code)
+    let is_open = |note: &&Diagnostic| {
+        note.code() == Code::VotersSameAddress || !options.ignored.contains(&note.code())
     };
-    let mut problems: Vec<ConfigProblem> =
-        run.notes.iter().filter(is_open).map(to_problem).collect();
+    let mut problems: Vec<Diagnostic> = run.notes.iter().filter(is_open).map(to_problem).collect();
     // A finding about the configuration has its own place. If it is an error, it says enough.
     let rule = if options.strict {
         strict_refusal
@@ -452,7 +452,10 @@ fn warnings(run: &FirstRun) -> Vec<ConfigProblem> {
     problems
 }
 
-/// A warning that would refuse `format --strict` also fails `check --strict`.
-fn note_problem(note: &Note, may_refuse: bool) -> ConfigProblem {
-    ConfigProblem::from_note(note, note.warning && may_refuse)
+/// Returns a diagnostic with the whole line that the format prints as its text. The caller puts it at
+/// the command, so the line has to name any other place.
+fn as_printed(note: &Diagnostic) -> Diagnostic {
+    let mut printed = note.cause();
+    printed.set_text(note.to_string());
+    printed
 }

@@ -3,8 +3,8 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigProblem;
-use krabka_format_config::properties::{Dialect, Refusal, ServerProperties};
+use krabka_format_config::properties::{Dialect, ServerProperties};
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 
 use super::formatter::{CommandFiles, Formatter};
 use super::judge::{FormatCall, format_needs};
@@ -38,7 +38,7 @@ pub(crate) struct Script<'a> {
 
 impl Script<'_> {
     /// Judges each format command. Returns its problems with their lines, from 0.
-    pub(crate) fn check(&self, formatter: &dyn Formatter) -> Vec<(usize, ConfigProblem)> {
+    pub(crate) fn check(&self, formatter: &dyn Formatter) -> Vec<(usize, Diagnostic)> {
         let script = SplitScript::new(self.text);
         let files = UnchangedFiles {
             files: self.files,
@@ -131,7 +131,7 @@ impl CommandFiles for UnchangedFiles<'_> {
         &self,
         path: Option<&str>,
         dialect: Dialect,
-    ) -> Result<Option<ServerProperties<'_>>, Refusal> {
+    ) -> Result<Option<ServerProperties<'_>>, Diagnostic> {
         let Some(path) = path.filter(|path| !self.may_be_changed(path)) else {
             return Ok(None);
         };

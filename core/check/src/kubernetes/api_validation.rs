@@ -8,8 +8,8 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::cluster_dns::{ClusterDns, is_headless};
 use super::kustomize::kustomization_not_applied;
@@ -21,7 +21,7 @@ declare_rules! {
     fn other_api_version(expected: StaticText) {
         name: "kubernetes/other-api-version",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes does not serve this kind in this apiVersion.",
         help: "Write {expected}.",
         advice: "Use the apiVersion that the finding names.",
@@ -30,7 +30,7 @@ declare_rules! {
     fn selector_missing() {
         name: "kubernetes/selector-missing",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes refuses a workload without selector.matchLabels.",
         help: "Set selector.matchLabels to the labels of the pod template.",
     }
@@ -38,7 +38,7 @@ declare_rules! {
     fn selector_misses_template(label: &str) {
         name: "kubernetes/selector-misses-template",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes refuses this selector, since the template lacks the label {label} \
             with this value.",
         help: "Make the selector match the template's labels.",
@@ -47,7 +47,7 @@ declare_rules! {
     fn policy_unknown() {
         name: "kubernetes/policy-unknown",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes refuses this podManagementPolicy.",
         help: "Write Parallel or OrderedReady.",
     }
@@ -55,7 +55,7 @@ declare_rules! {
     fn port_name_malformed(name: &str, most: usize) {
         name: "kubernetes/port-name-malformed",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes refuses the port name {name}.",
         help: "Use at most {most} lowercase letters, digits and hyphens.",
     }
@@ -63,7 +63,7 @@ declare_rules! {
     fn port_repeated() {
         name: "kubernetes/port-repeated",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes refuses this port, since an earlier port has the same name or \
                   number.",
         help: "Change one of the two ports.",
@@ -72,7 +72,7 @@ declare_rules! {
     fn port_name_missing() {
         name: "kubernetes/port-name-missing",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes refuses an unnamed port in a Service with several ports.",
         help: "Give each port a name.",
     }
@@ -80,7 +80,7 @@ declare_rules! {
     fn ports_missing() {
         name: "kubernetes/ports-missing",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes refuses a Service with a cluster IP and no ports.",
         help: "Add ports, or set clusterIP: None.",
     }
@@ -88,7 +88,7 @@ declare_rules! {
     fn headless_with_node_ports() {
         name: "kubernetes/headless-with-node-ports",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes refuses clusterIP: None for a NodePort or a LoadBalancer.",
         help: "Define a separate headless Service.",
     }
@@ -96,7 +96,7 @@ declare_rules! {
     fn none_misspelt() {
         name: "kubernetes/none-misspelt",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes refuses this clusterIP.",
         help: "Write None.",
     }
@@ -104,7 +104,7 @@ declare_rules! {
     fn node_port_without_type() {
         name: "kubernetes/node-port-without-type",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes refuses a nodePort in a ClusterIP Service.",
         help: "Set type: NodePort.",
     }
@@ -112,7 +112,7 @@ declare_rules! {
     fn node_port_unusual(port: i32) {
         name: "kubernetes/node-port-unusual",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether the cluster allows the nodePort {port}. The default range \
                   is 30000 to 32767.",
         advice: "Choose a port in that range, unless the API server has another \
@@ -126,8 +126,8 @@ const MAX_PORT_NAME_LENGTH: usize = 15;
 /// The default of `--service-node-port-range`.
 const NODE_PORTS: RangeInclusive<i32> = 30_000..=32_767;
 
-fn at(yaml: &Yaml, problem: ConfigProblem) -> ConfigFinding {
-    ConfigFinding::new(&yaml.place, problem)
+fn at(yaml: &Yaml, problem: Diagnostic) -> Diagnostic {
+    problem.at(&yaml.place)
 }
 
 /// Returns whether the text is a placeholder that a CI pipeline fills in.
@@ -136,17 +136,14 @@ fn is_placeholder(text: &str) -> bool {
 }
 
 /// Checks the workloads that run nodes, and the Services that select their pods.
-pub(super) fn check<'a>(
-    workloads: &[&'a Workload<'a>],
-    dns: &ClusterDns<'a>,
-) -> Vec<ConfigFinding> {
+pub(super) fn check<'a>(workloads: &[&'a Workload<'a>], dns: &ClusterDns<'a>) -> Vec<Diagnostic> {
     let mut findings = Vec::new();
     let mut seen = BTreeSet::new();
     for workload in workloads {
         findings.extend(check_api_version(workload));
         findings.extend(check_selector(workload).map(|error| {
             if workload.object.is_kustomized {
-                return ConfigFinding::new(error.place(), kustomization_not_applied("labels"));
+                return kustomization_not_applied("labels").at(error.place());
             }
             error
         }));
@@ -163,7 +160,7 @@ pub(super) fn check<'a>(
     findings
 }
 
-fn check_api_version(workload: &Workload<'_>) -> Option<ConfigFinding> {
+fn check_api_version(workload: &Workload<'_>) -> Option<Diagnostic> {
     let version = workload.object.yaml.at(&["apiVersion"])?;
     let expected = if workload.is_pod { "v1" } else { "apps/v1" };
     let given = version.text()?;
@@ -172,7 +169,7 @@ fn check_api_version(workload: &Workload<'_>) -> Option<ConfigFinding> {
         .then(|| at(version, other_api_version(StaticText(expected))))
 }
 
-fn check_selector(workload: &Workload<'_>) -> Option<ConfigFinding> {
+fn check_selector(workload: &Workload<'_>) -> Option<Diagnostic> {
     let spec = workload.object.yaml.at(&["spec"]);
     let spec = spec.filter(|_| !workload.is_pod)?;
     let selector = spec.at(&["selector"]).unwrap_or(spec);
@@ -188,14 +185,14 @@ fn check_selector(workload: &Workload<'_>) -> Option<ConfigFinding> {
     (!values.any(is_placeholder)).then(|| at(value, selector_misses_template(label)))
 }
 
-fn check_pod_management_policy(workload: &Workload<'_>) -> Option<ConfigFinding> {
+fn check_pod_management_policy(workload: &Workload<'_>) -> Option<Diagnostic> {
     let policy = workload.object.yaml.at(&["spec", "podManagementPolicy"])?;
     let text = policy.text()?;
     let is_valid = matches!(text, "" | "OrderedReady" | "Parallel") || is_placeholder(text);
     (!is_valid).then(|| at(policy, policy_unknown()))
 }
 
-fn check_port_names(container: &Yaml) -> Option<ConfigFinding> {
+fn check_port_names(container: &Yaml) -> Option<Diagnostic> {
     let mut seen = BTreeSet::new();
     container.items_at(&["ports"]).iter().find_map(|port| {
         let named = port.at(&["name"])?;
@@ -216,7 +213,7 @@ fn has_node_ports(service: &KubernetesObject) -> bool {
     matches!(kind, Some("NodePort" | "LoadBalancer"))
 }
 
-fn check_cluster_ip(service: &KubernetesObject) -> Option<ConfigFinding> {
+fn check_cluster_ip(service: &KubernetesObject) -> Option<Diagnostic> {
     let address = service.yaml.at(&["spec", "clusterIP"])?;
     if is_headless(service) {
         return has_node_ports(service).then(|| at(address, headless_with_node_ports()));
@@ -225,7 +222,7 @@ fn check_cluster_ip(service: &KubernetesObject) -> Option<ConfigFinding> {
     is_misspelt.then(|| at(address, none_misspelt()))
 }
 
-fn check_service_ports(service: &KubernetesObject) -> Option<ConfigFinding> {
+fn check_service_ports(service: &KubernetesObject) -> Option<Diagnostic> {
     let spec = service.yaml.at(&["spec"])?;
     let ports = spec.items_at(&["ports"]);
     let kind = spec.text_at(&["type"]);

@@ -9,9 +9,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::definitions::typos::is_within_edit_distance;
-use krabka_format_config::finding::ConfigProblem;
 use krabka_format_config::properties::address::is_unknown_host;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::voters::reachability::is_own_machine;
 
 use super::objects::{KubernetesObject, Lookup, MAX_OBJECTS_PER_NAME, ObjectKind, Objects};
@@ -24,7 +23,7 @@ declare_rules! {
     pub(super) fn name_not_given(key: &str, host: &str) {
         name: "kubernetes/name-not-given",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the host {host} in {key}, which no Service in these files \
                   provides. A StatefulSet pod has the DNS name POD.SERVICE, where SERVICE is the \
                   serviceName.",
@@ -34,7 +33,7 @@ declare_rules! {
     pub(super) fn no_cluster_dns(host: &str) {
         name: "kubernetes/no-cluster-dns",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the host {host}, since this pod does not use the cluster DNS.",
         help: "Set dnsPolicy: ClusterFirstWithHostNet.",
     }
@@ -42,7 +41,7 @@ declare_rules! {
     fn name_of_no_pod(key: &str, host: &str, name: &str) {
         name: "kubernetes/name-of-no-pod",
         code: ServiceMismatch,
-        severity: Error,
+        check: Error,
         message: "{key} has the host {host}, which no Service in these files provides. That \
                   pod's DNS name is {name}.",
         advice: "Use the pod's name under its headless Service, as the finding shows it.",
@@ -51,7 +50,7 @@ declare_rules! {
     fn service_missing(name: &str) {
         name: "kubernetes/service-missing",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the pods' DNS names under the Service {name}, which these files \
                   do not define in the pods' namespace.",
         help: "Add the Service, with clusterIP: None.",
@@ -60,7 +59,7 @@ declare_rules! {
     fn service_of_other_name(name: &str, other: &str) {
         name: "kubernetes/service-of-other-name",
         code: ServiceMismatch,
-        severity: Error,
+        check: Error,
         message: "the nodes' host names use the Service {name}, but their headless Service is \
                   {other}.",
         help: "Use the same Service name in both places.",
@@ -69,7 +68,7 @@ declare_rules! {
     pub(super) fn no_selector(name: &str) {
         name: "kubernetes/no-selector",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the endpoints of the Service {name}, since it has no selector.",
         help: "Add a selector that matches the pod's labels.",
     }
@@ -77,7 +76,7 @@ declare_rules! {
     fn selects_nothing(name: &str) {
         name: "kubernetes/selects-nothing",
         code: ServiceMismatch,
-        severity: Error,
+        check: Error,
         message: "the selector of the Service {name} does not match the labels of the node that \
                   is addressed through it.",
         help: "Make the selector match the pod's labels.",
@@ -446,7 +445,7 @@ impl<'a> ClusterDns<'a> {
         &self,
         pod: Pod<'a>,
         referrer: &KubernetesObject,
-    ) -> Result<Option<&'a KubernetesObject>, ConfigProblem> {
+    ) -> Result<Option<&'a KubernetesObject>, Diagnostic> {
         let workload = pod.workload;
         let name = pod.workload.subdomain().unwrap_or_default();
         let namespace = workload.object.namespace.as_deref();
@@ -634,7 +633,7 @@ impl Network for ClusterDns<'_> {
             .map_or("", |pod| pod.workload.namespace)
     }
 
-    fn undefined_host_problem(&self, intended: &Placement, key: &str, host: &str) -> ConfigProblem {
+    fn undefined_host_problem(&self, intended: &Placement, key: &str, host: &str) -> Diagnostic {
         match self
             .pod_of(intended)
             .and_then(|pod| self.suggest_pod_name(pod, host))

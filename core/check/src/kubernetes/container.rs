@@ -2,9 +2,8 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::properties::node_environment::Runner;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 
 use super::chart::{InitContainer, is_chart_init_container};
 use super::cluster_dns::is_headless;
@@ -28,7 +27,7 @@ declare_rules! {
     fn init_container_not_checked() {
         name: "container/init-container-not-judged",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: what this init container does before the node starts.",
         advice: "Review what the init container writes to the node's volumes, then accept the note.",
     }
@@ -54,7 +53,7 @@ fn reference(container: &Yaml) -> Option<KafkaImage> {
 }
 
 impl<'a> PodContainer<'a> {
-    pub(super) fn read(yaml: &'a Yaml, context: PodContext<'_>) -> Result<Self, ConfigFinding> {
+    pub(super) fn read(yaml: &'a Yaml, context: PodContext<'_>) -> Result<Self, Diagnostic> {
         let mut environment = Environment::read(yaml, context)?;
         let mut arguments = Vec::new();
         let mut command_place = yaml.place.clone();
@@ -106,7 +105,7 @@ impl<'a> PodContainer<'a> {
         is_server_name(image_name(self.yaml)) || self.mounts.has_server_properties()
     }
 
-    pub(super) fn into_spec(self, context: PodContext<'_>) -> Result<ContainerSpec, ConfigFinding> {
+    pub(super) fn into_spec(self, context: PodContext<'_>) -> Result<ContainerSpec, Diagnostic> {
         // An image that is named like a server starts one, unless a command replaces that.
         let runs_server_image = self.arguments.is_empty() && is_server_name(image_name(self.yaml));
         let has_ports = !self.yaml.items_at(&["ports"]).is_empty();
@@ -121,10 +120,7 @@ impl<'a> PodContainer<'a> {
                 runs_krabka_format(init) || (chart.is_some() && is_chart_init_container(init));
             if !is_checked_elsewhere && !effects.add(init) {
                 effects.changes_owners = true;
-                findings.push(ConfigFinding::new(
-                    &init.place,
-                    init_container_not_checked(),
-                ));
+                findings.push(init_container_not_checked().at(&init.place));
             }
         }
         let runtime = Runtime {
@@ -197,7 +193,7 @@ fn probes(container: &Yaml) -> Vec<Probe> {
 fn chart_config(
     node_mounts: &Mounts,
     context: PodContext<'_>,
-) -> Result<Option<ChartConfig>, ConfigFinding> {
+) -> Result<Option<ChartConfig>, Diagnostic> {
     let mut all = context
         .pod
         .workload

@@ -7,8 +7,8 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
-use krabka_format_config::rule::declare_rules;
+use krabka_format_config::mask::InService as _;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::cluster_dns::{
     ClusterDns, DnsTarget, SelectedPods, is_headless, no_cluster_dns, no_selector,
@@ -26,16 +26,16 @@ declare_rules! {
     fn namespaces_differ(first: &str, second: &str) {
         name: "kubernetes/namespaces-differ",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the controllers' host names use the namespaces {first} and \
                   {second}, but their manifests set no namespace.",
         help: "Use the same namespace in all host names, or set metadata.namespace.",
     }
 
-    fn server_may_be_missed(cause: &ConfigProblem) {
+    fn server_may_be_missed(cause: &Diagnostic) {
         name: "kubernetes/server-may-be-missed",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether the node finds the controllers, since {cause}",
         advice: "Use names and ports of the controllers' Service in \
                  controller.quorum.bootstrap.servers.",
@@ -44,7 +44,7 @@ declare_rules! {
     fn port_not_given(name: &str, port: u16) {
         name: "kubernetes/port-not-given",
         code: ServiceMismatch,
-        severity: Error,
+        check: Error,
         message: "the Service {name} does not expose the controller's port {port}.",
         help: "Add the port to the Service.",
     }
@@ -52,7 +52,7 @@ declare_rules! {
     fn port_leads_elsewhere(name: &str, port: u16, target: i32) {
         name: "kubernetes/port-leads-elsewhere",
         code: ServiceMismatch,
-        severity: Error,
+        check: Error,
         message: "port {port} of the Service {name} targets port {target}, which is not a \
                   controller listener.",
         help: "Change the Service's targetPort.",
@@ -61,7 +61,7 @@ declare_rules! {
     fn name_needs_readiness(name: &str) {
         name: "kubernetes/name-needs-readiness",
         code: NameNeedsReadiness,
-        severity: Error,
+        check: Error,
         message: "the Service {name} routes to a controller only once its pod is ready, but the \
                   probe waits for a broker, which waits for the controller.",
         help: "Set publishNotReadyAddresses: true.",
@@ -70,7 +70,7 @@ declare_rules! {
     fn name_may_need_readiness(name: &str) {
         name: "kubernetes/name-may-need-readiness",
         code: ServiceUnclear,
-        severity: Note,
+        check: Note,
         message: "the Service {name} routes to a controller only once its pod is ready, which \
                   may be too late for an election.",
         help: "Set publishNotReadyAddresses: true.",
@@ -79,7 +79,7 @@ declare_rules! {
     fn ordered_start_deadlock() {
         name: "kubernetes/started-in-order",
         code: NameNeedsReadiness,
-        severity: Error,
+        check: Error,
         message: "the next voter is created only once this pod is ready, but its probe waits for \
             a broker, which waits for a majority.",
         help: "Set podManagementPolicy: Parallel.",
@@ -87,7 +87,7 @@ declare_rules! {
 }
 
 /// Applies all Kubernetes-specific rules to one cluster, including the Service and probe rules.
-pub(super) fn check<'a>(dns: &'a ClusterDns<'a>, members: &[Member]) -> Vec<ConfigFinding> {
+pub(super) fn check<'a>(dns: &'a ClusterDns<'a>, members: &[Member]) -> Vec<Diagnostic> {
     let controllers = members
         .iter()
         .filter(|member| member.config().roles.is_controller);
@@ -115,7 +115,7 @@ pub(super) fn check<'a>(dns: &'a ClusterDns<'a>, members: &[Member]) -> Vec<Conf
 
 /// The reason why a pod cannot reach a controller.
 enum Obstacle<'a> {
-    Always(ConfigProblem),
+    Always(Diagnostic),
     /// This Service routes to the controller only once the broker in its pod has found a leader.
     UntilReady(&'a KubernetesObject),
 }
@@ -129,7 +129,7 @@ struct ControllerRoutes<'a> {
 impl<'a> ControllerRoutes<'a> {
     /// Checks a node's controller addresses. Returns one finding, since they usually share a
     /// mistake.
-    fn check_addresses(&self, member: &Member, pod: Pod<'a>) -> Option<ConfigFinding> {
+    fn check_addresses(&self, member: &Member, pod: Pod<'a>) -> Option<Diagnostic> {
         let with_obstacle = |controller| (controller, self.find_obstacle(pod, controller));
         let routes = member.controllers().map(with_obstacle);
         let (voters, servers): (Vec<_>, Vec<_>) =
@@ -146,9 +146,7 @@ impl<'a> ControllerRoutes<'a> {
         routes.find_map(|(controller, obstacle)| {
             let problem = match obstacle? {
                 Obstacle::Always(problem)
-                    if controller.id.is_none()
-                        && !needs_servers
-                        && !problem.severity().is_note() =>
+                    if controller.id.is_none() && !needs_servers && problem.is_fatal() =>
                 {
                     server_may_be_missed(&problem)
                 }
@@ -156,13 +154,13 @@ impl<'a> ControllerRoutes<'a> {
                 Obstacle::UntilReady(service) if is_deadlock => name_needs_readiness(&service.name),
                 Obstacle::UntilReady(service) => name_may_need_readiness(&service.name),
             };
-            Some(ConfigFinding::new(&member.place(controller.key), problem))
+            Some(problem.at(&member.place(controller.key)))
         })
     }
 
     /// Reports controller hosts in two namespaces, if their manifests set none. Such manifests can
     /// be applied in any namespace, but all in the same one.
-    fn check_namespaces(&self, member: &Member, pod: Pod<'a>) -> Option<ConfigFinding> {
+    fn check_namespaces(&self, member: &Member, pod: Pod<'a>) -> Option<Diagnostic> {
         let mut named = member.controllers().filter_map(|named| {
             let namespace = self
                 .dns
@@ -172,7 +170,7 @@ impl<'a> ControllerRoutes<'a> {
         let (_, first) = named.next()?;
         let (key, second) = named.find(|(_, namespace)| *namespace != first)?;
         let problem = namespaces_differ(first, second);
-        Some(ConfigFinding::new(&member.place(key), problem))
+        Some(problem.at(&member.place(key)))
     }
 
     fn find_obstacle(&self, from: Pod<'a>, named: ControllerAddress<'_>) -> Option<Obstacle<'a>> {
@@ -212,7 +210,7 @@ impl<'a> ControllerRoutes<'a> {
         service: &KubernetesObject,
         pod: Pod<'_>,
         port: u16,
-    ) -> Option<ConfigProblem> {
+    ) -> Option<Diagnostic> {
         if is_headless(service) {
             return None;
         }
@@ -266,7 +264,7 @@ fn waits_for_quorum(member: &Member, workload: &Workload<'_>) -> bool {
 
 /// Reports a deadlock under `OrderedReady`: the first pod needs a quorum to become ready, but the
 /// other voters are created only once it is ready.
-fn check_ordered_start(member: &Member, pod: Pod<'_>) -> Option<ConfigFinding> {
+fn check_ordered_start(member: &Member, pod: Pod<'_>) -> Option<Diagnostic> {
     let workload = pod.workload;
     let policy = workload
         .object
@@ -284,5 +282,5 @@ fn check_ordered_start(member: &Member, pod: Pod<'_>) -> Option<ConfigFinding> {
         && waits_for_quorum(member, workload);
     let place = workload.object.yaml.at(&["spec"])?.place.clone();
     let place = place.in_service(member.node.service.as_ref());
-    is_stuck.then(|| ConfigFinding::new(&place, ordered_start_deadlock()))
+    is_stuck.then(|| ordered_start_deadlock().at(&place))
 }

@@ -8,8 +8,8 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use krabka_format_config::definitions::typos::is_within_edit_distance;
-use krabka_format_config::finding::ConfigFinding;
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::workload::Workload;
 use crate::container::yaml::Yaml;
@@ -20,7 +20,7 @@ declare_rules! {
     fn field_misspelt(name: &str, meant: StaticText) {
         name: "kubernetes/field-misspelt",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes refuses the field {name}.",
         help: "Did you mean {meant}?",
     }
@@ -28,7 +28,7 @@ declare_rules! {
     fn field_misplaced(name: &str) {
         name: "kubernetes/field-misplaced",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes refuses the field {name} here.",
         help: "Check its indentation, and the kind of the workload.",
     }
@@ -36,7 +36,7 @@ declare_rules! {
     fn mount_repeated() {
         name: "kubernetes/mount-repeated",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes refuses two mounts with the same mountPath.",
         help: "Keep only one.",
     }
@@ -251,7 +251,7 @@ fn is_usual_profile(profile: &Yaml) -> bool {
 }
 
 /// Returns the findings about a workload and its pod, without those about their containers.
-pub(super) fn check_workload(workload: &Workload<'_>) -> Vec<ConfigFinding> {
+pub(super) fn check_workload(workload: &Workload<'_>) -> Vec<Diagnostic> {
     let yaml = &workload.object.yaml;
     let mut unchecked = Vec::new();
     let spec = match yaml.text_at(&["kind"]) {
@@ -267,14 +267,14 @@ pub(super) fn check_workload(workload: &Workload<'_>) -> Vec<ConfigFinding> {
 }
 
 /// Returns the findings about a container.
-pub(super) fn check_container(yaml: &Yaml) -> Vec<ConfigFinding> {
+pub(super) fn check_container(yaml: &Yaml) -> Vec<Diagnostic> {
     let mut unchecked = Vec::new();
     CONTAINER.collect_unchecked(yaml, &mut unchecked);
-    let mut findings: Vec<ConfigFinding> = unchecked.iter().map(report_field).collect();
+    let mut findings: Vec<Diagnostic> = unchecked.iter().map(report_field).collect();
     let mut targets = BTreeSet::new();
     for target in (yaml.items_at(&["volumeMounts"]).iter()).filter_map(|it| it.at(&["mountPath"])) {
         if !targets.insert(target.text()) {
-            findings.push(ConfigFinding::new(&target.place, mount_repeated()));
+            findings.push(mount_repeated().at(&target.place));
         }
     }
     findings
@@ -282,7 +282,7 @@ pub(super) fn check_container(yaml: &Yaml) -> Vec<ConfigFinding> {
 
 /// Reports a field as misspelt, misplaced or not checked. `kubectl` rejects unknown fields, but one
 /// that resembles no known field may belong to a newer Kubernetes.
-fn report_field(field: &UncheckedField<'_>) -> ConfigFinding {
+fn report_field(field: &UncheckedField<'_>) -> Diagnostic {
     let name = field.name;
     let max_typos = if name.len() < LONG_NAME_LENGTH { 1 } else { 2 };
     let is_near = |known: &&str| {
@@ -300,5 +300,5 @@ fn report_field(field: &UncheckedField<'_>) -> ConfigFinding {
     } else {
         field_not_checked(name)
     };
-    ConfigFinding::new(&field.value.place, problem)
+    problem.at(&field.value.place)
 }

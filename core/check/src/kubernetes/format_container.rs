@@ -5,8 +5,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::cluster_dns::{ClusterDns, DnsTarget};
 use super::container::{PodContainer, image_name};
@@ -25,7 +24,7 @@ declare_rules! {
     fn root_refused() {
         name: "formatter/root-refused",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: a format container that runs as root under runAsNonRoot, which \
                   the kubelet does not start.",
         help: "Run it as the node's user.",
@@ -34,7 +33,7 @@ declare_rules! {
     fn no_volume_group() {
         name: "formatter/no-volume-group",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether the format command can write to a new volume.",
         help: "Set fsGroup in the pod's securityContext.",
     }
@@ -42,7 +41,7 @@ declare_rules! {
     fn exit_codes_lost() {
         name: "formatter/exit-codes-lost",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "in crun, this image exits with 0 even if it refuses a disk, so the node starts \
                   on another node's disk.",
         help: "Use the krabka-format-init image.",
@@ -51,7 +50,7 @@ declare_rules! {
     fn runwasi_in_crun() {
         name: "formatter/runwasi-in-crun",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "the runwasi image does not start in crun.",
         help: "Use the krabka-format-init image.",
     }
@@ -59,7 +58,7 @@ declare_rules! {
     fn variant_missing() {
         name: "formatter/variant-missing",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether crun runs this image in WasmEdge, and the node as a Linux \
                   container.",
         help: "Annotate the pod with module.wasm.image/variant: compat-smart.",
@@ -68,7 +67,7 @@ declare_rules! {
     fn krabka_may_wait(name: &str) {
         name: "formatter/krabka-may-wait",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether the voters find each other before their pods are ready.",
         help: "Set publishNotReadyAddresses: true on the Service {name}.",
     }
@@ -105,9 +104,8 @@ pub(super) fn check(
     container: &Yaml,
     process: &ContainerProcess,
     context: PodContext<'_>,
-) -> Vec<ConfigFinding> {
-    let at =
-        |key, problem| ConfigFinding::new(&container.get(key).unwrap_or(container).place, problem);
+) -> Vec<Diagnostic> {
+    let at = |key, problem: Diagnostic| problem.at(&container.get(key).unwrap_or(container).place);
     let mut findings = Vec::new();
     let image = FormatterImage::from_image_name(image_name(container));
     let security = security::read(container, context.pod.workload.spec);
@@ -126,7 +124,7 @@ pub(super) fn check(
 }
 
 /// Checks that the pod's runtime can run the image. `packaging/run-in-crun` tests each image.
-fn check_runtime(image: FormatterImage, context: PodContext<'_>) -> Option<ConfigProblem> {
+fn check_runtime(image: FormatterImage, context: PodContext<'_>) -> Option<Diagnostic> {
     let workload = context.pod.workload;
     let class = workload.spec.text_at(&["runtimeClassName"]);
     let handler = class.map(|name| match context.find(ObjectKind::RuntimeClass, name) {
@@ -154,7 +152,7 @@ fn check_runtime(image: FormatterImage, context: PodContext<'_>) -> Option<Confi
 
 /// Notes a missing `fsGroup`, without which a new volume belongs to root. This is not an error,
 /// because some storage drivers make the volume world-writable.
-pub(super) fn check_fs_group(format: &FormatContainer, pod: Pod<'_>) -> Vec<ConfigFinding> {
+pub(super) fn check_fs_group(format: &FormatContainer, pod: Pod<'_>) -> Vec<Diagnostic> {
     let has_group = pod
         .workload
         .spec
@@ -177,7 +175,7 @@ pub(super) struct PodFormat<'a> {
 pub(super) fn check_clusters<'a>(
     formats: Vec<PodFormat<'a>>,
     names: &ClusterDns<'a>,
-) -> Vec<ConfigFinding> {
+) -> Vec<Diagnostic> {
     let mut clusters = BTreeMap::<_, Vec<PodFormat<'_>>>::new();
     let mut findings = Vec::new();
     for pod_format in formats {
@@ -215,10 +213,7 @@ pub(super) fn check_clusters<'a>(
 }
 
 /// Reports the first initial voter whose host may not resolve while the pods are starting.
-fn check_voter_hosts<'a>(
-    pod_format: &PodFormat<'a>,
-    names: &ClusterDns<'a>,
-) -> Option<ConfigProblem> {
+fn check_voter_hosts<'a>(pod_format: &PodFormat<'a>, names: &ClusterDns<'a>) -> Option<Diagnostic> {
     let PodFormat { pod, format, .. } = pod_format;
     let mut voters = format.initial_voters().voters.into_values();
     voters.find_map(

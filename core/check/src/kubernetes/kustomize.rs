@@ -6,8 +6,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigFinding;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::objects::KubernetesObject;
 use super::workload::Workload;
@@ -18,7 +17,7 @@ declare_rules! {
     pub(super) fn kustomization_not_applied(key: &str) {
         name: "kubernetes/kustomization",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the effect of {key} in this kustomization.",
         help: "Run: kubectl kustomize DIR | krabka-format check -",
     }
@@ -170,7 +169,7 @@ impl Kustomizations {
     }
 
     /// Returns a "not checked" note for each kustomization that may change a workload's nodes.
-    pub(super) fn not_checked_notes(&self, workload: &Workload<'_>) -> Vec<ConfigFinding> {
+    pub(super) fn not_checked_notes(&self, workload: &Workload<'_>) -> Vec<Diagnostic> {
         let path = &workload.object.path;
         let has_one_namespace = self.namespaces(path).len() < 2;
         let not_checked = |kustomization: &Kustomization| {
@@ -183,10 +182,7 @@ impl Kustomizations {
                 }
                 _ => !value.is_null() && may_change(key, value, workload),
             })?;
-            Some(ConfigFinding::new(
-                &value.place,
-                kustomization_not_applied(key),
-            ))
+            Some(kustomization_not_applied(key).at(&value.place))
         };
         self.including(path)
             .into_iter()

@@ -5,8 +5,7 @@ use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 use krabka_format_formatter::internal::filesystem::{clean, join};
 
 use super::init_containers::InitEffects;
@@ -21,7 +20,7 @@ declare_rules! {
     fn volume_missing(name: &str) {
         name: "kubernetes/volume-missing",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes refuses this mount, since the pod lacks the volume {name}.",
         help: "Correct the name, or add the volume.",
     }
@@ -41,7 +40,7 @@ pub(super) fn read(
     container: &Yaml,
     environment: &mut Environment,
     context: PodContext<'_>,
-) -> Result<Mounts, ConfigFinding> {
+) -> Result<Mounts, Diagnostic> {
     let mut mounts = Mounts::default();
     let filled = volumes_filled_by_others(container, context)?;
     for item in container.items_at(&["volumeMounts"]) {
@@ -52,7 +51,7 @@ pub(super) fn read(
         let name = item.text_at(&["name"]).unwrap_or_default();
         let Some(mut mount) = resolve_volume(name, &item.place, environment, context)? else {
             mounts.may_be_incomplete = true;
-            let error = ConfigFinding::new(&item.place, volume_missing(name));
+            let error = volume_missing(name).at(&item.place);
             environment.findings.push(error);
             continue;
         };
@@ -63,9 +62,7 @@ pub(super) fn read(
         } else {
             mounts.may_be_incomplete = true;
             let not_checked = field_not_checked("volumeMounts");
-            environment
-                .findings
-                .push(ConfigFinding::new(&item.place, not_checked));
+            environment.findings.push(not_checked.at(&item.place));
         }
     }
     Ok(mounts)
@@ -75,7 +72,7 @@ pub(super) fn read(
 fn volumes_filled_by_others<'a>(
     container: &Yaml,
     context: PodContext<'a>,
-) -> Result<BTreeSet<&'a str>, ConfigFinding> {
+) -> Result<BTreeSet<&'a str>, Diagnostic> {
     let spec = context.pod.workload.spec;
     let mut names = BTreeSet::new();
     if container.items_at(&["volumeMounts"]).is_empty() || spec.items_at(&["volumes"]).is_empty() {
@@ -122,7 +119,7 @@ fn resolve_volume(
     place: &Place,
     environment: &mut Environment,
     context: PodContext<'_>,
-) -> Result<Option<Mount>, ConfigFinding> {
+) -> Result<Option<Mount>, Diagnostic> {
     let workload = context.pod.workload;
     let machine = context.pod.machine();
     let claims = workload
@@ -219,9 +216,7 @@ fn apply_volume_type(
             // Two replicas on the same Kubernetes node would share the directory.
             if workload.replicas > Some(1) {
                 let not_checked = field_not_checked(kind);
-                environment
-                    .findings
-                    .push(ConfigFinding::new(&source.place, not_checked));
+                environment.findings.push(not_checked.at(&source.place));
             }
             VolumeKind::HostDirectory
         }
@@ -237,7 +232,7 @@ fn add_embedded_files(
     environment: &mut Environment,
     context: PodContext<'_>,
     files: &mut BTreeMap<String, MountedText>,
-) -> Result<bool, ConfigFinding> {
+) -> Result<bool, Diagnostic> {
     let name = source
         .text_at(&["name"])
         .or(source.text_at(&["secretName"]));

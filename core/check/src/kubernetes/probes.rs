@@ -2,8 +2,9 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::mask::InService as _;
+use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::cluster_dns::ClusterDns;
 use super::services::port_name_unknown;
@@ -13,18 +14,18 @@ use crate::deployment::member::Member;
 use crate::deployment::probes::{ProbeConnection, ProbeFailure, ProbeProtocol};
 
 declare_rules! {
-    fn probe_fails(cause: &ConfigProblem, effect: StaticText) {
+    fn probe_fails(cause: &Diagnostic, effect: StaticText) {
         name: "kubernetes/probe-fails",
         code: ProbeFails,
-        severity: Error,
+        check: Error,
         message: "the probe {cause}, so Kubernetes {effect}.",
         help: "Point the probe at a broker listener.",
     }
 
-    fn probe_may_fail(cause: &ConfigProblem) {
+    fn probe_may_fail(cause: &Diagnostic) {
         name: "kubernetes/probe-may-fail",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether the probe passes. It {cause}.",
         help: "Point the probe at a broker listener.",
     }
@@ -37,7 +38,7 @@ const PROBES: [(&str, StaticText); 3] = [
     ("readinessProbe", StaticText("never marks the pod as ready")),
 ];
 
-pub(super) fn check(member: &Member, pod: Pod<'_>, dns: &ClusterDns<'_>) -> Vec<ConfigFinding> {
+pub(super) fn check(member: &Member, pod: Pod<'_>, dns: &ClusterDns<'_>) -> Vec<Diagnostic> {
     let mut containers = pod.workload.containers();
     let Some(container) = containers.find(|yaml| yaml.place == member.config().places.whole) else {
         return Vec::new();
@@ -51,7 +52,7 @@ pub(super) fn check(member: &Member, pod: Pod<'_>, dns: &ClusterDns<'_>) -> Vec<
             probe_may_fail(&cause)
         };
         let place = probe.place.clone().in_service(member.node.service.as_ref());
-        Some(ConfigFinding::new(&place, problem))
+        Some(problem.at(&place))
     };
     PROBES.into_iter().filter_map(finding).collect()
 }

@@ -2,8 +2,7 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigFinding;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use crate::container::runtime::Located;
 use crate::container::yaml::Yaml;
@@ -13,7 +12,7 @@ declare_rules! {
     fn quantity_malformed(name: &str) {
         name: "kubernetes/quantity-malformed",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes refuses this {name} quantity.",
         help: "Write a quantity such as 500m, 512Mi or 2Gi.",
     }
@@ -21,7 +20,7 @@ declare_rules! {
     fn request_above_limit(name: &str) {
         name: "kubernetes/request-above-limit",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes refuses a request for {name} above its limit.",
         help: "Lower the request.",
     }
@@ -30,7 +29,7 @@ declare_rules! {
 const KNOWN_RESOURCES: [&str; 3] = ["cpu", "ephemeral-storage", "memory"];
 
 /// Reports malformed quantities, requests above their limits, and unknown resources.
-pub(super) fn check(yaml: &Yaml, findings: &mut Vec<ConfigFinding>) {
+pub(super) fn check(yaml: &Yaml, findings: &mut Vec<Diagnostic>) {
     for kind in ["limits", "requests"] {
         for (name, value) in yaml
             .at(&["resources", kind])
@@ -56,7 +55,7 @@ pub(super) fn check(yaml: &Yaml, findings: &mut Vec<ConfigFinding>) {
                 }
                 Some(_) => continue,
             };
-            findings.push(ConfigFinding::new(&value.place, problem));
+            findings.push(problem.at(&value.place));
         }
     }
 }

@@ -9,11 +9,11 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_config::mask::InService as _;
 use krabka_format_config::properties::NoSources;
 use krabka_format_config::properties::dialect::Dialect;
-use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::Code;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 
 use super::cluster_dns::ClusterDns;
 use super::container::{PodContainer, image_name, runs_krabka_format};
@@ -43,7 +43,7 @@ declare_rules! {
     fn node_after_format_unknown() {
         name: "formatter/node-after-format-unknown",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the node that starts after the format command, since its image is \
                   not known.",
         advice: "Verify that the node uses the same node id and log directories as the format \
@@ -53,7 +53,7 @@ declare_rules! {
     fn format_in_sidecar() {
         name: "formatter/beside-the-node",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: a format command that runs as a sidecar, so the node does not \
                   wait for it.",
         help: "Make it an init container.",
@@ -62,7 +62,7 @@ declare_rules! {
     fn too_many_replicas(most: usize) {
         name: "kubernetes/too-many-replicas",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "the workload has more than {most} replicas, which is the limit of this check.",
         advice: "Check a copy of the manifest with fewer replicas.",
     }
@@ -70,7 +70,7 @@ declare_rules! {
     fn no_node() {
         name: "kubernetes/no-node",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the manifests have no StatefulSet, Deployment or Pod that runs a \
                   Kafka node.",
         advice: "Pass the manifest of the Kafka workload too.",
@@ -79,7 +79,7 @@ declare_rules! {
     fn managed_by_operator(kind: &str, name: &str) {
         name: "kubernetes/of-operator",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: an operator creates the nodes of the {kind} {name}.",
         advice: "Validate the resource with the operator's tools, and accept the note.",
     }
@@ -87,7 +87,7 @@ declare_rules! {
     fn installed_by_chart(kind: &str, name: &str) {
         name: "kubernetes/of-chart",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the {kind} {name} installs a chart.",
         help: "Run: helm template CHART | krabka-format check -",
     }
@@ -95,7 +95,7 @@ declare_rules! {
     fn patch(name: &str) {
         name: "kubernetes/patch",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: {name} is only a patch.",
         help: "Run: kubectl kustomize DIR | krabka-format check -",
     }
@@ -103,7 +103,7 @@ declare_rules! {
     fn kind_unknown(kind: &str, name: &str) {
         name: "kubernetes/kind-unknown",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the nodes of {name}, whose kind {kind} is not supported. The \
                   supported kinds are StatefulSet, Deployment, ReplicaSet, DaemonSet and Pod.",
         advice: "Check the resulting pods: kubectl get pods,services,configmaps -o yaml | \
@@ -149,7 +149,7 @@ pub(crate) fn is_manifest<'a>(lines: impl Iterator<Item = &'a [u8]>) -> bool {
 }
 
 /// Parses a file, with a separate expansion budget.
-pub(crate) fn parse_manifests(path: &str, bytes: &[u8]) -> Result<Vec<Yaml>, ConfigFinding> {
+pub(crate) fn parse_manifests(path: &str, bytes: &[u8]) -> Result<Vec<Yaml>, Diagnostic> {
     let mut files = FileCache::new(&NoSources);
     let file = files.add(path, bytes)?;
     yaml::parse(&file, &files.budget, RepeatedKeys::LastWins)
@@ -164,7 +164,7 @@ pub(crate) struct Manifests {
     deployment: Deployment,
     kustomizations: Kustomizations,
     /// The notes that are reported only if the manifests have a node.
-    notes_if_node_found: Vec<ConfigFinding>,
+    notes_if_node_found: Vec<Diagnostic>,
     /// The file at which to report that there is no node. Cleared by a node, or by unread input.
     no_node_place: Option<Place>,
     is_empty: bool,
@@ -186,7 +186,7 @@ impl Default for Manifests {
 
 impl Manifests {
     /// Adds the result of [`parse_manifests`], or some of its documents.
-    pub(crate) fn add_parsed(&mut self, path: &str, documents: Result<&[Yaml], &ConfigFinding>) {
+    pub(crate) fn add_parsed(&mut self, path: &str, documents: Result<&[Yaml], &Diagnostic>) {
         self.deployment.cluster.register_file(path);
         if core::mem::take(&mut self.is_empty) {
             self.no_node_place = Some(Place::file(path));
@@ -203,7 +203,7 @@ impl Manifests {
     }
 
     /// Adds a note that is reported only if the manifests have a node. It disables no rule.
-    pub(crate) fn add_note_if_node_found(&mut self, not_checked: ConfigFinding) {
+    pub(crate) fn add_note_if_node_found(&mut self, not_checked: Diagnostic) {
         self.notes_if_node_found.push(not_checked);
     }
 
@@ -214,13 +214,11 @@ impl Manifests {
 
     /// Adds a finding about input that could not be read. The YAML reader is shared with Compose,
     /// so its `ComposeFile` code is changed to `ManifestFile`.
-    fn add_unread(&mut self, finding: &ConfigFinding) {
+    fn add_unread(&mut self, finding: &Diagnostic) {
         self.no_node_place = None;
         if finding.code() == Code::ComposeFile {
-            let problem = ConfigProblem::from_error(Code::ManifestFile, &finding.text());
-            return self
-                .deployment
-                .add_unread(&ConfigFinding::new(finding.place(), problem));
+            let problem = Diagnostic::new(Code::ManifestFile, &finding.text());
+            return self.deployment.add_unread(&problem.at(finding.place()));
         }
         self.deployment.add_unread(finding);
     }
@@ -229,7 +227,7 @@ impl Manifests {
         let kind = document.text_at(&["kind"]).unwrap_or_default();
         let name = document.text_at(&["metadata", "name"]).unwrap_or_default();
         let place = &document.get("kind").unwrap_or(document).place;
-        let note = |problem| ConfigFinding::new(place, problem);
+        let note = |problem: Diagnostic| problem.at(place);
         match ObjectKind::parse(kind) {
             Some(ObjectKind::Workload) if is_patch(document) && mentions_kafka(document) => {
                 self.add_unread(&note(patch(name)));
@@ -253,10 +251,9 @@ impl Manifests {
                 for chart in document.items_at(&["helmCharts"]) {
                     if let Some(name) = chart.text_at(&["name"]).filter(|name| is_server_name(name))
                     {
-                        self.add_unread(&ConfigFinding::new(
-                            &chart.place,
-                            installed_by_chart("helmCharts entry", name),
-                        ));
+                        self.add_unread(
+                            &installed_by_chart("helmCharts entry", name).at(&chart.place),
+                        );
                     }
                 }
                 self.kustomizations.add(document, path);
@@ -340,7 +337,7 @@ impl Manifests {
             self.add_unread(&limit);
         }
         if let Some(first) = &self.no_node_place {
-            let note = ConfigFinding::new(first, no_node()).without_node();
+            let note = no_node().at(first).without_node();
             self.deployment.add_unread(&note);
         }
         self.deployment
@@ -360,7 +357,7 @@ struct PodReader<'m, 'a> {
 
 impl<'a> PodReader<'_, 'a> {
     /// Adds the pods of a workload. Fails if a size limit is exceeded.
-    fn add(&mut self, index: usize, workload: &'a Workload<'a>) -> Result<(), ConfigFinding> {
+    fn add(&mut self, index: usize, workload: &'a Workload<'a>) -> Result<(), Diagnostic> {
         for pod in workload.pods() {
             if !self.add_pod(index, pod)? {
                 break;
@@ -373,7 +370,7 @@ impl<'a> PodReader<'_, 'a> {
                 let place = workload.object.yaml.at(&["spec", "replicas"]);
                 let place = &place.unwrap_or(workload.spec).place;
                 let max = usize::try_from(MAX_REPLICAS).unwrap_or(usize::MAX);
-                return Err(ConfigFinding::new(place, too_many_replicas(max)));
+                return Err(too_many_replicas(max).at(place));
             }
         }
         Ok(())
@@ -390,7 +387,7 @@ impl<'a> PodReader<'_, 'a> {
         let mut not_checked_notes = self.manifests.kustomizations.not_checked_notes(workload);
         if workload.replicas.is_none() {
             let place = &yaml.at(&["spec", "replicas"]).unwrap_or(yaml).place;
-            not_checked_notes.push(ConfigFinding::new(place, replicas_not_known()));
+            not_checked_notes.push(replicas_not_known().at(place));
         }
         for not_checked in not_checked_notes {
             self.manifests
@@ -399,7 +396,7 @@ impl<'a> PodReader<'_, 'a> {
     }
 
     /// Reports a workload of an unsupported kind if it may run a node. A `Job` often runs a client.
-    fn add_unsupported_kind(&mut self, object: &KubernetesObject) -> Result<(), ConfigFinding> {
+    fn add_unsupported_kind(&mut self, object: &KubernetesObject) -> Result<(), Diagnostic> {
         let Some(workload) = Workload::new(object, &self.objects.namespace) else {
             return Ok(());
         };
@@ -421,12 +418,12 @@ impl<'a> PodReader<'_, 'a> {
             let kind = object.yaml.get("kind").unwrap_or(&object.yaml);
             let problem = kind_unknown(kind.text().unwrap_or_default(), &object.name);
             self.manifests
-                .add_unread(&ConfigFinding::new(&kind.place, problem).omitting_node());
+                .add_unread(&problem.at(&kind.place).omitting_node());
         }
         Ok(())
     }
 
-    fn container(&self, yaml: &'a Yaml, pod: Pod<'a>) -> Result<PodContainer<'a>, ConfigFinding> {
+    fn container(&self, yaml: &'a Yaml, pod: Pod<'a>) -> Result<PodContainer<'a>, Diagnostic> {
         PodContainer::read(yaml, self.pod_context(pod))
     }
 
@@ -443,7 +440,7 @@ impl<'a> PodReader<'_, 'a> {
         &mut self,
         pod: Pod<'a>,
         name: &Arc<str>,
-    ) -> Result<Option<FormatContainer>, ConfigFinding> {
+    ) -> Result<Option<FormatContainer>, Diagnostic> {
         let mut first = None;
         let containers = pod.workload.spec.items_at(&["initContainers"]).iter();
         for yaml in containers {
@@ -457,7 +454,7 @@ impl<'a> PodReader<'_, 'a> {
                 format::FormatterImage::from_image_name(image_name(yaml)).map(|_| FORMATTER_UID);
             let process = format_container::read_process(&container, pod, image_uid);
             let mut findings = format_container::check(yaml, &process, self.pod_context(pod));
-            let has_error = findings.iter().any(|finding| !finding.severity().is_note());
+            let has_error = findings.iter().any(|finding| finding.is_fatal());
             findings.extend(container.environment.findings);
             match FormatContainer::read(process, name, self.formatter, &mut findings) {
                 Ok(None) => {}
@@ -482,7 +479,7 @@ impl<'a> PodReader<'_, 'a> {
         yaml: &'a Yaml,
         pod: Pod<'a>,
         name: &Arc<str>,
-    ) -> Result<(), ConfigFinding> {
+    ) -> Result<(), Diagnostic> {
         let image = yaml.text_at(&["image"]).and_then(KafkaImage::parse);
         let words = ["command", "args"]
             .into_iter()
@@ -506,7 +503,7 @@ impl<'a> PodReader<'_, 'a> {
     }
 
     /// Checks a pod. Returns whether it has a node or a format container.
-    fn add_pod(&mut self, index: usize, pod: Pod<'a>) -> Result<bool, ConfigFinding> {
+    fn add_pod(&mut self, index: usize, pod: Pod<'a>) -> Result<bool, Diagnostic> {
         let spec = pod.workload.spec;
         let name = display_name(&pod.display_name());
         let format = self.add_format(pod, &name)?;
@@ -543,14 +540,14 @@ impl<'a> PodReader<'_, 'a> {
         }
         let mut sidecars = pod.workload.containers().filter(|_| has_node);
         if let Some(yaml) = sidecars.find(|yaml| runs_krabka_format(yaml)) {
-            let not_checked = ConfigFinding::new(&yaml.place, format_in_sidecar());
+            let not_checked = format_in_sidecar().at(&yaml.place);
             self.report(&[not_checked], &name);
         }
         let Some(format) = format else {
             return Ok(has_node);
         };
         if !has_node {
-            let not_checked = ConfigFinding::new(&spec.place, node_after_format_unknown());
+            let not_checked = node_after_format_unknown().at(&spec.place);
             self.report(&[not_checked], &name);
         }
         self.formats.push(PodFormat {
@@ -561,7 +558,7 @@ impl<'a> PodReader<'_, 'a> {
         Ok(true)
     }
 
-    fn report(&mut self, findings: &[ConfigFinding], name: &Arc<str>) {
+    fn report(&mut self, findings: &[Diagnostic], name: &Arc<str>) {
         for finding in findings {
             let finding = finding.clone().in_service(Some(name));
             self.manifests.deployment.cluster.add_finding(&finding);
@@ -575,7 +572,7 @@ impl<'a> PodReader<'_, 'a> {
         index: usize,
         pod: Pod<'a>,
         format: Option<&FormatContainer>,
-    ) -> Result<bool, ConfigFinding> {
+    ) -> Result<bool, Diagnostic> {
         let workload = pod.workload;
         let machine = pod.machine();
         let name = display_name(&pod.display_name());

@@ -5,10 +5,10 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
+use krabka_format_config::mask::InService as _;
 use krabka_format_config::properties::keys::{ADVERTISED, LISTENERS};
 use krabka_format_config::properties::listeners::Listener;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::voters::reachability::is_own_machine;
 
 use super::cluster_dns::{
@@ -24,7 +24,7 @@ declare_rules! {
     pub(super) fn selects_no_given_pod(name: &str) {
         name: "kubernetes/selects-no-given-pod",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the Service {name}, whose selector matches no pod in these files.",
         help: "Make the selector match the pod's labels.",
     }
@@ -32,7 +32,7 @@ declare_rules! {
     fn misses_advertiser(name: &str) {
         name: "kubernetes/misses-advertiser",
         code: ServiceMismatch,
-        severity: Error,
+        check: Error,
         message: "the broker advertises the Service {name}, whose selector does not match the \
                   labels of the broker's pod.",
         help: "Make the selector match the pod's labels.",
@@ -41,7 +41,7 @@ declare_rules! {
     fn broker_among_pods(host: &str) {
         name: "kubernetes/broker-among-pods",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the inter-broker host {host}, which routes to several pods.",
         help: "Write POD.SERVICE.",
     }
@@ -49,7 +49,7 @@ declare_rules! {
     fn advertised_port_not_given(name: &str, port: i32) {
         name: "kubernetes/advertised-port-not-given",
         code: ServiceMismatch,
-        severity: Error,
+        check: Error,
         message: "the broker advertises port {port} of the Service {name}, which does not expose \
                   that port.",
         help: "Add the port to the Service.",
@@ -58,7 +58,7 @@ declare_rules! {
     fn advertised_leads_elsewhere(name: &str, target: i32, listener: &str, bound: i32) {
         name: "kubernetes/advertised-leads-elsewhere",
         code: ServiceMismatch,
-        severity: Error,
+        check: Error,
         message: "the advertised port of the Service {name} targets port {target}, but the \
                   listener {listener} has port {bound}.",
         help: "Change the Service's targetPort.",
@@ -67,16 +67,16 @@ declare_rules! {
     pub(super) fn port_name_unknown(name: &str) {
         name: "kubernetes/port-name-unknown",
         code: ServiceMismatch,
-        severity: Error,
+        check: Error,
         message: "refers to the port name {name}, which the pod does not define",
         meaning: "a port is referred to by a name that the pod does not define.",
         advice: "Use the port's number, or add the name to the container's ports.",
     }
 
-    pub(super) fn target_not_known(name: &str, cause: &ConfigProblem) {
+    pub(super) fn target_not_known(name: &str, cause: &Diagnostic) {
         name: "kubernetes/target-not-known",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the Service {name}, which {cause}.",
         help: "Correct its targetPort.",
     }
@@ -84,7 +84,7 @@ declare_rules! {
     fn no_port_leads_to_node(name: &str) {
         name: "kubernetes/no-port-leads-to-node",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the Service {name}, which has no port that targets a listener of \
                   the node.",
         help: "Correct its targetPort.",
@@ -93,7 +93,7 @@ declare_rules! {
     fn listener_on_service(name: &str, host: &str) {
         name: "kubernetes/listener-on-service",
         code: ServiceMismatch,
-        severity: Error,
+        check: Error,
         message: "the listener {name} has the host {host}, which is the address of a Service, so \
                   the node cannot bind to it.",
         help: "Leave the host out of listeners.",
@@ -127,7 +127,7 @@ impl<'a> ServiceChecker<'a> {
         member: &Member,
         pod: Pod<'a>,
         has_finding: bool,
-    ) -> Vec<ConfigFinding> {
+    ) -> Vec<Diagnostic> {
         let mut findings = Vec::from_iter(self.check_bind_hosts(member, pod, has_finding));
         if !has_finding && findings.is_empty() {
             findings.extend(self.check_advertised(member, pod));
@@ -147,7 +147,7 @@ impl<'a> ServiceChecker<'a> {
         member: &Member,
         pod: Pod<'a>,
         has_finding: bool,
-    ) -> Option<ConfigFinding> {
+    ) -> Option<Diagnostic> {
         let problem = member
             .config()
             .listeners
@@ -167,7 +167,7 @@ impl<'a> ServiceChecker<'a> {
         Some(member.node.finding(LISTENERS, problem))
     }
 
-    fn check_advertised(&self, member: &Member, pod: Pod<'a>) -> Option<ConfigFinding> {
+    fn check_advertised(&self, member: &Member, pod: Pod<'a>) -> Option<Diagnostic> {
         let config = member.config();
         let listeners = config
             .listeners
@@ -176,13 +176,13 @@ impl<'a> ServiceChecker<'a> {
         let problems = listeners.filter_map(|listener| {
             let users = AddressUsers::for_listener(member, listener, self.has_several_brokers);
             let problem = self.check_route(member, pod, listener, users)?;
-            Some(if problem.severity().is_note() {
+            Some(if !problem.is_fatal() {
                 problem
             } else {
                 users.downgrade_if_unused(problem)
             })
         });
-        let most_severe = problems.min_by_key(|problem| problem.severity().is_note())?;
+        let most_severe = problems.min_by_key(|problem| !problem.is_fatal())?;
         Some(member.node.finding(ADVERTISED, most_severe))
     }
 
@@ -193,7 +193,7 @@ impl<'a> ServiceChecker<'a> {
         pod: Pod<'a>,
         listener: &Listener,
         users: AddressUsers,
-    ) -> Option<ConfigProblem> {
+    ) -> Option<Diagnostic> {
         let referrer = pod.workload.object;
         let host = listener.host.to_lowercase();
         let bound = member.bound_port(&listener.name)?;
@@ -255,7 +255,7 @@ impl<'a> ServiceChecker<'a> {
         pod: Pod<'a>,
         listener: &Listener,
         bound: i32,
-    ) -> Option<ConfigProblem> {
+    ) -> Option<Diagnostic> {
         if let Some((service, port)) = self.dns.with_node_port(listener.port, pod.workload) {
             let problem = if pod.is_selected_by(service) {
                 check_target_port(service, port, member, pod.workload, listener, bound)?
@@ -264,7 +264,7 @@ impl<'a> ServiceChecker<'a> {
             } else {
                 return None;
             };
-            if problem.severity().is_note() {
+            if !problem.is_fatal() {
                 return Some(problem);
             }
             // The address may be that of a tunnel, or of a proxy.
@@ -290,7 +290,7 @@ impl<'a> ServiceChecker<'a> {
         service: &'a KubernetesObject,
         member: &Member,
         pod: Pod<'a>,
-    ) -> Option<ConfigFinding> {
+    ) -> Option<Diagnostic> {
         let workload = pod.workload;
         let selector = service.yaml.at(&["spec", "selector"])?;
         let targets = || ports(service).map(|port| target_port(port, workload));
@@ -321,7 +321,7 @@ impl<'a> ServiceChecker<'a> {
             (ports(service).next()?, no_port_leads_to_node(&service.name))
         };
         let place = yaml.place.clone().in_service(member.node.service.as_ref());
-        Some(ConfigFinding::new(&place, problem))
+        Some(problem.at(&place))
     }
 }
 
@@ -346,7 +346,7 @@ fn check_target_port(
     workload: &Workload<'_>,
     listener: &Listener,
     bound: i32,
-) -> Option<ConfigProblem> {
+) -> Option<Diagnostic> {
     let Some(target) = target_port(port, workload) else {
         let cause = port_name_unknown(port.text_at(&["targetPort"])?);
         return Some(target_not_known(&service.name, &cause));

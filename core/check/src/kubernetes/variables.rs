@@ -6,9 +6,9 @@ use alloc::vec::Vec;
 
 use base64::engine::general_purpose::STANDARD;
 use base64::{DecodeError, Engine as _};
-use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::mask::is_name_of_secret;
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 use zeroize::Zeroizing;
 
 use super::objects::{KubernetesObject, Lookup, ObjectKind, Objects};
@@ -22,7 +22,7 @@ declare_rules! {
     fn value_needs_quotes(name: &str) {
         name: "kubernetes/value-needs-quotes",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes requires a string for {name}, not a number, boolean, list or map.",
         help: "Quote the value.",
     }
@@ -30,7 +30,7 @@ declare_rules! {
     fn env_is_no_list() {
         name: "kubernetes/env-is-no-list",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes refuses this env.",
         help: "Write a list whose items each have a name and a value.",
     }
@@ -38,7 +38,7 @@ declare_rules! {
     fn value_beside_source(name: &str) {
         name: "kubernetes/value-beside-source",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes refuses value together with valueFrom for {name}.",
         help: "Keep only one.",
     }
@@ -46,7 +46,7 @@ declare_rules! {
     fn field_path_unknown() {
         name: "kubernetes/field-path-unknown",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes refuses this fieldPath.",
         help: "Use a supported field, such as metadata.name or status.podIP.",
     }
@@ -54,7 +54,7 @@ declare_rules! {
     fn not_base64(key: &str) {
         name: "kubernetes/not-base64",
         code: ManifestFile,
-        severity: Error,
+        check: Error,
         message: "Kubernetes refuses the key {key}, whose value is not base64.",
         help: "In a Secret, put plain text under stringData.",
     }
@@ -62,7 +62,7 @@ declare_rules! {
     fn object_not_given(kind: StaticText, name: &str) {
         name: "kubernetes/object-not-given",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the variables of the {kind} {name}.",
         help: "Pass exactly one file that defines it.",
     }
@@ -70,7 +70,7 @@ declare_rules! {
     fn key_missing(kind: StaticText, name: &str, key: &str) {
         name: "kubernetes/key-missing",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the {kind} {name} lacks the key {key} in these files. Without it, \
             the container does not start.",
         advice: "Add the key to the object, or correct the reference.",
@@ -79,7 +79,7 @@ declare_rules! {
     fn object_missing(kind: StaticText, name: &str) {
         name: "kubernetes/object-missing",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the {kind} {name}, without which the pod does not start.",
         help: "Pass exactly one file that defines it.",
     }
@@ -213,22 +213,22 @@ fn is_name(text: &str) -> bool {
 pub(super) struct Environment {
     pub(super) variables: Variables,
     /// The notes on the objects of `envFrom` that are not among the files.
-    pub(super) not_checked_notes: Vec<ConfigFinding>,
+    pub(super) not_checked_notes: Vec<Diagnostic>,
     /// The fields of the container that Kubernetes rejects, or that cannot be checked.
-    pub(super) findings: Vec<ConfigFinding>,
+    pub(super) findings: Vec<Diagnostic>,
     /// The notes about required objects that the manifests do not define.
-    pub(super) missing_objects: Vec<ConfigFinding>,
+    pub(super) missing_objects: Vec<Diagnostic>,
     pub(super) references: EnvReferences,
 }
 
 impl Environment {
-    pub(super) fn read(container: &Yaml, context: PodContext<'_>) -> Result<Self, ConfigFinding> {
+    pub(super) fn read(container: &Yaml, context: PodContext<'_>) -> Result<Self, Diagnostic> {
         let mut environment = Self::default();
         for source in container.items_at(&["envFrom"]) {
             environment.add_env_from(source, context)?;
         }
         if let Some(list) = container.at(&["env"]).filter(|list| list.is_map()) {
-            let error = ConfigFinding::new(&list.place, env_is_no_list());
+            let error = env_is_no_list().at(&list.place);
             environment.findings.push(error);
         }
         for item in container.items_at(&["env"]) {
@@ -252,8 +252,7 @@ impl Environment {
         }
         if !is_optional(source) {
             let not_checked = object_missing(StaticText(kind.name()), name);
-            self.missing_objects
-                .push(ConfigFinding::new(&source.place, not_checked));
+            self.missing_objects.push(not_checked.at(&source.place));
         }
         None
     }
@@ -288,11 +287,7 @@ impl Environment {
         }
     }
 
-    fn add_env_from(
-        &mut self,
-        source: &Yaml,
-        context: PodContext<'_>,
-    ) -> Result<(), ConfigFinding> {
+    fn add_env_from(&mut self, source: &Yaml, context: PodContext<'_>) -> Result<(), Diagnostic> {
         let Some((kind, named)) = config_reference(source, ["configMapRef", "secretRef"]) else {
             return Ok(());
         };
@@ -304,8 +299,7 @@ impl Environment {
                 // The unknown object may override any variable from the earlier ones.
                 self.variables.clear();
                 let problem = object_not_given(StaticText(kind.name()), name);
-                self.not_checked_notes
-                    .push(ConfigFinding::new(&source.place, problem));
+                self.not_checked_notes.push(problem.at(&source.place));
                 return Ok(());
             }
         };
@@ -334,7 +328,7 @@ impl Environment {
         };
         self.require_string(entry.yaml, entry.key, place);
         if entry.is_malformed() {
-            let error = ConfigFinding::new(place, not_base64(entry.key));
+            let error = not_base64(entry.key).at(place);
             self.findings.push(error);
         }
         Assignment {
@@ -350,7 +344,7 @@ impl Environment {
                 .text()
                 .is_some_and(|text| YAML_1_1_BOOLEANS.contains(&text));
         if value.is_number_or_bool || is_boolean || value.is_map() || value.is_list() {
-            let error = ConfigFinding::new(place, value_needs_quotes(name));
+            let error = value_needs_quotes(name).at(place);
             self.findings.push(error);
         }
     }
@@ -360,9 +354,9 @@ impl Environment {
         item: &Yaml,
         container: &Yaml,
         context: PodContext<'_>,
-    ) -> Result<(), ConfigFinding> {
+    ) -> Result<(), Diagnostic> {
         let Some(named) = item.at(&["name"]) else {
-            let error = ConfigFinding::new(&item.place, env_is_no_list());
+            let error = env_is_no_list().at(&item.place);
             self.findings.push(error);
             return Ok(());
         };
@@ -373,7 +367,7 @@ impl Environment {
                 .text_at(&["value"])
                 .is_some_and(|value| !value.is_empty())
             {
-                let error = ConfigFinding::new(&place, value_beside_source(name));
+                let error = value_beside_source(name).at(&place);
                 self.findings.push(error);
             }
             match self.resolve_value_from(source, context) {
@@ -408,7 +402,7 @@ impl Environment {
         let place = source.place.clone();
         if let Some(path) = source.text_at(&["fieldRef", "fieldPath"]) {
             if !is_field_path(path) {
-                let error = ConfigFinding::new(&place, field_path_unknown());
+                let error = field_path_unknown().at(&place);
                 self.findings.push(error);
             }
             let value = context.pod.field(path);
@@ -427,7 +421,7 @@ impl Environment {
         // Only a note: the object may be a stub whose keys a CI pipeline fills in.
         if !is_optional(named) {
             let problem = key_missing(StaticText(kind.name()), name, key);
-            self.findings.push(ConfigFinding::new(&place, problem));
+            self.findings.push(problem.at(&place));
         }
         Some(Assignment { place, value })
     }
@@ -438,7 +432,7 @@ impl Environment {
         &self,
         yaml: &Yaml,
         budget: &ExpansionBudget,
-    ) -> Result<PartialText, ConfigFinding> {
+    ) -> Result<PartialText, Diagnostic> {
         let mut result = PartialText::default();
         let mut rest = yaml.text().unwrap_or_default();
         while let Some((before, after)) = rest.split_once('$') {

@@ -4,9 +4,10 @@ use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::{String, ToString as _};
 
-use krabka_format_config::finding::{ConfigFinding, Omission, Place, Severity as RuleSeverity};
-use krabka_format_config::mask::MarkedMessage;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_config::mask::known::is_known;
+use krabka_format_formatter::internal::diagnostics::{
+    CheckEffect, Diagnostic, MarkedMessage, Omission, Place, declare_rules,
+};
 use krabka_format_formatter::{Code, ExitCode};
 use serde::{Deserialize, Serialize};
 
@@ -14,7 +15,7 @@ declare_rules! {
     fn behind_ignored_fault() {
         name: "inputs/behind-ignored-fault",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the rest of a node, because the ignored error in this line stops \
                   its check.",
         advice: "Fix the ignored error, so that the rest of the node can be checked.",
@@ -93,6 +94,12 @@ pub struct Finding {
     /// True for a warning that would refuse `format --strict`.
     #[serde(skip)]
     pub(crate) is_format_warning: bool,
+    /// True for an error with which the node does not start.
+    #[serde(skip)]
+    pub(crate) is_fatal: bool,
+    /// For a warning that refuses a format command: the code with which that command ends.
+    #[serde(skip)]
+    refusal_code: Option<Code>,
 }
 
 /// The second line of a [`Finding`] about two nodes.
@@ -129,18 +136,24 @@ impl Finding {
             prefix_length: 0,
             blocks_other_rules: false,
             is_format_warning: false,
+            is_fatal: !code.is_note(),
+            refusal_code: None,
             rule: None,
         }
     }
 
     /// Converts a finding about a configuration. If its place is not in a file, such as a variable,
     /// the name of the place serves as the file name.
-    pub(crate) fn from_config_finding(found: &ConfigFinding) -> Self {
+    pub(crate) fn from_diagnostic(found: &Diagnostic) -> Self {
         let mut plain = Self::new(1, found.code(), found.text());
-        plain.is_format_warning = found.rule().is_none() && found.severity().is_strict_note();
+        plain.is_format_warning =
+            found.rule_name().is_none() && found.check_effect() == CheckEffect::Strict;
+        plain.is_fatal = found.is_fatal();
+        plain.refusal_code = found.refusal_code();
+        plain.severity = Severity::Note;
         if found.is_check_error() {
             plain.severity = Severity::Error;
-        } else if found.severity() == RuleSeverity::NeedsVersion {
+        } else if found.check_effect() == CheckEffect::NeedsVersion {
             plain.unjudged = Some(Unjudged::KafkaVersion);
         } else if found.omission() == Omission::WholeNode {
             plain.unjudged = Some(Unjudged::Node);
@@ -161,7 +174,7 @@ impl Finding {
             other: other.map(Box::new),
             hides_no_node: found.omission() == Omission::NoNode,
             quoting: Some(found.quoting()),
-            rule: found.rule().map(|rule| rule.name.into()),
+            rule: found.rule_name().map(String::from),
             line: line.number,
             ..plain.in_file(&line.path)
         }
@@ -188,7 +201,7 @@ impl Finding {
         });
         let is_other_location =
             |part: &str| other.as_ref().is_some_and(|other| part.starts_with(other));
-        let redacted = quoting.without_values(is_other_location);
+        let redacted = quoting.without_values(|part| is_known(part) || is_other_location(part));
         if redacted != quoting.text() {
             let services = self.message.get(..prefix_length).unwrap_or_default();
             self.message = format!(
@@ -227,11 +240,15 @@ impl Finding {
 
     /// Returns the exit code of an error. The code of a note has none of its own.
     pub(super) fn exit_code(&self) -> ExitCode {
-        if self.code.is_note() {
-            ExitCode::Directory
-        } else {
-            self.code.exit_code()
+        match self.refusal_code.unwrap_or(self.code) {
+            code if code.is_note() => ExitCode::Directory,
+            code => code.exit_code(),
         }
+    }
+
+    /// Returns whether `--ignore` with this code accepts the finding.
+    pub(crate) fn has_code(&self, code: Code) -> bool {
+        self.code == code || self.refusal_code == Some(code)
     }
 
     /// Returns the name for `--ignore`.
@@ -264,7 +281,7 @@ impl Finding {
         let place = Place::line(self.file.as_deref().unwrap_or_default(), self.line);
         Self {
             file: self.file.clone(),
-            ..Self::from_config_finding(&ConfigFinding::new(&place, behind_ignored_fault()))
+            ..Self::from_diagnostic(&behind_ignored_fault().at(&place))
         }
     }
 

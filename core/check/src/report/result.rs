@@ -126,7 +126,7 @@ impl Checked {
 
     /// Marks the findings with these codes as ignored.
     pub fn ignore(&mut self, codes: &[Code]) {
-        self.ignore_matching(&mut |finding| codes.contains(&finding.code));
+        self.ignore_matching(&mut |finding| codes.iter().any(|code| finding.has_code(*code)));
     }
 
     /// Marks the matching findings as ignored. An ignored error that blocked other rules adds a

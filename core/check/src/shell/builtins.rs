@@ -1,9 +1,8 @@
 //! Interprets the parts of a script that need no external program: command lists, conditions,
 //! assignments and shell builtins.
 
-use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::image_table::traits::Sh;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Place, declare_rules};
 
 use super::filters::{is_short_line, matched_ordinal, number, ordinal_pattern_prefix};
 use super::outcome::{SPECIAL_VARIABLE, Status, Stop, UNSUPPORTED_CONDITION, UNSUPPORTED_SYNTAX};
@@ -20,7 +19,7 @@ declare_rules! {
     fn bash_refuses() {
         name: "deployment/bash-refuses",
         code: CommandFails,
-        severity: Error,
+        check: Error,
         message: "bash fails with a syntax error in the command that begins here.",
         help: "Close each quote, if and brace, and put a command on both sides of each &&.",
     }
@@ -28,7 +27,7 @@ declare_rules! {
     fn sh_refuses() {
         name: "deployment/sh-refuses",
         code: CommandFails,
-        severity: Error,
+        check: Error,
         message: "sh fails with a syntax error in the command that begins here. In this image, \
                   sh is not bash: run bash if the script needs it, and close each quote, if and \
                   brace.",
@@ -59,7 +58,7 @@ impl Interpreter<'_, '_> {
             (Err(Stop::SyntaxError), _) => sh_refuses(),
             _ => return status,
         };
-        let failure = ConfigFinding::new(&self.place, problem);
+        let failure = problem.at(&self.place);
         self.trace.failure.get_or_insert(failure);
         Ok(false)
     }

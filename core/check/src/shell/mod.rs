@@ -16,10 +16,9 @@ mod split;
 mod syntax;
 mod words;
 
-use krabka_format_config::finding::Place;
-
 use crate::container::files::FileCache;
 use crate::container::text::PartialText;
+use krabka_format_formatter::internal::diagnostics::Place;
 pub(crate) use outcome::{Invocation, Stop, Trace};
 pub(crate) use scope::{HostNames, ShellContext};
 use scope::{Interpreter, ProcessState};

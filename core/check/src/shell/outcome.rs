@@ -4,7 +4,7 @@ use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place};
 
 use crate::container::mounts::MountedText;
 use crate::container::text::{PartialText, Variables};
@@ -60,7 +60,7 @@ pub(crate) struct Trace {
     /// The line of the latest command.
     pub(crate) last_place: Option<Place>,
     /// The first error that a shell prints.
-    pub(crate) failure: Option<ConfigFinding>,
+    pub(crate) failure: Option<Diagnostic>,
     pub(crate) steps: StepEffects,
     /// The line of each test whose result the input files do not show.
     pub(super) open_conditions: Vec<Place>,
@@ -82,7 +82,7 @@ pub(crate) enum Stop {
     /// An unsupported construct, with its description for the "not checked" note.
     Unsupported(&'static str),
     /// The image lacks a program, or a size limit was exceeded.
-    Error(ConfigFinding),
+    Error(Diagnostic),
 }
 
 impl Stop {

@@ -6,9 +6,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem;
 
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::image_table::traits::Sh;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::declare_rules;
 
 use super::filters::number;
 use super::image_steps::Call;
@@ -25,7 +24,7 @@ declare_rules! {
     fn image_lacks(program: &str) {
         name: "deployment/image-lacks",
         code: CommandFails,
-        severity: Error,
+        check: Error,
         message: "the command runs {program}, which this image lacks.",
         help: "Use the program's path in this image, or use another image.",
     }
@@ -33,7 +32,7 @@ declare_rules! {
     fn not_executable(script: &str) {
         name: "deployment/not-executable",
         code: CommandFails,
-        severity: Error,
+        check: Error,
         message: "the command runs {script}, which is mounted with mode 0644.",
         help: "Set defaultMode: 0755 on its volume, or put bash before the path.",
     }
@@ -115,7 +114,7 @@ impl Interpreter<'_, '_> {
                 Err(UNSUPPORTED_PROGRAM)
             }
             Program::MissingFromImage => {
-                let error = ConfigFinding::new(&self.place, image_lacks(&path));
+                let error = image_lacks(&path).at(&self.place);
                 Err(Stop::Error(error))
             }
             Program::Unsupported(what) => Err(Stop::Unsupported(what)),
@@ -182,7 +181,7 @@ impl Interpreter<'_, '_> {
     fn run_executable(&mut self, path: &str) -> Status {
         let script = self.read_mounted(path)?.ok_or(UNSUPPORTED_PROGRAM)?;
         if !script.is_executable {
-            let failure = ConfigFinding::new(&self.place, not_executable(path));
+            let failure = not_executable(path).at(&self.place);
             self.trace.failure.get_or_insert(failure);
             return Ok(false);
         }

@@ -3,8 +3,8 @@
 
 use alloc::string::String;
 
-use krabka_format_config::finding::Place;
 use krabka_format_config::image_table::traits::Sh;
+use krabka_format_formatter::internal::diagnostics::Place;
 
 use super::outcome::{SPECIAL_VARIABLE, Stop, Trace, UNSET_VARIABLE};
 use super::syntax::{is_in_list, is_name};

@@ -4,11 +4,12 @@ use alloc::format;
 use alloc::vec::Vec;
 use core::slice;
 
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::shown::Shown;
 
 use super::node::ClusterNode;
 use super::{listeners, replicas, voters};
-use crate::finding::{ConfigFinding, Suspicion};
+use crate::finding::Suspicion;
 use crate::node::{Configuration, ConfiguredNode};
 use crate::properties::node::NodeConfig;
 use crate::properties::review::Review;
@@ -47,7 +48,7 @@ impl NodeConfig {
 /// The subset of the rules that `doctor` runs on one node. It checks the directories itself, and
 /// the remaining rules need two nodes.
 impl ClusterNode {
-    fn single_node_findings(&self) -> Vec<ConfigFinding> {
+    fn single_node_findings(&self) -> Vec<Diagnostic> {
         let nodes = slice::from_ref(self);
         let mut findings = voters::compare(nodes, false);
         findings.extend(listeners::compare(nodes));

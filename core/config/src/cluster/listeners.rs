@@ -4,18 +4,17 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 
 use super::node::{ClusterNode, brokers, controllers};
-use crate::finding::ConfigFinding;
 use crate::properties::keys::{CONTROLLER_NAMES, INTER_BROKER, LISTENERS, PROTOCOL_MAP};
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 
 declare_rules! {
     fn controller_listener_missing(name: &str, other: Detail<'_>) {
         name: "cluster/controller-listener-missing",
         code: ListenerNamesDiffer,
-        severity: Error,
+        check: Error,
         message: "the controller listener name is {name}, which {other} lacks.",
         help: "Give all nodes the same listener name.",
     }
@@ -23,7 +22,7 @@ declare_rules! {
     fn inter_broker_listener_missing(name: &str, other: Detail<'_>) {
         name: "cluster/inter-broker-listener-missing",
         code: ListenerNamesDiffer,
-        severity: Error,
+        check: Error,
         message: "the inter-broker listener is {name}, which {other} lacks.",
         advice: "Give all brokers a listener with the name in inter.broker.listener.name.",
     }
@@ -31,7 +30,7 @@ declare_rules! {
     fn protocols_of_nodes(name: &str, own: StaticText, other: Detail<'_>, others: StaticText) {
         name: "cluster/protocols-of-nodes",
         code: ListenerProtocolsDiffer,
-        severity: Error,
+        check: Error,
         message: "the listener {name} has the protocol {own}, but {other} has {others}. These \
             nodes cannot talk to each other.",
         help: "Give all nodes the same protocol.",
@@ -40,7 +39,9 @@ declare_rules! {
     fn protocols_for_clients(name: &str, own: StaticText, other: Detail<'_>, others: StaticText) {
         name: "cluster/protocols-for-clients",
         code: ClientsMissBrokers,
-        severity: DeploymentDefect,
+        format: Silent,
+        check: Defect,
+        doctor: Note,
         message: "the listener {name} has the protocol {own}, but {other} has {others}. A client \
             of this listener reaches only some of the brokers.",
         advice: "Map this listener to the same protocol on all brokers, in \
@@ -48,7 +49,7 @@ declare_rules! {
     }
 }
 
-pub fn compare(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+pub fn compare(nodes: &[ClusterNode]) -> Vec<Diagnostic> {
     let mut findings = missing_controller_listeners(nodes);
     findings.extend(missing_inter_broker_listeners(nodes));
     findings.extend(compare_controller_protocols(nodes));
@@ -58,7 +59,7 @@ pub fn compare(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
 
 /// A node looks up the leader's endpoint by the name of its own first controller listener
 /// (`KafkaRaftClient`), and each controller may become the leader.
-fn missing_controller_listeners(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+fn missing_controller_listeners(nodes: &[ClusterNode]) -> Vec<Diagnostic> {
     let controllers: Vec<&ClusterNode> = controllers(nodes).collect();
     let mut first_lacking_by_name = BTreeMap::new();
     let missing = |node: &ClusterNode| {
@@ -81,7 +82,7 @@ fn missing_controller_listeners(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
 
 /// A follower looks up the leader's endpoint by the name of its own inter-broker listener
 /// (`ReplicaManager`), and each broker may lead a partition.
-fn missing_inter_broker_listeners(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+fn missing_inter_broker_listeners(nodes: &[ClusterNode]) -> Vec<Diagnostic> {
     let brokers: Vec<&ClusterNode> = brokers(nodes)
         .filter(|node| node.config.listeners.knows_broker_endpoints())
         .collect();
@@ -120,7 +121,7 @@ fn protocol_mismatch(
     side: ConnectingSide,
     node: &ClusterNode,
     first: &ClusterNode,
-) -> Option<ConfigFinding> {
+) -> Option<Diagnostic> {
     let [protocol, expected] = [node, first].map(|node| node.config.listeners.protocol(name));
     let (protocol, expected) = protocol
         .zip(expected)
@@ -137,7 +138,7 @@ fn protocol_mismatch(
 
 /// A node connects with the protocol from its own map, regardless of the controller's
 /// (`KafkaRaftManager.buildNetworkClient`). It uses only its first controller listener.
-fn compare_controller_protocols(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+fn compare_controller_protocols(nodes: &[ClusterNode]) -> Vec<Diagnostic> {
     let of_quorum = |node: &ClusterNode| node.config.listeners.quorum_listener_name();
     let used: BTreeSet<String> = nodes.iter().filter_map(of_quorum).collect();
     let mut first_by_name = BTreeMap::new();
@@ -161,7 +162,7 @@ fn compare_controller_protocols(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
 
 /// A follower connects with the protocol from its own map (`BrokerBlockingSender`), and a client
 /// uses one protocol for all brokers.
-fn compare_broker_protocols(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+fn compare_broker_protocols(nodes: &[ClusterNode]) -> Vec<Diagnostic> {
     let used = brokers(nodes).map(|node| &node.config.inter_broker_listener);
     let used: BTreeSet<&String> = used.collect();
     let mut first_by_name = BTreeMap::new();

@@ -2,7 +2,9 @@
 
 use alloc::sync::Arc;
 
-use crate::finding::{ConfigFinding, ConfigProblem, Place};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place};
+
+use crate::mask::InService as _;
 use crate::properties::node::NodeConfig;
 use crate::properties::node_environment::NodeEnvironment;
 
@@ -46,8 +48,8 @@ impl ClusterNode {
             .in_service(self.service.as_ref())
     }
 
-    pub fn finding(&self, key: &str, problem: ConfigProblem) -> ConfigFinding {
-        ConfigFinding::new(&self.place(key), problem)
+    pub fn finding(&self, key: &str, problem: Diagnostic) -> Diagnostic {
+        problem.at(&self.place(key))
     }
 
     pub fn machine(&self) -> Option<&str> {

@@ -3,29 +3,31 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::shown::counted;
 
 use super::node::{ClusterNode, brokers};
-use crate::finding::{ConfigProblem, Suspicion};
+use crate::finding::Suspicion;
 use crate::properties::internal_topics::ReplicaRequirement;
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 
 declare_rules! {
     /// `doctor` omits this note if the metadata log shows other brokers.
     fn too_few_brokers(key: &str, replicas: usize, source: StaticText, users: StaticText, brokers: &str) {
         name: "cluster/too-few-brokers",
         code: TooFewBrokers,
-        severity: StrictNote,
-        in_format: Printed,
+        format: Note,
+        check: Strict,
+        doctor: Note,
         message: "{key} is {replicas}{source}, so {users} do not work with the {brokers} seen \
             here.",
         help: "Lower the value, unless the cluster has more brokers.",
     }
 
-    fn too_few_for_transactions(fault: &ConfigProblem) {
+    fn too_few_for_transactions(fault: &Diagnostic) {
         name: "cluster/too-few-for-transactions",
         code: TooFewBrokers,
-        severity: Note,
+        check: Note,
         message: "{fault}",
         meaning: "an internal topic, such as the transaction log, needs more brokers than these files \
                   define.",
@@ -56,7 +58,7 @@ pub fn compare(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<Suspicion> 
     findings
 }
 
-fn describe_shortage(replication: ReplicaRequirement, broker_count: usize) -> ConfigProblem {
+fn describe_shortage(replication: ReplicaRequirement, broker_count: usize) -> Diagnostic {
     let ReplicaRequirement {
         key,
         replicas,

@@ -4,20 +4,19 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 
 use super::node::{ClusterNode, controllers};
-use crate::finding::{ConfigFinding, Suspicion};
+use crate::finding::Suspicion;
 use crate::properties::address::{Address, is_unknown_host};
 use crate::properties::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
 use crate::properties::listeners::Listener;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn voter_sets_differ(other: Detail<'_>) {
         name: "cluster/voter-sets-differ",
         code: VoterSetsDiffer,
-        severity: Error,
+        check: Error,
         message: "controller.quorum.voters differs from {other}.",
         help: "Give all nodes the same list.",
     }
@@ -25,7 +24,7 @@ declare_rules! {
     fn quorum_modes_mixed(other: Detail<'_>) {
         name: "cluster/quorum-modes-mixed",
         code: QuorumModesMixed,
-        severity: Error,
+        check: Error,
         message: "this controller has a dynamic quorum, but {other} has a static one. These nodes \
             would not form one quorum.",
         advice: "Set controller.quorum.voters on all controllers or on none. If the cluster has run, \
@@ -35,7 +34,7 @@ declare_rules! {
     fn voter_address_repeated(id: i32, host: &str, port: u16) {
         name: "cluster/voter-address-repeated",
         code: VoterAddressRepeated,
-        severity: Error,
+        check: Error,
         message: "voter {id} has the address {host}:{port} of another voter.",
         advice: "Give each voter its own host and port in controller.quorum.voters.",
     }
@@ -43,7 +42,7 @@ declare_rules! {
     fn voter_has_no_node(id: i32) {
         name: "cluster/voter-without-node",
         code: VoterWithoutNode,
-        severity: Error,
+        check: Error,
         message: "controller.quorum.voters names node {id}, but no file or service defines this \
                   controller.",
         advice: "Check node.id and process.roles of each controller, and pass the files of all \
@@ -54,19 +53,21 @@ declare_rules! {
     fn voter_port_differs(id: i32, listener: &str, port: i32, other: Detail<'_>, listed: u16) {
         name: "cluster/voter-port-differs",
         code: ListenerMismatch,
-        severity: ErrorAtFirstStart,
+        format: Warn,
+        check: Error,
+        doctor: ByState,
         message: "the listener {listener} has port {port}, but {other} has port {listed} for node \
             {id}.",
         advice: "Use the same port in the controller's listeners and in controller.quorum.voters.",
     }
 }
 
-pub fn compare(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<ConfigFinding> {
+pub fn compare(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<Diagnostic> {
     let Some(reference) = reference_node(nodes) else {
         return Vec::new();
     };
     let quorum_mismatch = |node| quorum_mismatch(node, reference);
-    let mut findings: Vec<ConfigFinding> = nodes.iter().filter_map(quorum_mismatch).collect();
+    let mut findings: Vec<Diagnostic> = nodes.iter().filter_map(quorum_mismatch).collect();
     let by_id = controllers_by_id(nodes);
     let mut destinations = BTreeSet::new();
     for (id, address) in &reference.config.quorum.voters {
@@ -117,7 +118,7 @@ fn reference_node(nodes: &[ClusterNode]) -> Option<&ClusterNode> {
 
 /// Each node of a static quorum counts a majority among its own voters (`QuorumState`). A broker
 /// may find a static quorum through bootstrap servers, but a controller would only observe it.
-fn quorum_mismatch(node: &ClusterNode, reference: &ClusterNode) -> Option<ConfigFinding> {
+fn quorum_mismatch(node: &ClusterNode, reference: &ClusterNode) -> Option<Diagnostic> {
     let quorum = &node.config.quorum;
     let other = reference.place(VOTERS);
     let finding = if quorum.is_static() && voters_differ(node, reference) {
@@ -132,13 +133,13 @@ fn quorum_mismatch(node: &ClusterNode, reference: &ClusterNode) -> Option<Config
 
 /// Only one node answers at an address, so the other voter is never reached
 /// (`KafkaNetworkChannel`). `QuorumConfig` does not check this.
-fn repeated_address(reference: &ClusterNode, id: i32, address: &Address) -> ConfigFinding {
+fn repeated_address(reference: &ClusterNode, id: i32, address: &Address) -> Diagnostic {
     let problem = voter_address_repeated(id, &address.host, address.port);
     reference.finding(VOTERS, problem)
 }
 
 /// A voter that never runs still counts for the size of the majority (`VoterSet`).
-fn voter_without_node(reference: &ClusterNode, id: i32) -> ConfigFinding {
+fn voter_without_node(reference: &ClusterNode, id: i32) -> Diagnostic {
     reference.finding(VOTERS, voter_has_no_node(id))
 }
 

@@ -5,14 +5,11 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::diagnostics::Consequence;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place};
 use krabka_format_formatter::records::ScramMechanism;
 use zeroize::Zeroizing;
 
-use super::config_finding::ConfigFinding;
 use super::history::{ClusterFacts, ScramUsers};
-use super::place::Place;
-use super::problem::ConfigProblem;
 
 /// A condition that a configuration places on the format, and the problem to report if it is not
 /// met.
@@ -20,7 +17,7 @@ use super::problem::ConfigProblem;
 pub struct Expectation {
     pub place: Place,
     pub expected: Expected,
-    pub problem: ConfigProblem,
+    pub problem: Diagnostic,
 }
 
 /// A condition on the voters or the users of a format.
@@ -56,21 +53,9 @@ pub enum Expected {
 
 impl Expectation {
     /// Returns a finding if the condition is known to be violated.
-    pub(super) fn check(self, history: &ClusterFacts<'_>) -> Option<ConfigFinding> {
-        let consequence = match self.expected {
-            // Each node starts, but they do not form one cluster.
-            Expected::Voters(_) => Consequence::Degraded,
-            // A leader may correct the recorded address, if the other voters can elect one.
-            Expected::VoterPort { .. } => Consequence::MayNotStart,
-            Expected::NoVoter { .. } => Consequence::Fails,
-            // The node starts, and only its access rules are wrong.
-            Expected::Credential { .. }
-            | Expected::Password { .. }
-            | Expected::Mechanisms(_)
-            | Expected::NoAccessControlEntries => Consequence::Note,
-        };
+    pub(super) fn check(self, history: &ClusterFacts<'_>) -> Option<Diagnostic> {
         let is_unmet = !self.expected.holds(history);
-        is_unmet.then(|| ConfigFinding::with_consequence(&self.place, self.problem, consequence))
+        is_unmet.then(|| self.problem.at(&self.place))
     }
 }
 

@@ -6,16 +6,13 @@
 use alloc::boxed::Box;
 use alloc::string::String;
 
-use krabka_format_formatter::internal::diagnostics::Consequence;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, DoctorEffect, Place};
 use krabka_format_formatter::records::ScramMechanism;
 use zeroize::Zeroizing;
 
 use super::bootstrap::Expectation;
-use super::config_finding::ConfigFinding;
 use super::history::ClusterFacts;
 use super::history::MigrationState;
-use super::place::Place;
-use super::problem::ConfigProblem;
 
 /// A possible finding, which facts about the cluster must confirm or rule out.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -23,28 +20,25 @@ pub enum Suspicion {
     /// A controller is not a super user, so it could not start a new cluster.
     LockedOut {
         place: Place,
-        problem: ConfigProblem,
+        problem: Diagnostic,
         /// Reported instead of `problem` if an ACL may grant the node access.
-        note: ConfigProblem,
+        note: Diagnostic,
     },
     /// No controller of a dynamic quorum is a super user, so several initial voters elect no leader.
     NoElection {
         place: Place,
-        problem: ConfigProblem,
+        problem: Diagnostic,
         /// Reported instead of `problem` unless a new cluster is known to have several voters.
-        note: ConfigProblem,
+        note: Diagnostic,
     },
     /// A voter listens on a different port than the voter list at `other` gives for it.
     VoterPort {
         place: Place,
-        problem: ConfigProblem,
+        problem: Diagnostic,
         other: Place,
     },
     /// An internal topic needs more brokers than were seen.
-    TooFewBrokers {
-        place: Place,
-        problem: ConfigProblem,
-    },
+    TooFewBrokers { place: Place, problem: Diagnostic },
     /// A controller authenticates to the voters with SCRAM.
     Scram(Box<ScramLogin>),
     /// The configuration works only with certain voters or users from the format.
@@ -59,17 +53,17 @@ pub struct EnabledMigration {
     pub place: Place,
     /// The problem if the cluster is new. `None` for a dedicated controller, whose first start is
     /// the regular beginning of a migration.
-    pub in_new_cluster: Option<ConfigProblem>,
+    pub in_new_cluster: Option<Diagnostic>,
     /// The lowest `metadata.version` level with which this Kafka begins a migration.
     pub lowest_level: i16,
     /// The problem if a new cluster has a lower level.
-    pub below_lowest_level: ConfigProblem,
+    pub below_lowest_level: Diagnostic,
     /// The problem if the cluster was created without a migration.
-    pub in_kraft_cluster: ConfigProblem,
+    pub in_kraft_cluster: Diagnostic,
 }
 
 impl EnabledMigration {
-    fn check(self, history: &ClusterFacts<'_>) -> Option<ConfigFinding> {
+    fn check(self, history: &ClusterFacts<'_>) -> Option<Diagnostic> {
         let is_too_old = (history.bootstrap_level).is_some_and(|level| level < self.lowest_level);
         let problem = match history.migration {
             None if !history.is_bootstrapped && is_too_old => self.below_lowest_level,
@@ -82,20 +76,16 @@ impl EnabledMigration {
                 MigrationState::Waiting | MigrationState::Copied | MigrationState::Undefined(_),
             ) => return None,
         };
-        let consequence = if problem.severity().is_note() {
+        let consequence = if !problem.is_fatal() {
             // The Kafka version is unknown, and Kafka 4 ignores the setting.
-            Consequence::Unknown
+            DoctorEffect::Unknown
         } else if history.has_other_voters {
             // Only the setting of the leader counts.
-            Consequence::MayNotStart
+            DoctorEffect::MayNotStart
         } else {
-            Consequence::Fails
+            DoctorEffect::Fails
         };
-        Some(ConfigFinding::with_consequence(
-            &self.place,
-            problem,
-            consequence,
-        ))
+        Some(problem.at(&self.place).with_effect(consequence))
     }
 }
 
@@ -109,15 +99,15 @@ pub struct ScramLogin {
     pub user: Option<Zeroizing<String>>,
     pub lists_several_voters: bool,
     /// The problem if the quorum has several voters.
-    pub between_voters: ConfigProblem,
+    pub between_voters: Diagnostic,
     /// The problem if the node is the sole voter, but its configuration lists more.
-    pub once_voters_are_added: ConfigProblem,
+    pub once_voters_are_added: Diagnostic,
     /// The problem if the node is the sole voter, and the cluster lacks the user.
-    pub user_missing: ConfigProblem,
+    pub user_missing: Diagnostic,
 }
 
 impl ScramLogin {
-    fn check(self, history: &ClusterFacts<'_>) -> Option<ConfigFinding> {
+    fn check(self, history: &ClusterFacts<'_>) -> Option<Diagnostic> {
         if history.is_sole_voter {
             let problem = if self.is_user_missing(history) {
                 self.user_missing
@@ -126,16 +116,16 @@ impl ScramLogin {
             } else {
                 return None;
             };
-            return Some(ConfigFinding::new(&self.place, problem));
+            return Some(problem.at(&self.place));
         }
         // The other voters may have a leader already, which knows the users.
         let consequence = if history.has_run {
-            Consequence::MayNotStart
+            DoctorEffect::MayNotStart
         } else {
-            Consequence::Fails
+            DoctorEffect::Fails
         };
         (self.lists_several_voters || history.has_other_voters)
-            .then(|| ConfigFinding::with_history(&self.place, self.between_voters, consequence))
+            .then(|| self.between_voters.at(&self.place).with_effect(consequence))
     }
 
     fn is_user_missing(&self, history: &ClusterFacts<'_>) -> bool {
@@ -152,7 +142,7 @@ impl Suspicion {
     }
 
     /// Returns the finding, or `None` if `history` rules it out.
-    pub fn resolve(self, history: &ClusterFacts<'_>) -> Option<ConfigFinding> {
+    pub fn resolve(self, history: &ClusterFacts<'_>) -> Option<Diagnostic> {
         match self {
             Self::LockedOut {
                 place,
@@ -165,10 +155,7 @@ impl Suspicion {
                 note,
             } => {
                 let is_certain = history.has_other_voters && !history.has_run;
-                Some(ConfigFinding::new(
-                    &place,
-                    if is_certain { problem } else { note },
-                ))
+                Some((if is_certain { problem } else { note }).at(&place))
             }
             Self::VoterPort {
                 place,
@@ -177,7 +164,7 @@ impl Suspicion {
             } => Some(voter_port(&place, problem, history).contradicted_by(other)),
             // The configuration of one node cannot show the other brokers, but its log does.
             Self::TooFewBrokers { .. } if history.has_other_brokers => None,
-            Self::TooFewBrokers { place, problem } => Some(ConfigFinding::new(&place, problem)),
+            Self::TooFewBrokers { place, problem } => Some(problem.at(&place)),
             Self::Scram(login) => login.check(history),
             Self::Format(expectation) => expectation.check(history),
             Self::Migration(migration) => migration.check(history),
@@ -187,29 +174,29 @@ impl Suspicion {
 
 fn locked_out(
     place: &Place,
-    problem: ConfigProblem,
-    note: ConfigProblem,
+    problem: Diagnostic,
+    note: Diagnostic,
     history: &ClusterFacts<'_>,
-) -> ConfigFinding {
+) -> Diagnostic {
     if !history.has_other_voters && history.has_access_control_entries {
         // A sole voter needs no votes, and an ACL may grant its broker access.
-        return ConfigFinding::new(place, note);
+        return note.at(place);
     }
     // The other voters may have a leader already.
     let consequence = if history.has_other_voters && history.has_run {
-        Consequence::Unknown
+        DoctorEffect::Unknown
     } else {
-        Consequence::Fails
+        DoctorEffect::Fails
     };
-    ConfigFinding::with_history(place, problem, consequence)
+    problem.at(place).with_effect(consequence)
 }
 
-fn voter_port(place: &Place, problem: ConfigProblem, history: &ClusterFacts<'_>) -> ConfigFinding {
+fn voter_port(place: &Place, problem: Diagnostic, history: &ClusterFacts<'_>) -> Diagnostic {
     // The other voters may reach this one through a forwarded port.
     let consequence = if history.has_other_voters {
-        Consequence::Unknown
+        DoctorEffect::Unknown
     } else {
-        Consequence::Fails
+        DoctorEffect::Fails
     };
-    ConfigFinding::with_history(place, problem, consequence)
+    problem.at(place).with_effect(consequence)
 }

@@ -3,19 +3,19 @@
 
 use alloc::string::String;
 
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
+
 use super::configure::{self, CLUSTER_ID, JMX_PORT, NON_CONFIG_VARIABLES};
 use super::shell::{ScriptState, known_value};
 use super::{misnamed, service_links, stock_config};
-use crate::finding::ConfigFinding;
 use crate::properties::dialect::Dialect;
 use crate::properties::keys;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn service_hides_defaults(name: &str) {
         name: "images/service-hides-defaults",
         code: StartScript,
-        severity: Error,
+        check: Error,
         message: "the image's start script fails: it drops its default configuration because of \
                   {name}, which Kubernetes sets for a Service.",
         help: "Set enableServiceLinks: false in the pod.",
@@ -48,7 +48,7 @@ const DEFAULT_CONFIG: [(&str, &str); 10] = [
     ("log.segment.bytes", "1073741824"),
 ];
 
-pub(super) fn run(shell: &mut ScriptState<'_>) -> Result<(), ConfigFinding> {
+pub(super) fn run(shell: &mut ScriptState<'_>) -> Result<(), Diagnostic> {
     let misnamed = misnamed::find_bitnami_names(shell);
     shell.set_default(CLUSTER_ID, DEFAULT_CLUSTER_ID);
     shell.result.cluster_id = shell.get(CLUSTER_ID).cloned();
@@ -77,7 +77,7 @@ pub(super) fn run(shell: &mut ScriptState<'_>) -> Result<(), ConfigFinding> {
 
 /// Writes `server.properties` (`KafkaDockerWrapper.prepareServerConfigs`). A single variable that
 /// sets a key disables the whole default configuration.
-fn write_config(shell: &mut ScriptState<'_>) -> Result<(), ConfigFinding> {
+fn write_config(shell: &mut ScriptState<'_>) -> Result<(), Diagnostic> {
     let has_file = if let Some(bytes) = shell.file(MOUNTED_CONFIG)? {
         shell.copy_properties(MOUNTED_CONFIG, &bytes)?
     } else {

@@ -3,17 +3,17 @@
 use alloc::format;
 use alloc::string::String;
 
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
+
 use super::shell::{ScriptState, known_value};
-use crate::finding::ConfigFinding;
 use crate::mask::masked;
 use crate::properties::keys;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn controller_advertises() {
         name: "images/controller-advertises",
         code: StartScript,
-        severity: Error,
+        check: Error,
         message: "the image's start script fails: KAFKA_ADVERTISED_LISTENERS is not supported on \
                   a KRaft controller.",
         help: "Remove the variable.",
@@ -22,7 +22,7 @@ declare_rules! {
     fn dynamic_quorum() {
         name: "images/dynamic-quorum",
         code: StartScript,
-        severity: Error,
+        check: Error,
         message: "the image's start script fails: it cannot format a controller of a dynamic \
                   quorum.",
         help: "Set KAFKA_CONTROLLER_QUORUM_VOTERS, or replace the image's command.",
@@ -97,7 +97,7 @@ pub(super) fn advertises_tls(shell: &ScriptState<'_>) -> Option<bool> {
 pub(super) fn derive_tls_stores(
     shell: &mut ScriptState<'_>,
     uses_tls: Option<bool>,
-) -> Result<(), ConfigFinding> {
+) -> Result<(), Diagnostic> {
     let client_auth = shell.text("KAFKA_SSL_CLIENT_AUTH");
     let has_client_auth =
         client_auth.map(|text| text.contains("required") || text.contains("requested"));
@@ -132,7 +132,7 @@ fn derive_from_secret_file(
     subject: &str,
     kind: SecretFileKind,
     is_needed: Option<bool>,
-) -> Result<(), ConfigFinding> {
+) -> Result<(), Diagnostic> {
     let (source, derived) = match kind {
         SecretFileKind::Store => ("FILENAME", "LOCATION"),
         SecretFileKind::Password => ("CREDENTIALS", "PASSWORD"),
@@ -188,8 +188,6 @@ pub(super) fn require_static_quorum(shell: &mut ScriptState<'_>) {
 }
 
 /// Returns whether a start script's error comes from its format, which a command may leave out.
-pub fn is_format_failure(fault: &ConfigFinding) -> bool {
-    fault
-        .rule()
-        .is_some_and(|rule| rule.name == "images/dynamic-quorum")
+pub fn is_format_failure(fault: &Diagnostic) -> bool {
+    fault.rule_name() == Some("images/dynamic-quorum")
 }

@@ -6,20 +6,20 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
+
 use super::configure::{
     self, ADVERTISED, CLUSTER_ID, JMX_PORT, LISTENERS, NON_CONFIG_VARIABLES, ROLES,
 };
 use super::shell::{ScriptState, known_value, some_builds_need};
 use super::{misnamed, service_links};
-use crate::finding::ConfigFinding;
 use crate::image_table::image::Image;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn deprecated(name: &str) {
         name: "images/deprecated",
         code: StartScript,
-        severity: Error,
+        check: Error,
         message: "the image's start script fails: {name} is deprecated.",
         help: "Use KAFKA_ADVERTISED_LISTENERS.",
     }
@@ -27,7 +27,7 @@ declare_rules! {
     fn proxy_port() {
         name: "images/proxy-port",
         code: StartScript,
-        severity: Error,
+        check: Error,
         message: "the image's start script fails: KAFKA_REST_PORT is deprecated.",
         help: "Use KAFKA_REST_LISTENERS.",
     }
@@ -35,7 +35,7 @@ declare_rules! {
     fn listeners_without_names() {
         name: "images/listeners-without-names",
         code: StartScript,
-        severity: Error,
+        check: Error,
         message: "the image's start script fails: without KAFKA_LISTENERS, it derives listeners \
                   without names, which Kafka refuses.",
         help: "Set KAFKA_LISTENERS.",
@@ -91,7 +91,7 @@ enum Utility {
     Ub,
 }
 
-pub(super) fn run(shell: &mut ScriptState<'_>, image: Image) -> Result<(), ConfigFinding> {
+pub(super) fn run(shell: &mut ScriptState<'_>, image: Image) -> Result<(), Diagnostic> {
     let utility = if image == Image::ConfluentLocal || shell.dialect.is_at_least(4, 1) {
         Utility::Ub
     } else {
@@ -177,7 +177,7 @@ fn check_mode(shell: &mut ScriptState<'_>, utility: Utility) {
     }
 }
 
-fn derive_variables(shell: &mut ScriptState<'_>, image: Image) -> Result<(), ConfigFinding> {
+fn derive_variables(shell: &mut ScriptState<'_>, image: Image) -> Result<(), Diagnostic> {
     if image != Image::ConfluentLocal {
         check_derived_listeners(shell);
     }
@@ -207,7 +207,7 @@ fn write_config(
     shell: &mut ScriptState<'_>,
     image: Image,
     utility: Utility,
-) -> Result<(), ConfigFinding> {
+) -> Result<(), Diagnostic> {
     for variable in shell.with_prefix("KAFKA_") {
         let name = variable.name.as_str();
         let is_for_rest_proxy = image == Image::ConfluentLocal && name.starts_with("KAFKA_REST_");

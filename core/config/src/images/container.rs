@@ -2,9 +2,9 @@
 
 use alloc::string::String;
 
+use krabka_format_formatter::internal::diagnostics::Place;
 use zeroize::Zeroizing;
 
-use crate::finding::Place;
 use crate::properties::entry::Entry;
 use crate::properties::providers::Sources;
 

@@ -4,18 +4,19 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::internal::diagnostics::declare_rules;
+
 use super::bitnami::names::{CLUSTER_IDS, PREFIX};
 use super::configure::CLUSTER_ID;
 use super::shell::ScriptState;
-use crate::finding::ConfigFinding;
 use crate::properties::keys;
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 
 declare_rules! {
     fn prefix_not_read(name: &str, meant: &str) {
         name: "images/prefix-not-read",
         code: StartScript,
-        severity: Error,
+        check: Error,
         message: "the image's start script fails: this image does not read KAFKA_CFG_*, which \
                   are Bitnami's names.",
         help: "Rename {name} to {meant}, and the others likewise. A node that has run must keep \
@@ -25,7 +26,7 @@ declare_rules! {
     fn needed_not_read(name: &str, meant: &str) {
         name: "images/needed-not-read",
         code: StartScript,
-        severity: Error,
+        check: Error,
         message: "the image's start script fails: this image does not read {name}.",
         help: "Rename it to {meant}.",
     }
@@ -33,7 +34,7 @@ declare_rules! {
     fn not_read(name: &str, meant: &str) {
         name: "images/not-read",
         code: VariableNotRead,
-        severity: Note,
+        check: Note,
         message: "this image does not read {name}.",
         help: "Rename it to {meant}, or remove it.",
     }
@@ -41,7 +42,9 @@ declare_rules! {
     fn authorizer_not_read(name: &str, meant: &str) {
         name: "images/authorizer-not-read",
         code: VariableNotRead,
-        severity: DeploymentDefect,
+        format: Silent,
+        check: Defect,
+        doctor: Note,
         message: "this image does not read {name}, so the node allows every request.",
         help: "Rename it to {meant}.",
     }
@@ -49,7 +52,7 @@ declare_rules! {
     fn not_read_for_disks(name: &str, meant: &str, harm: StaticText) {
         name: "images/not-read-for-disks",
         code: VariableNotRead,
-        severity: Note,
+        check: Note,
         message: "this image does not read {name}.",
         help: "Remove the variable. Rename it to {meant} only for a node that has never run: a \
                node that has run {harm}.",
@@ -112,7 +115,7 @@ pub(super) fn report(shell: &mut ScriptState<'_>, mut misnamed: Vec<Misnamed>) {
             Some(consequence) => not_read_for_disks(&given, &intended, StaticText(consequence)),
             None => not_read(&given, &intended),
         };
-        let note = ConfigFinding::new(shell.place(&given), problem);
+        let note = problem.at(shell.place(&given));
         shell.result.script_notes.push(note);
     }
 }

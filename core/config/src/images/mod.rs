@@ -22,10 +22,9 @@ pub use apache::key_without_prefix;
 pub use container::{Container, Variable};
 pub use translation::Translation;
 
-use crate::finding::ConfigFinding;
-
 use crate::image_table::image::Image;
 use crate::properties::dialect::Dialect;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use shell::ScriptState;
 
 /// Simulates an image's start script, up to the point where it starts Kafka.
@@ -36,7 +35,7 @@ pub fn run_script(
     image: Image,
     dialect: Dialect,
     container: &Container<'_>,
-) -> Result<Translation, ConfigFinding> {
+) -> Result<Translation, Diagnostic> {
     let mut shell = ScriptState::new(container, dialect);
     match image {
         Image::Apache => apache::run(&mut shell)?,

@@ -4,14 +4,15 @@
 
 use alloc::format;
 
+use krabka_format_formatter::internal::diagnostics::declare_rules;
+
 use super::shell::ScriptState;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn address_of_service(name: &str) {
         name: "images/address-of-service",
         code: StartScript,
-        severity: Error,
+        check: Error,
         message: "the image's start script fails: it misreads {name}, which Kubernetes sets to \
                   the address of a Service.",
         help: "Set enableServiceLinks: false in the pod.",

@@ -9,25 +9,24 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::ErrorKind;
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, Place, declare_rules};
 use krabka_format_formatter::internal::java::properties::load_with_lines;
 use zeroize::Zeroizing;
 
 use super::container::{Container, Variable};
 use super::translation::Translation;
-use crate::finding::{ConfigFinding, ConfigProblem, Place};
 use crate::java::properties::loads_unchanged;
 use crate::mask::masked;
 use crate::properties::dialect::Dialect;
 use crate::properties::entry::Entry;
 use crate::properties::node_environment::JAVA_OPTIONS;
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 
 declare_rules! {
     fn needs(name: &str, reason: StaticText) {
         name: "images/needs",
         code: StartScript,
-        severity: Error,
+        check: Error,
         message: "the image's start script fails: it needs {name}{reason}.",
         advice: "Set the named variable in the container's environment.",
     }
@@ -35,7 +34,7 @@ declare_rules! {
     pub(crate) fn some_builds_need(name: &str) {
         name: "images/some-builds-need",
         code: StartScriptVaries,
-        severity: Note,
+        check: Note,
         message: "the image's start script may fail without {name}.",
         help: "Set the variable.",
     }
@@ -43,7 +42,7 @@ declare_rules! {
     fn file_missing(name: &str, path: &str) {
         name: "images/file-missing",
         code: NotFound,
-        severity: Error,
+        check: Error,
         message: "{name} needs the file {path}, which is missing",
         advice: "Mount the file at that path, or correct the variable.",
     }
@@ -51,7 +50,7 @@ declare_rules! {
     fn malformed_escape(error: Detail<'_>, source: &str) {
         name: "images/malformed-escape",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "{error}",
         help: "In {source}, write each \\ as \\\\.",
         meaning: "a variable puts an invalid Unicode escape into the generated server.properties.",
@@ -61,7 +60,7 @@ declare_rules! {
     fn several_lines(name: &str) {
         name: "images/several-lines",
         code: ValueAsTyped,
-        severity: Note,
+        check: Note,
         message: "{name} has several lines, and Kafka reads each line as a separate key.",
         help: "Join the lines, or end each with \\.",
     }
@@ -69,7 +68,7 @@ declare_rules! {
     fn trailing_backslash(name: &str) {
         name: "images/trailing-backslash",
         code: ValueAsTyped,
-        severity: Note,
+        check: Note,
         message: "{name} ends with \\, so the image's script may join another variable to it.",
         help: "Write \\\\.",
     }
@@ -77,7 +76,7 @@ declare_rules! {
     fn beyond_ascii(name: &str) {
         name: "images/beyond-ascii",
         code: ValueAsTyped,
-        severity: Note,
+        check: Note,
         message: "{name} has non-ASCII characters, which Kafka reads as ISO-8859-1.",
         help: "Write \\uXXXX.",
     }
@@ -189,8 +188,8 @@ impl<'a> ScriptState<'a> {
     }
 
     /// Records that the script fails because of the variable `name`.
-    pub(super) fn refuse(&mut self, name: &str, problem: ConfigProblem) {
-        let refusal = ConfigFinding::new(self.place(name), problem);
+    pub(super) fn refuse(&mut self, name: &str, problem: Diagnostic) {
+        let refusal = problem.at(self.place(name));
         if refusal.place() == self.container.place {
             self.missing_variables.push(name.into());
         }
@@ -200,8 +199,8 @@ impl<'a> ScriptState<'a> {
     }
 
     /// Adds a note about the variable `name`, unless it is a duplicate.
-    pub(super) fn note(&mut self, name: &str, problem: ConfigProblem) {
-        let note = ConfigFinding::new(self.place(name), problem);
+    pub(super) fn note(&mut self, name: &str, problem: Diagnostic) {
+        let note = problem.at(self.place(name));
         if !self.result.script_notes.contains(&note) {
             self.result.script_notes.push(note);
         }
@@ -229,7 +228,7 @@ impl<'a> ScriptState<'a> {
     }
 
     /// Returns the bytes of a file, or `None` if it is not there or the files cannot be read.
-    pub(super) fn file(&self, path: &str) -> Result<Option<Zeroizing<Vec<u8>>>, ConfigFinding> {
+    pub(super) fn file(&self, path: &str) -> Result<Option<Zeroizing<Vec<u8>>>, Diagnostic> {
         match self.container.files.map(|files| files.file(path)) {
             None => Ok(None),
             Some(Ok(bytes)) => Ok(Some(Zeroizing::new(bytes))),
@@ -238,27 +237,20 @@ impl<'a> ScriptState<'a> {
                     Ok(None)
                 }
                 _ => {
-                    let problem = ConfigProblem::from_error(fault.code(), &fault.at(masked(path)));
-                    Err(ConfigFinding::new(self.container.place, problem))
+                    let problem = Diagnostic::new(fault.code(), &fault.at(masked(path)));
+                    Err(problem.at(self.container.place))
                 }
             },
         }
     }
 
     /// Returns `$(cat PATH)`. The variable `source` names the file.
-    pub(super) fn read_text(
-        &self,
-        path: &str,
-        source: &str,
-    ) -> Result<VariableValue, ConfigFinding> {
+    pub(super) fn read_text(&self, path: &str, source: &str) -> Result<VariableValue, Diagnostic> {
         if self.container.files.is_none() {
             return Ok(None);
         }
         let Some(bytes) = self.file(path)? else {
-            return Err(ConfigFinding::new(
-                self.place(source),
-                file_missing(source, path),
-            ));
+            return Err(file_missing(source, path).at(self.place(source)));
         };
         Ok(known_value(
             String::from_utf8_lossy(&bytes).trim_end_matches('\n'),
@@ -266,11 +258,7 @@ impl<'a> ScriptState<'a> {
     }
 
     /// Adds the entries of a properties file. Returns whether the file has anything but whitespace.
-    pub(super) fn copy_properties(
-        &mut self,
-        path: &str,
-        bytes: &[u8],
-    ) -> Result<bool, ConfigFinding> {
+    pub(super) fn copy_properties(&mut self, path: &str, bytes: &[u8]) -> Result<bool, Diagnostic> {
         self.load(self.container.place, path, bytes)?;
         Ok(bytes.iter().any(|byte| *byte > b' '))
     }
@@ -299,7 +287,7 @@ impl<'a> ScriptState<'a> {
         &mut self,
         key: &str,
         variable: &Variable,
-    ) -> Result<(), ConfigFinding> {
+    ) -> Result<(), Diagnostic> {
         let Some(value) = &variable.value else {
             self.set_property(key, None, &variable.name);
             return Ok(());
@@ -321,15 +309,15 @@ impl<'a> ScriptState<'a> {
         } else {
             return Ok(());
         };
-        let note = ConfigFinding::new(&variable.place, problem);
+        let note = problem.at(&variable.place);
         self.result.script_notes.push(note);
         Ok(())
     }
 
     /// Adds the entries that Java loads from the bytes of `source`, and returns their number.
-    fn load(&mut self, place: &Place, source: &str, bytes: &[u8]) -> Result<usize, ConfigFinding> {
+    fn load(&mut self, place: &Place, source: &str, bytes: &[u8]) -> Result<usize, Diagnostic> {
         let pairs = load_with_lines(bytes)
-            .map_err(|(_, error)| ConfigFinding::new(place, malformed_escape(&error, source)))?;
+            .map_err(|(_, error)| malformed_escape(&error, source).at(place))?;
         let count = pairs.len();
         let entry = |(_, key, value)| Entry::at(place.clone(), key, Some(Zeroizing::new(value)));
         self.result.entries.extend(pairs.into_iter().map(entry));

@@ -5,10 +5,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
+use krabka_format_formatter::internal::diagnostics::Place;
 
 use super::shell::known_value;
 use super::{Container, Translation, Variable, run_script};
-use crate::finding::Place;
 use crate::image_table::Image;
 use crate::properties::providers::Sources;
 use crate::properties::release::parse_version;

@@ -3,10 +3,10 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place};
 use zeroize::Zeroizing;
 
 use super::container::Variable;
-use crate::finding::{ConfigFinding, Place};
 use crate::properties::entry::Entry;
 
 /// The configuration that an image's start script generates from the environment variables.
@@ -16,9 +16,9 @@ pub struct Translation {
     pub entries: Vec<Entry>,
     /// The errors on which the script itself exits. They do not apply if another command replaces
     /// it.
-    pub script_faults: Vec<ConfigFinding>,
+    pub script_faults: Vec<Diagnostic>,
     /// The notes on values that the script changes by accident.
-    pub script_notes: Vec<ConfigFinding>,
+    pub script_notes: Vec<Diagnostic>,
     /// The cluster id with which the script formats: a variable or the image's default, if any.
     pub cluster_id: Option<Variable>,
     /// True if the script would format an empty volume with a random cluster id.

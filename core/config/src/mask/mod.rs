@@ -9,24 +9,25 @@
 //! | source lines | `masked_lines` | names, and allowlisted values |
 //! | a line of Kafka's log | `masked_log_line` | the unquoted parts |
 //! | a log line about a secret | `masked_log_line` | only known names |
-//! | a message based on a Kubernetes Secret | [`MarkedMessage`] | the parts that come from no file |
+//! | a message based on a Kubernetes Secret | `MarkedMessage` | the parts that come from no file |
 //!
 //! Rules see the real value. Only their messages are masked.
 
 pub mod known;
-mod quoting;
 mod secret;
 pub use secret::Secret;
 pub mod value;
 
 use alloc::borrow::Cow;
+use alloc::string::ToString as _;
+use alloc::sync::Arc;
 use core::fmt;
 
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, InputName, Place};
 use krabka_format_formatter::internal::shown::Shown;
 
 use known::ValueSyntax;
 pub use known::is_name_of_secret;
-pub use quoting::{MarkedMessage, Quoted};
 
 /// Returns whether a text contains a possible secret: see [`value::secret_suffix`].
 pub fn has_secret(text: &str) -> bool {
@@ -47,5 +48,33 @@ pub struct Masked<'a>(pub &'a str);
 impl fmt::Display for Masked<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         Shown(&masked(self.0)).fmt(f)
+    }
+}
+
+/// Wraps the name of a service or a variable for a [`Place`].
+pub fn input_name(text: Arc<str>) -> InputName {
+    let masked = Masked(&text).to_string();
+    InputName { text, masked }
+}
+
+/// Sets the Compose service or the pod to which a line applies.
+pub trait InService {
+    #[must_use]
+    fn in_service(self, service: Option<&Arc<str>>) -> Self;
+}
+
+impl InService for Place {
+    fn in_service(mut self, service: Option<&Arc<str>>) -> Self {
+        if let Self::Line(line) = &mut self {
+            line.service = service.cloned().map(input_name);
+        }
+        self
+    }
+}
+
+impl InService for Diagnostic {
+    fn in_service(self, service: Option<&Arc<str>>) -> Self {
+        let place = self.place().clone().in_service(service);
+        self.at(&place)
     }
 }

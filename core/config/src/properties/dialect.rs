@@ -6,35 +6,38 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::features::MetadataVersion;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::features::{
     Build, ConfigBehavior, KafkaRelease, KafkaVersion, Patches, ToolBehavior,
 };
 
 use crate::definitions::{Definitions, Scope};
-use crate::finding::{ConfigFinding, ConfigProblem};
-use crate::rule::declare_rules;
 
 declare_rules! {
-    pub(crate) fn refused_by_kafka_4(fault: &ConfigProblem) {
+    pub(crate) fn refused_by_kafka_4(fault: &Diagnostic) {
         name: "values/refused-by-kafka-4",
         code: ValueRefused,
-        severity: NeedsVersion,
+        format: Silent,
+        check: NeedsVersion,
+        doctor: Note,
         message: "every Apache Kafka 4.x would refuse this value: {fault}",
         help: "(For Kafka 3.x, pass --kafka-version.)",
     }
 
-    pub(super) fn refused_by_some(releases: &str, fault: &ConfigProblem) {
+    pub(super) fn refused_by_some(releases: &str, fault: &Diagnostic) {
         name: "values/refused-by-some",
         code: ValueRefused,
-        severity: NeedsVersion,
+        format: Silent,
+        check: NeedsVersion,
+        doctor: Note,
         message: "Apache Kafka {releases} would refuse this value: {fault}",
         advice: "Pass --kafka-version, or choose a value that all versions accept.",
     }
 
-    pub(crate) fn refused_by_some_builds(releases: &str, fault: &ConfigProblem) {
+    pub(crate) fn refused_by_some_builds(releases: &str, fault: &Diagnostic) {
         name: "values/refused-by-some-builds",
         code: ValueRefused,
-        severity: Note,
+        check: Note,
         message: "Apache Kafka {releases} would refuse this value: {fault}",
         advice: "Verify that your build of Kafka accepts the value, or choose one that all accept.",
     }
@@ -45,9 +48,11 @@ declare_rules! {
 pub(super) const OLDEST_ASSUMED_RELEASE: (u16, u16) = (3, 9);
 
 /// Returns whether a finding concerns only Kafka versions before the latest.
-pub fn spares_latest_kafka(finding: &ConfigFinding) -> bool {
-    let rule = finding.for_kafka_since(Some(KafkaRelease::LATEST)).rule();
-    rule.is_some_and(|rule| rule.name == "values/refused-by-some")
+pub fn spares_latest_kafka(finding: &Diagnostic) -> bool {
+    finding
+        .for_kafka_since(Some(KafkaRelease::LATEST))
+        .rule_name()
+        == Some("values/refused-by-some")
 }
 
 /// The Kafka version whose rules apply to a configuration and to `kafka-storage`.
@@ -114,8 +119,8 @@ impl Dialect {
     pub(super) fn uncertain_refusal(
         self,
         releases: &[KafkaRelease],
-        fault: &ConfigProblem,
-    ) -> ConfigProblem {
+        fault: &Diagnostic,
+    ) -> Diagnostic {
         let names: Vec<&str> = releases.iter().map(|release| release.name()).collect();
         let mut since_kafka_4 =
             KafkaRelease::all().filter(|release| !release.config().has_zookeeper_mode);

@@ -4,19 +4,18 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::java::text::trim;
 
 use super::entry::Entry;
 use super::keys::consequence_of_change;
 use crate::definitions::{Key, Scope};
-use crate::finding::ConfigFinding;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn key_repeated(key: &str, earlier: usize) {
         name: "reading/key-repeated",
         code: RepeatedKey,
-        severity: Note,
+        check: Note,
         message: "{key} has a different value in line {earlier}, which Kafka ignores.",
         help: "Remove the unwanted line.",
     }
@@ -24,7 +23,7 @@ declare_rules! {
     fn key_repeated_for_disks(key: &str, earlier: usize) {
         name: "reading/key-repeated-for-disks",
         code: RepeatedKey,
-        severity: Note,
+        check: Note,
         message: "{key} has a different value in line {earlier}, which Kafka ignores.",
         help: "Remove one of the lines. A node that has run must keep the value with which it has \
             run.",
@@ -33,8 +32,9 @@ declare_rules! {
     fn conflict_markers() {
         name: "reading/conflict-markers",
         code: ConflictMarkers,
-        severity: Defect,
-        in_format: RefusesAnyFormat,
+        format: Refuse,
+        check: Defect,
+        doctor: Note,
         message: "the file has merge conflict markers, and Kafka reads the lines of both sides.",
         help: "Resolve the conflict.",
     }
@@ -44,9 +44,9 @@ declare_rules! {
 const CONFLICT_MARKERS: [&str; 2] = ["<<<<<<<", ">>>>>>>"];
 
 /// Returns the notes on the entries of one file.
-pub fn find(entries: &[Entry]) -> Vec<ConfigFinding> {
+pub fn find(entries: &[Entry]) -> Vec<Diagnostic> {
     let marker = entries.iter().find(|entry| is_marker(entry));
-    let marker = marker.map(|entry| ConfigFinding::new(&entry.place, conflict_markers()));
+    let marker = marker.map(|entry| conflict_markers().at(&entry.place));
     marker
         .into_iter()
         .chain(duplicate_key_notes(entries))
@@ -60,7 +60,7 @@ fn is_marker(entry: &Entry) -> bool {
 }
 
 /// Returns a note for each key whose last value differs from an earlier one.
-fn duplicate_key_notes(entries: &[Entry]) -> impl Iterator<Item = ConfigFinding> {
+fn duplicate_key_notes(entries: &[Entry]) -> impl Iterator<Item = Diagnostic> {
     let mut last_entries = BTreeMap::new();
     let mut notes = BTreeMap::new();
     // The `=======` line of a conflict is parsed as an empty key.
@@ -80,7 +80,7 @@ fn value(entry: &Entry) -> Option<&str> {
     entry.value.as_deref().map(|value| trim(value))
 }
 
-fn duplicate_key_note(earlier: &Entry, last: &Entry) -> ConfigFinding {
+fn duplicate_key_note(earlier: &Entry, last: &Entry) -> Diagnostic {
     // Print only Kafka's own keys: after a forgotten backslash, part of a secret is parsed as a
     // key.
     let is_kafka_key = Key::find(Scope::Broker, &last.key).is_some();
@@ -89,5 +89,5 @@ fn duplicate_key_note(earlier: &Entry, last: &Entry) -> ConfigFinding {
         Some(_) => key_repeated_for_disks(key, earlier.place.number()),
         None => key_repeated(key, earlier.place.number()),
     };
-    ConfigFinding::new(&last.place, problem)
+    problem.at(&last.place)
 }

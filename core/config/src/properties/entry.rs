@@ -3,10 +3,8 @@
 use alloc::string::String;
 
 use krabka_format_formatter::Code;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place};
 use zeroize::Zeroizing;
-
-use super::refusal::Refusal;
-use crate::finding::Place;
 
 /// A key and its value, from a file or from a variable.
 #[derive(derive_more::Debug, Clone)]
@@ -23,10 +21,12 @@ pub struct Entry {
 impl Entry {
     /// Parses the `KEY=VALUE` of `--override`. As in `kafka-server-start`, it has no escapes. The
     /// error does not quote the argument, which may be a secret.
-    pub fn of_override(pair: &str) -> Result<Self, Refusal> {
+    pub fn of_override(pair: &str) -> Result<Self, Diagnostic> {
         let parts = pair.split_once('=').filter(|(key, _)| !key.is_empty());
-        let refusal =
-            || Refusal::new(Code::Usage, "argument --override: expected KEY=VALUE").only_ours();
+        let refusal = || {
+            Diagnostic::new(Code::Usage, "argument --override: expected KEY=VALUE")
+                .stricter_than_kafka()
+        };
         let (key, value) = parts.ok_or_else(refusal)?;
         Ok(Self::at(
             Place::Override,

@@ -4,8 +4,10 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place};
+
 use super::server_properties::ServerProperties;
-use crate::finding::{ConfigFinding, Place, Suspicion};
+use crate::finding::Suspicion;
 
 /// The files that a node opens at startup, and that the check has not read.
 #[derive(Debug, Default)]
@@ -27,7 +29,7 @@ pub struct NeededStore {
 /// The findings about one node.
 #[derive(Debug, Default)]
 pub(crate) struct NodeFindings {
-    pub(crate) reported: Vec<ConfigFinding>,
+    pub(crate) reported: Vec<Diagnostic>,
     /// The findings that depend on the node's disks or on its format command.
     pub(crate) suspicions: Vec<Suspicion>,
     pub(crate) not_checked: BTreeSet<String>,
@@ -38,7 +40,7 @@ pub(crate) struct NodeFindings {
 
 impl NodeFindings {
     /// Adds a finding, unless it is a duplicate.
-    pub(crate) fn add(&mut self, finding: ConfigFinding) {
+    pub(crate) fn add(&mut self, finding: Diagnostic) {
         if self
             .seen
             .insert((finding.place().without_key(), finding.text().into()))
@@ -47,14 +49,14 @@ impl NodeFindings {
         }
     }
 
-    pub(crate) fn extend(&mut self, finding: Option<ConfigFinding>) {
+    pub(crate) fn extend(&mut self, finding: Option<Diagnostic>) {
         if let Some(finding) = finding {
             self.add(finding);
         }
     }
 
     /// Returns the value, or reports the error and returns `None`.
-    pub(crate) fn ok_or_report<T>(&mut self, result: Result<T, ConfigFinding>) -> Option<T> {
+    pub(crate) fn ok_or_report<T>(&mut self, result: Result<T, Diagnostic>) -> Option<T> {
         result.map_err(|finding| self.add(finding)).ok()
     }
 
@@ -69,7 +71,7 @@ impl NodeFindings {
 pub(crate) fn read_if_known<T>(
     file: &ServerProperties<'_>,
     key: &str,
-    read: impl FnOnce(&ServerProperties<'_>) -> Result<T, ConfigFinding>,
+    read: impl FnOnce(&ServerProperties<'_>) -> Result<T, Diagnostic>,
     findings: &mut NodeFindings,
 ) -> Option<T> {
     file.is_final(key)

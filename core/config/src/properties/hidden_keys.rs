@@ -3,22 +3,21 @@
 
 use alloc::string::String;
 
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, Place, declare_rules};
 use krabka_format_formatter::internal::pasted;
 
 use super::entry::Entry;
 use super::keys;
 use crate::definitions::{Key, Scope};
-use crate::finding::{ConfigFinding, Place};
-use crate::rule::declare_rules;
 use crate::text::first_wide_line;
 
 declare_rules! {
     fn hidden_key(key: &str, character: Detail<'_>) {
         name: "reading/hidden-key",
         code: ValueAsTyped,
-        severity: Defect,
-        in_format: RefusesNewPath,
+        format: Refuse if NewPath else Warn,
+        check: Defect,
+        doctor: Note,
         message: "Kafka does not see {key}, since its name includes {character}.",
         help: "Remove that character.",
     }
@@ -26,7 +25,9 @@ declare_rules! {
     fn mixed_encodings() {
         name: "reading/mixed-encodings",
         code: ServerProperties,
-        severity: Error,
+        format: Warn,
+        check: Error,
+        doctor: Note,
         message: "from this line on, the file is in UTF-16, as PowerShell's >> appends it, so Kafka \
                   does not see its keys.",
         help: "Save the whole file as ASCII.",
@@ -34,7 +35,7 @@ declare_rules! {
 }
 
 /// Returns the warning about a key with an invisible character.
-pub(super) fn check_invisible_characters(entry: &Entry) -> Option<ConfigFinding> {
+pub(super) fn check_invisible_characters(entry: &Entry) -> Option<Diagnostic> {
     let saved = pasted::reinterpret_as_utf8(&entry.key);
     // `check_mixed_encodings` reports NUL bytes once for the whole file.
     let character = pasted::invisible_character(&saved).filter(|found| found.0 != '\0')?;
@@ -50,7 +51,7 @@ pub(super) fn check_invisible_characters(entry: &Entry) -> Option<ConfigFinding>
     // key.
     let is_kafka_key = Key::find(Scope::Broker, name).is_some();
     let key = if is_kafka_key { name } else { "this key" };
-    let finding = ConfigFinding::new(&entry.place, hidden_key(key, &character));
+    let finding = hidden_key(key, &character).at(&entry.place);
     Some(finding.changing_path(keys::names_directory(name)))
 }
 
@@ -58,10 +59,7 @@ pub(super) fn check_invisible_characters(entry: &Entry) -> Option<ConfigFinding>
 pub(super) fn check_mixed_encodings(
     bytes: &[u8],
     place_of_line: impl Fn(usize) -> Place,
-) -> Option<ConfigFinding> {
+) -> Option<Diagnostic> {
     let number = first_wide_line(bytes)?;
-    Some(ConfigFinding::non_fatal(
-        &place_of_line(number),
-        mixed_encodings(),
-    ))
+    Some(mixed_encodings().at(&place_of_line(number)))
 }

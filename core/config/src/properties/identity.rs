@@ -2,17 +2,17 @@
 //! do.
 
 use krabka_format_formatter::ids::NodeId;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::keys::{BROKER_ID, NODE_ID, ROLES, ZOOKEEPER};
 use super::server_properties::{ServerProperties, empty_item, empty_list, not_one_of};
-use crate::finding::ConfigFinding;
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 
 declare_rules! {
     fn role_repeated() {
         name: "node/role-repeated",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Duplicate role names found in `process.roles`",
         advice: "List each role once in process.roles.",
     }
@@ -20,7 +20,7 @@ declare_rules! {
     fn id_not_a_number(value: &str) {
         name: "node/id-not-a-number",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Invalid value {value} for configuration broker.id: Not a number of type INT. It \
             is the value of node.id.",
         advice: "Set node.id to a whole number. In a StatefulSet, use the pod's index instead of its \
@@ -30,7 +30,7 @@ declare_rules! {
     fn id_negative(id: i32) {
         name: "node/id-negative",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Invalid value {id} for configuration node.id: Value must be at least 0",
         advice: "Set node.id to 0 or more.",
     }
@@ -38,7 +38,7 @@ declare_rules! {
     fn ids_differ() {
         name: "node/ids-differ",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "You must set `node.id` to the same value as `broker.id`.",
         advice: "Remove broker.id, and keep the node's id in node.id.",
     }
@@ -46,7 +46,7 @@ declare_rules! {
     fn ids_differ_since_4_4() {
         name: "node/ids-differ-since-4-4",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "`node.id` and `broker.id` must be set to the same value. `broker.id` is \
             deprecated, please use `node.id` instead.",
         advice: "Remove broker.id, and keep the node's id in node.id.",
@@ -79,7 +79,7 @@ impl Roles {
     }
 
     /// Reads the roles (`KafkaConfig.parseProcessRoles`).
-    pub(crate) fn read(file: &ServerProperties<'_>) -> Result<Self, ConfigFinding> {
+    pub(crate) fn read(file: &ServerProperties<'_>) -> Result<Self, Diagnostic> {
         let roles = file.list(ROLES)?.ok_or_else(|| file.missing(ROLES))?;
         let none = || empty_list(ROLES, StaticText("[broker, controller]"));
         file.require(ROLES, !roles.is_empty(), none)?;
@@ -112,7 +112,7 @@ pub fn is_legacy(file: &ServerProperties<'_>) -> bool {
 
 /// Returns `broker.id`. Kafka copies a missing one from `node.id` (`KafkaConfig.populateSynonyms`),
 /// so its refusal of a wrong `node.id` names `broker.id`.
-pub(crate) fn broker_id(file: &ServerProperties<'_>) -> Result<Option<i32>, ConfigFinding> {
+pub(crate) fn broker_id(file: &ServerProperties<'_>) -> Result<Option<i32>, Diagnostic> {
     if file.has(BROKER_ID) {
         return file.number(BROKER_ID);
     }
@@ -127,7 +127,7 @@ pub(crate) fn broker_id(file: &ServerProperties<'_>) -> Result<Option<i32>, Conf
 pub(crate) fn node_id(
     file: &ServerProperties<'_>,
     broker_id: Option<i32>,
-) -> Result<NodeId, ConfigFinding> {
+) -> Result<NodeId, Diagnostic> {
     let id = file.number(NODE_ID)?.or(broker_id);
     let id = id.ok_or_else(|| file.missing(NODE_ID))?;
     NodeId::new(id).map_err(|_| file.finding(NODE_ID, id_negative(id)))
@@ -138,7 +138,7 @@ pub(crate) fn check_same_ids(
     file: &ServerProperties<'_>,
     node_id: NodeId,
     broker_id: Option<i32>,
-) -> Result<(), ConfigFinding> {
+) -> Result<(), Diagnostic> {
     if broker_id.is_none_or(|id| id == node_id.get()) {
         return Ok(());
     }

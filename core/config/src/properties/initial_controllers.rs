@@ -4,21 +4,22 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
+
 use super::address::Address;
 use super::keys::{BOOTSTRAP_SERVERS, LISTENERS, ROLES, VOTERS};
 use super::node::NodeConfig;
-use crate::finding::{
-    ClusterFacts, ConfigFinding, Expectation, Expected, Place, PlannedBootstrap, Suspicion,
-};
+use crate::finding::{ClusterFacts, Expectation, Expected, PlannedBootstrap, Suspicion};
 use crate::node::ConfiguredQuorum;
-use crate::rule::declare_rules;
 
 declare_rules! {
+    /// Each node starts, but they do not form one cluster.
     fn static_voters_overridden() {
         name: "formatter/static-voters-overridden",
         code: FormatMismatch,
-        severity: ErrorAtFirstStart,
-        in_format: RefusesAnyFormat,
+        format: Refuse,
+        check: Error,
+        doctor: Degraded,
         message: "the format sets other voters than controller.quorum.voters, and Kafka uses those \
                   of the format. Controllers that are formatted this way elect several leaders.",
         help: "For a static quorum, format without --standalone and --initial-controllers. For a \
@@ -28,17 +29,21 @@ declare_rules! {
     fn voter_is_broker(id: i32) {
         name: "formatter/voter-is-broker",
         code: FormatMismatch,
-        severity: ErrorAtFirstStart,
-        in_format: RefusesAnyFormat,
+        format: Refuse,
+        check: Error,
+        doctor: Fails,
         message: "the format makes node {id} a voter, but the node is not a controller.",
         help: "List only controllers in --initial-controllers, and format this node with \
                --no-initial-controllers.",
     }
 
+    /// A leader may correct the recorded address, if the other voters can elect one.
     fn voter_port_differs(id: i32, listener: &str, port: i32) {
         name: "formatter/voter-port-differs",
         code: FormatDiffers,
-        severity: Warning,
+        format: Warn,
+        check: Strict,
+        doctor: MayNotStart,
         message: "the format has another port for voter {id} than its controller listener \
                   {listener}, so the other nodes cannot reach it.",
         help: "Format with port {port} for this voter.",
@@ -47,7 +52,7 @@ declare_rules! {
     fn nothing_to_join() {
         name: "formatter/nothing-to-join",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "the format sets no initial controllers, and controller.quorum.bootstrap.servers \
                   lists only this node, so no leader is elected.",
         help: "For a new cluster, format with --standalone. To join a cluster, list its controllers.",
@@ -99,7 +104,7 @@ impl NodeConfig {
         suspicions: Vec<Suspicion>,
         bootstrap: &PlannedBootstrap,
         command: &Place,
-    ) -> Vec<ConfigFinding> {
+    ) -> Vec<Diagnostic> {
         let history = ClusterFacts::planned(bootstrap, self.node_id.get(), &self.static_voters());
         let resolve = |suspicion: Suspicion| {
             let is_about_format = matches!(suspicion, Suspicion::Format(_));
@@ -115,11 +120,11 @@ impl NodeConfig {
 
     /// Checks that a controller formatted with `--no-initial-controllers` has another controller to
     /// join. `doctor` applies the same rule to a formatted disk.
-    pub(super) fn check_join_target(&self, command: &Place) -> Option<ConfigFinding> {
+    pub(super) fn check_join_target(&self, command: &Place) -> Option<Diagnostic> {
         let is_alone =
             self.roles.is_controller && self.configured_quorum().lists_only_own_address();
         let servers = self.places.for_key(BOOTSTRAP_SERVERS);
-        is_alone.then(|| ConfigFinding::new(command, nothing_to_join()).contradicted_by(servers))
+        is_alone.then(|| nothing_to_join().at(command).contradicted_by(servers))
     }
 
     pub fn configured_quorum(&self) -> ConfiguredQuorum {

@@ -4,20 +4,23 @@
 use alloc::boxed::Box;
 
 use krabka_format_formatter::features::MetadataVersion;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::dialect::refused_by_some;
 use super::keys::{MIGRATION, ZOOKEEPER};
 use super::partial::NodeView;
 use super::server_properties::ServerProperties;
-use crate::finding::{ConfigProblem, EnabledMigration, Suspicion};
-use crate::rule::{StaticText, declare_rules};
+use crate::finding::{EnabledMigration, Suspicion};
+use crate::rule::StaticText;
 
 declare_rules! {
     /// The first leader of such a cluster registers no KRaft broker until the metadata is migrated.
     fn on_combined_node() {
         name: "values/migration-on-combined-node",
         code: ServerProperties,
-        severity: ErrorAtFirstStart,
+        format: Warn,
+        check: Error,
+        doctor: ByState,
         message: "with zookeeper.metadata.migration.enable, a new cluster waits for the brokers of a \
                   ZooKeeper cluster, and refuses this node's own broker. The node then stops.",
         help: "Remove the key before the first start. To migrate a cluster, use dedicated \
@@ -27,8 +30,9 @@ declare_rules! {
     fn level_too_low(lowest: StaticText) {
         name: "formatter/level-without-migration",
         code: FormatMismatch,
-        severity: ErrorAtFirstStart,
-        in_format: RefusesAnyFormat,
+        format: Refuse,
+        check: Error,
+        doctor: ByState,
         message: "the format's metadata.version does not support a migration from ZooKeeper, so the \
                   controller stops as soon as it leads.",
         help: "Format with --release-version {lowest} or later.",
@@ -37,7 +41,9 @@ declare_rules! {
     fn in_kraft_cluster() {
         name: "values/migration-in-kraft-cluster",
         code: ServerProperties,
-        severity: Error,
+        format: Warn,
+        check: Error,
+        doctor: ByState,
         message: "Should not have ZK migrations enabled on a cluster that was created in KRaft \
                   mode. The controller stops as soon as it leads.",
         help: "Remove zookeeper.metadata.migration.enable.",
@@ -53,7 +59,7 @@ pub(super) fn check(file: &ServerProperties<'_>, node: NodeView<'_>) -> Option<S
         return None;
     }
     let value = file.literal(MIGRATION)?;
-    let for_version = |problem: ConfigProblem| {
+    let for_version = |problem: Diagnostic| {
         if dialect.is_known {
             problem
         } else {

@@ -7,7 +7,7 @@
 //! ```
 //!
 //! A format reads only the keys for storage, roles, listeners and the quorum. A [`Review`] checks
-//! all keys. Each rule is declared beside its logic, and produces a `ConfigFinding`. The caller
+//! all keys. Each rule is declared beside its logic, and produces a `Diagnostic`. The caller
 //! supplies all I/O through [`Sources`] and [`Disks`].
 
 pub mod address;
@@ -51,8 +51,8 @@ pub use node::NodeConfig;
 pub use node_environment::{JAVA_OPTIONS, NodeEnvironment};
 pub use parsed::{Directories, ParsedConfig};
 pub use providers::{NoSources, Sources};
-pub use refusal::Refusal;
-pub use release::{Kafka, parse_version};
+pub use refusal::waived;
+pub use release::{Kafka, UnknownVersion, parse_version};
 pub use review::Review;
 pub use server_properties::ServerProperties;
 pub use storage::Storage;

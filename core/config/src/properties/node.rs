@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::format::QuorumSettings;
 use krabka_format_formatter::ids::NodeId;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::features::KafkaVersion;
 use krabka_format_formatter::internal::format::{
     BootstrapServers, ConfiguredRole, RawSettings, ScramUse,
@@ -22,15 +23,13 @@ use super::security::plain::PlainLogin;
 use super::security::voter_access::VoterAccess;
 use super::server_properties::{Places, ServerProperties};
 use super::storage::{self, Storage};
-use crate::finding::ConfigFinding;
 use crate::mask::Secret;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn legacy() {
         name: "node/legacy",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "The kafka configuration file appears to be for a legacy cluster. Formatting is \
             only supported for clusters in KRaft mode.",
         advice: "For a new KRaft node, set process.roles. Do not format a broker that still uses \
@@ -67,7 +66,7 @@ pub struct NodeConfig {
 impl NodeConfig {
     /// Reads and validates the keys. If there are several errors, returns the one that Kafka
     /// reports. `partial.rs` applies the same rules to a partly known configuration.
-    pub fn read(file: &ServerProperties<'_>) -> Result<Self, ConfigFinding> {
+    pub fn read(file: &ServerProperties<'_>) -> Result<Self, Diagnostic> {
         if identity::is_legacy(file) {
             return Err(file.finding(ROLES, legacy()));
         }

@@ -1,5 +1,6 @@
 //! Compares the addresses on which a node listens with those that its configuration gives to others.
 
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::voters::reachability::is_loopback;
 
 use super::address::is_unknown_host;
@@ -7,14 +8,14 @@ use super::keys::{ADVERTISED, VOTERS};
 use super::listeners::Listener;
 use super::node::NodeConfig;
 use super::server_properties::ServerProperties;
-use crate::finding::ConfigFinding;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn address_of_other_voter(other: i32, id: i32) {
         name: "node/address-of-other-voter",
         code: AddressOfOtherVoter,
-        severity: Defect,
+        format: Warn,
+        check: Defect,
+        doctor: Note,
         message: "voter {other} of controller.quorum.voters has the address of this node, which is \
                   node {id}.",
         help: "Give each voter the node id of the controller at its address.",
@@ -23,8 +24,9 @@ declare_rules! {
     fn advertised_port_not_bound(name: &str, advertised: i32, bound: i32) {
         name: "listeners/advertised-port-not-bound",
         code: ListenerUnusable,
-        severity: Note,
-        in_format: Printed,
+        format: Note,
+        check: Note,
+        doctor: Note,
         message: "the inter-broker listener {name} advertises port {advertised} of this machine, but \
                   listens on port {bound}.",
         help: "Unless a proxy forwards the port, use the same port in both keys.",
@@ -35,7 +37,7 @@ declare_rules! {
 pub(super) fn check_static_voters(
     file: &ServerProperties<'_>,
     config: &NodeConfig,
-) -> Option<ConfigFinding> {
+) -> Option<Diagnostic> {
     let own = config
         .controller_address()
         .filter(|own| !is_unknown_host(&own.host))?;
@@ -55,7 +57,7 @@ pub(super) fn check_static_voters(
 pub(super) fn check_advertised_port(
     file: &ServerProperties<'_>,
     config: &NodeConfig,
-) -> Option<ConfigFinding> {
+) -> Option<Diagnostic> {
     let is_inter_broker = |listener: &&Listener| {
         config.roles.is_broker && listener.name == config.inter_broker_listener
     };

@@ -8,6 +8,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::filesystem::{components, is_below, join};
 
 use super::findings::NodeFindings;
@@ -15,16 +16,15 @@ use super::keys;
 use super::node_environment::{ContainerDetails, NodeEnvironment, Runner};
 use super::server_properties::ServerProperties;
 use super::storage::{NamedPath, Storage};
-use crate::finding::{ConfigFinding, ConfigProblem};
 use crate::image_table::image::Image;
 use crate::image_table::traits::DATA;
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 
 declare_rules! {
     fn nothing_mounted(path: &str, data: &str) {
         name: "deployment/nothing-mounted",
         code: NoVolume,
-        severity: Note,
+        check: Note,
         message: "{path} is not on a volume, so its data is lost with the container.",
         help: "For a new node, mount a volume at {data}.",
     }
@@ -32,7 +32,7 @@ declare_rules! {
     fn no_volume(path: &str, data: &str, setting: &str) {
         name: "deployment/no-volume",
         code: NoVolume,
-        severity: Note,
+        check: Note,
         message: "{path} is not on a volume, so its data is lost with the container.",
         help: "For a new node, mount a volume at {data}, and set {setting}.",
     }
@@ -40,7 +40,9 @@ declare_rules! {
     fn volume_unused(volume: &str, path: &str, setting: &str) {
         name: "deployment/volume-unused",
         code: NoVolume,
-        severity: DeploymentDefect,
+        format: Silent,
+        check: Defect,
+        doctor: Note,
         message: "the volume at {volume} stays empty: Kafka writes to {path}, whose data is lost \
                   with the container.",
         help: "Set {setting}. If the node has data, stop it and copy {path} there first.",
@@ -49,7 +51,9 @@ declare_rules! {
     fn volume_elsewhere(volume: &str, path: &str, data: &str, setting: &str) {
         name: "deployment/volume-elsewhere",
         code: NoVolume,
-        severity: DeploymentDefect,
+        format: Silent,
+        check: Defect,
+        doctor: Note,
         message: "the volume at {volume} stays empty: Kafka writes to {path}, whose data is lost \
                   with the container.",
         help: "Mount a new volume at {data}, and set {setting}. If the node has data, stop it and \
@@ -59,7 +63,9 @@ declare_rules! {
     fn directory_unused(volume: &str, path: &str, setting: &str) {
         name: "deployment/directory-unused",
         code: NoVolume,
-        severity: DeploymentDefect,
+        format: Silent,
+        check: Defect,
+        doctor: Note,
         message: "the volume at {volume} stays empty: Kafka writes to {path}, whose data is lost \
                   with the container.",
         help: "Make the mounted directory writable by the image's user, and set {setting}. If \
@@ -69,7 +75,9 @@ declare_rules! {
     fn volume_of_root(volume: &str, data: &str, setting: &str) {
         name: "deployment/volume-of-root",
         code: VolumeOfRoot,
-        severity: StrictNote,
+        format: Silent,
+        check: Strict,
+        doctor: Note,
         message: "the image lacks {volume}, so a new volume there belongs to root, and the node \
             cannot write to it.",
         help: "For a new node, mount a volume at {data}, and set {setting}.",
@@ -78,7 +86,7 @@ declare_rules! {
     fn owner_not_known() {
         name: "deployment/owner-not-known",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether anything makes the image's user the owner of that volume.",
         advice: "Verify that the image's user owns the volume before the node starts.",
     }
@@ -86,7 +94,7 @@ declare_rules! {
     fn no_persistent_volume(path: &str, source: StaticText, target: &str) {
         name: "deployment/no-persistent-volume",
         code: NoVolume,
-        severity: Note,
+        check: Note,
         message: "{path} is not on a persistent volume, so its data is lost with the pod.",
         help: "For a new node, mount {source} at {target} with a subPath. The pod needs an \
             fsGroup to write there.",
@@ -95,7 +103,9 @@ declare_rules! {
     fn persistent_volume_unused(volume: &str, path: &str, setting: &str) {
         name: "deployment/persistent-volume-unused",
         code: NoVolume,
-        severity: DeploymentDefect,
+        format: Silent,
+        check: Defect,
+        doctor: Note,
         message: "the volume at {volume} stays empty: Kafka writes to {path}, whose data is lost \
                   with the pod.",
         help: "For a new node, set {setting}. The pod needs an fsGroup to write there.",
@@ -106,7 +116,7 @@ declare_rules! {
     fn volume_hidden(volume: &str, path: &str, inner: &str) {
         name: "deployment/volume-hidden",
         code: VolumeHidden,
-        severity: Error,
+        check: Error,
         message: "the image's VOLUME {inner} hides the volume at {volume}, so the data in {path} \
                   is lost with the container.",
         help: "Mount a new volume at {inner}. If the node has data, stop it and copy the content \
@@ -116,7 +126,7 @@ declare_rules! {
     fn persistent_volume_hidden(volume: &str, path: &str, inner: &str, below: &str) {
         name: "deployment/persistent-volume-hidden",
         code: VolumeHidden,
-        severity: Error,
+        check: Error,
         message: "the image's VOLUME {inner} hides the volume at {volume}, so the data in {path} \
                   is lost with the container.",
         help: "Mount the volume at {inner}, with {below} at the end of its subPath. If the node \
@@ -126,7 +136,7 @@ declare_rules! {
     fn unused_and_hidden(volume: &str, path: &str, data: &str, setting: &str) {
         name: "deployment/unused-and-hidden",
         code: VolumeHidden,
-        severity: Error,
+        check: Error,
         message: "Kafka writes to {path}, whose data is lost with the container, and the image's \
                   VOLUME {data} hides that part of the volume at {volume}.",
         help: "Mount a new volume at {data}, and set {setting}. If the node has data, stop it and \
@@ -136,7 +146,7 @@ declare_rules! {
     fn image_volume_inside(inner: &str, path: &str, data: &str, setting: &str) {
         name: "deployment/image-volume-inside",
         code: VolumeHidden,
-        severity: Error,
+        check: Error,
         message: "the image's VOLUME {inner} is a subdirectory of the log directory {path}, \
                   which keeps a broker from starting.",
         help: "Mount a new volume at {data}, and set {setting}. If the node has data, first copy \
@@ -146,7 +156,9 @@ declare_rules! {
     fn default_directory(path: &str) {
         name: "node/default-directory",
         code: TemporaryLogDirectory,
-        severity: FormatWarning,
+        format: Warn,
+        check: Note,
+        doctor: Note,
         message: "log.dirs is not set, so the data goes to {path}, in a temporary directory that \
                   the system empties.",
         help: "Set log.dirs to a persistent path, and check the spelling of the key. If the node \
@@ -156,7 +168,7 @@ declare_rules! {
     fn temporary(key: &str, path: &str) {
         name: "node/temporary",
         code: TemporaryLogDirectory,
-        severity: Note,
+        check: Note,
         message: "{path} is in a temporary directory that the system empties.",
         help: "Set {key} to a persistent path. If the node has data, stop it and move {path} \
                there first.",
@@ -198,14 +210,14 @@ pub(crate) fn review(
         storage,
     };
     // Each rule runs on all paths before the next rule, so that a note cannot mask an error.
-    let first_finding = |rule: &dyn Fn(NamedPath<'_>) -> Option<ConfigProblem>| {
+    let first_finding = |rule: &dyn Fn(NamedPath<'_>) -> Option<Diagnostic>| {
         paths().find_map(|named| Some(file.finding(named.key, rule(named)?)))
     };
     if let Some(error) = first_finding(&|named| container.check_image_volumes(named)) {
         findings.add(error);
     } else if let Some(note) = first_finding(&|named| container.check_volume_owner(named)) {
         // An init container or an operator may change the owner, so this is not an error.
-        let unchecked = ConfigFinding::new(note.place(), owner_not_known());
+        let unchecked = owner_not_known().at(note.place());
         findings.add(note);
         findings.add(unchecked);
     } else {
@@ -283,7 +295,7 @@ impl MountedContainer<'_> {
 
     /// Reports a `VOLUME` of the image that hides the user's volume, or lies inside a log
     /// directory.
-    fn check_image_volumes(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<ConfigProblem> {
+    fn check_image_volumes(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<Diagnostic> {
         let image_volumes = self.image_volumes();
         let has_pods = self.details.runner.has_pods();
         let Some(volume) = self.persistent_volume_of(path) else {
@@ -315,7 +327,7 @@ impl MountedContainer<'_> {
         Some(persistent_volume_hidden(volume, path, inner, &below))
     }
 
-    fn check_volume_owner(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<ConfigProblem> {
+    fn check_volume_owner(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<Diagnostic> {
         let volume = self.persistent_volume_of(path)?;
         self.is_unwritable(volume)
             .then(|| volume_of_root(volume, self.data_path(), &self.recommended_setting(key)))
@@ -337,7 +349,7 @@ impl MountedContainer<'_> {
             && self.details.docker_volumes.contains(volume)
     }
 
-    fn check_has_volume(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<ConfigProblem> {
+    fn check_has_volume(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<Diagnostic> {
         if self.persistent_volume_of(path).is_some() {
             return None;
         }
@@ -422,7 +434,7 @@ mod tests {
             };
             let storage = Storage::read_leniently(&file).unwrap();
             review(&file, &storage, &node_environment, &mut findings);
-            let codes = findings.reported.iter().map(ConfigFinding::code);
+            let codes = findings.reported.iter().map(Diagnostic::code);
             assert_eq!(codes.collect::<Vec<_>>(), expected, "{line}");
         }
     }

@@ -4,20 +4,18 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::java::properties::load;
 use zeroize::Zeroizing;
 
-use crate::finding::ConfigProblem;
 use crate::mask::masked;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn provider_takes_no_path(path: &str) {
         name: "reading/provider-takes-no-path",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Path is not supported for EnvVarConfigProvider, invalid value '{path}'",
         advice: "Write the reference as ${{env:NAME}}, without a path.",
     }
@@ -25,7 +23,7 @@ declare_rules! {
     fn provided_properties_unreadable(path: &str) {
         name: "reading/provided-properties-unreadable",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Could not read properties from file {path}",
         advice: "Check that the file exists, is readable, and is a Java properties file.",
     }
@@ -33,7 +31,7 @@ declare_rules! {
     fn provided_file_unreadable(error: Detail<'_>) {
         name: "reading/provided-file-unreadable",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "{error}",
         meaning: "a file that a config provider needs cannot be read.",
         advice: "Correct the path in the reference, or the file's permissions.",
@@ -42,8 +40,9 @@ declare_rules! {
     fn provider_not_granted(key: &str) {
         name: "reading/provider-not-granted",
         code: NotChecked,
-        severity: Note,
-        in_format: Printed,
+        format: Note,
+        check: Note,
+        doctor: Note,
         message: "not checked: {key}, whose config provider needs a variable or a file that is not \
                   accessible in the sandbox or the WASI runtime.",
         help: "Write the value literally, or run the native program without --sandbox.",
@@ -101,7 +100,7 @@ impl Provider {
         key: &str,
         reference: &str,
         sources: &dyn Sources,
-    ) -> Result<Option<String>, ConfigProblem> {
+    ) -> Result<Option<String>, Diagnostic> {
         let (path, name) = reference.split_once(':').unwrap_or(("", reference));
         match self {
             Self::Environment if !path.is_empty() => Err(provider_takes_no_path(path)),
@@ -121,7 +120,7 @@ impl Provider {
 type ProvidedFile = Result<Zeroizing<Vec<u8>>, Fault>;
 
 /// Reads a provider's file. Fails if this run may not see the file, which says nothing about Kafka.
-fn read(key: &str, path: &str, sources: &dyn Sources) -> Result<ProvidedFile, ConfigProblem> {
+fn read(key: &str, path: &str, sources: &dyn Sources) -> Result<ProvidedFile, Diagnostic> {
     match sources.file(path) {
         Err(fault) if matches!(fault.kind, ErrorKind::NotPreopened { .. }) => {
             Err(provider_not_granted(key))
@@ -131,7 +130,7 @@ fn read(key: &str, path: &str, sources: &dyn Sources) -> Result<ProvidedFile, Co
 }
 
 /// Returns the value of a key in another properties file (`FileConfigProvider`).
-fn from_file(path: &str, key: &str, file: ProvidedFile) -> Result<Option<String>, ConfigProblem> {
+fn from_file(path: &str, key: &str, file: ProvidedFile) -> Result<Option<String>, Diagnostic> {
     let pairs = file.ok().and_then(|bytes| load(&bytes).ok());
     let mut pairs = pairs.ok_or_else(|| provided_properties_unreadable(path))?;
     Ok(pairs.remove(key).map(as_utf8))
@@ -150,7 +149,7 @@ fn from_directory(
     path: &str,
     name: &str,
     file: ProvidedFile,
-) -> Result<Option<String>, ConfigProblem> {
+) -> Result<Option<String>, Diagnostic> {
     match file {
         Ok(_) if name.contains('/') => Ok(None),
         Ok(bytes) => Ok(Some(String::from_utf8_lossy(&bytes).into())),

@@ -5,20 +5,20 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::NodeId;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::address::Address;
 use super::findings::{NodeFindings, read_if_known};
 use super::identity::Roles;
 use super::keys::{AUTO_JOIN, BOOTSTRAP_SERVERS, VOTERS};
 use super::server_properties::ServerProperties;
-use crate::finding::ConfigFinding;
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 
 declare_rules! {
     fn no_voters() {
         name: "node/no-voters",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "If using process.roles, controller.quorum.voters must contain a parseable set \
             of voters.",
         advice: "List all controllers in controller.quorum.voters, as ID@HOST:PORT.",
@@ -27,7 +27,7 @@ declare_rules! {
     fn no_controllers() {
         name: "node/no-controllers",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "If using process.roles, either controller.quorum.bootstrap.servers must contain \
             the set of bootstrap controllers or controller.quorum.voters must contain a parseable \
             set of controllers.",
@@ -38,7 +38,7 @@ declare_rules! {
     fn controller_no_voter(id: i32, class: StaticText, voters: &str) {
         name: "node/controller-no-voter",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: If process.roles contains the 'controller' role, the node \
             id {id} must be included in the set of voters \
             controller.quorum.voters={class}({voters})",
@@ -49,7 +49,7 @@ declare_rules! {
     fn broker_is_voter(id: i32, class: StaticText, voters: &str) {
         name: "node/broker-is-voter",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: If process.roles contains just the 'broker' role, the node \
             id {id} must not be included in the set of voters \
             controller.quorum.voters={class}({voters})",
@@ -60,7 +60,7 @@ declare_rules! {
     fn broker_joins() {
         name: "node/broker-joins",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: controller.quorum.auto.join.enable is only supported when \
             process.roles contains the 'controller' role.",
         advice: "Remove controller.quorum.auto.join.enable from this broker.",
@@ -69,7 +69,7 @@ declare_rules! {
     fn voter_malformed() {
         name: "node/voter-malformed",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Invalid configuration value for controller.quorum.voters. Each entry should be \
             in the form `{{id}}@{{host}}:{{port}}`.",
         advice: "Write each voter as ID@HOST:PORT, with commas between them.",
@@ -78,7 +78,7 @@ declare_rules! {
     fn voter_id_malformed(id: &str) {
         name: "node/voter-id-malformed",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Failed to parse voter ID as an integer from {id}",
         advice: "Write the controller's numeric node.id before the @.",
     }
@@ -86,7 +86,7 @@ declare_rules! {
     fn voter_address_malformed(entry: &str) {
         name: "node/voter-address-malformed",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Failed to parse host name from entry {entry} for the configuration \
             controller.quorum.voters. Each entry should be in the form `{{id}}@{{host}}:{{port}}`.",
         advice: "Write HOST:PORT after the @, with an IPv6 address in brackets.",
@@ -95,7 +95,7 @@ declare_rules! {
     fn bootstrap_server_malformed(entry: &str) {
         name: "node/bootstrap-server-malformed",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Failed to parse host name from {entry} for the configuration \
             controller.quorum.bootstrap.servers. Each entry should be in the form \
             \"{{host}}:{{port}}\"",
@@ -114,7 +114,7 @@ pub struct QuorumConfig {
 }
 
 impl QuorumConfig {
-    pub(crate) fn read(file: &ServerProperties<'_>) -> Result<Self, ConfigFinding> {
+    pub(crate) fn read(file: &ServerProperties<'_>) -> Result<Self, Diagnostic> {
         Ok(Self {
             voters: voters(file)?,
             bootstrap_servers: bootstrap_servers(file)?,
@@ -166,7 +166,7 @@ impl QuorumConfig {
     }
 
     /// Checks that the node can find a controller. Bootstrap servers came with KIP-853, in 3.9.
-    pub(crate) fn check_reachable(&self, file: &ServerProperties<'_>) -> Result<(), ConfigFinding> {
+    pub(crate) fn check_reachable(&self, file: &ServerProperties<'_>) -> Result<(), Diagnostic> {
         if self.is_static() {
             return Ok(());
         }
@@ -182,7 +182,7 @@ impl QuorumConfig {
         file: &ServerProperties<'_>,
         roles: Roles,
         id: NodeId,
-    ) -> Result<(), ConfigFinding> {
+    ) -> Result<(), Diagnostic> {
         let is_voter = self.voters.contains_key(&id.get());
         let ids: Vec<String> = self.voters.keys().map(i32::to_string).collect();
         // Kafka's message prints a Scala set, which is a `HashSet` from five elements on.
@@ -203,18 +203,18 @@ impl QuorumConfig {
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,
-    ) -> Result<(), ConfigFinding> {
+    ) -> Result<(), Diagnostic> {
         let is_refused = self.auto_join && roles.is_only_broker();
         file.require(AUTO_JOIN, !is_refused, broker_joins)
     }
 }
 
-fn auto_join(file: &ServerProperties<'_>) -> Result<bool, ConfigFinding> {
+fn auto_join(file: &ServerProperties<'_>) -> Result<bool, Diagnostic> {
     Ok(file.dialect.has_key(AUTO_JOIN) && file.flag(AUTO_JOIN)?)
 }
 
 /// Reads the entries `ID@HOST:PORT` (`QuorumConfig.parseVoterConnections`).
-fn voters(file: &ServerProperties<'_>) -> Result<BTreeMap<i32, Address>, ConfigFinding> {
+fn voters(file: &ServerProperties<'_>) -> Result<BTreeMap<i32, Address>, Diagnostic> {
     let refuse = |problem| file.finding(VOTERS, problem);
     let mut voters = BTreeMap::new();
     for entry in file.list(VOTERS)?.unwrap_or_default() {
@@ -232,7 +232,7 @@ fn voters(file: &ServerProperties<'_>) -> Result<BTreeMap<i32, Address>, ConfigF
 }
 
 /// Reads the entries `HOST:PORT` (`QuorumConfig.parseBootstrapServer`).
-fn bootstrap_servers(file: &ServerProperties<'_>) -> Result<Vec<Address>, ConfigFinding> {
+fn bootstrap_servers(file: &ServerProperties<'_>) -> Result<Vec<Address>, Diagnostic> {
     // Earlier releases ignore the key, as they do any that they do not know.
     if !file.dialect.has_key(BOOTSTRAP_SERVERS) {
         return Ok(Vec::new());

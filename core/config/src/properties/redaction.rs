@@ -7,11 +7,11 @@
 use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString as _};
 
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::mask::HIDDEN;
 use krabka_format_formatter::internal::shown::Shown;
 use zeroize::Zeroize as _;
 
-use crate::finding::ConfigProblem;
 use crate::mask::known::{ValueSyntax, is_known};
 use crate::mask::value;
 
@@ -44,7 +44,7 @@ impl Redaction {
     }
 
     /// Masks the values that a message quotes.
-    pub(super) fn apply(&self, problem: ConfigProblem) -> ConfigProblem {
+    pub(super) fn apply(&self, problem: Diagnostic) -> Diagnostic {
         if self.secret_words.is_empty() && self.repeated_words.is_empty() {
             return problem;
         }

@@ -5,18 +5,16 @@ use alloc::format;
 use alloc::string::String;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 use krabka_format_formatter::internal::features::{KafkaRelease, ParsedVersion};
 
 use super::dialect::Dialect;
-use super::refusal::Refusal;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn version_unknown(source: &str, version: &str, latest: &str, advice: Detail<'_>) {
         name: "command/version-unknown",
         code: UnknownRelease,
-        severity: Error,
+        check: Error,
         message: "{source} has the version '{version}', but this program knows Kafka 3.3 to \
             {latest}.",
         help: "{advice}",
@@ -30,33 +28,53 @@ pub struct Kafka {
     /// The rules of that version, or of the latest one if the version is unknown.
     pub dialect: Dialect,
     /// If the version is unknown, the error for any command that needs it.
-    pub why_not_known: Option<Refusal>,
+    pub why_not_known: Option<Diagnostic>,
+    /// See [`UnknownVersion::newer`].
+    newer: Option<String>,
+}
+
+/// The reason why a Kafka version is not known.
+#[derive(Debug, Clone)]
+pub struct UnknownVersion {
+    pub error: Diagnostic,
+    /// If the version is newer than this program knows: the message without its advice, which applies
+    /// only to a format.
+    pub newer: Option<String>,
+}
+
+impl From<Diagnostic> for UnknownVersion {
+    fn from(error: Diagnostic) -> Self {
+        Self { error, newer: None }
+    }
 }
 
 impl Kafka {
     /// Wraps the result of detecting or parsing the version.
-    pub fn new(found: Result<Dialect, Refusal>) -> Self {
-        Self {
-            dialect: *found.as_ref().unwrap_or(&Dialect::NOT_KNOWN),
-            why_not_known: found.err(),
+    pub fn new(found: Result<Dialect, UnknownVersion>) -> Self {
+        match found {
+            Ok(dialect) => Self {
+                dialect,
+                why_not_known: None,
+                newer: None,
+            },
+            Err(UnknownVersion { error, newer }) => Self {
+                dialect: Dialect::NOT_KNOWN,
+                why_not_known: Some(error),
+                newer,
+            },
         }
     }
 
     /// Returns whether the version is newer than this program knows.
-    pub(crate) fn is_newer(&self) -> bool {
-        self.why_not_known
-            .as_ref()
-            .is_some_and(Refusal::is_about_newer_kafka)
+    pub(crate) const fn is_newer(&self) -> bool {
+        self.newer.is_some()
     }
 
     /// If an unsupported version was given, returns the message that names it and its source.
     pub fn unknown_version(&self) -> Option<&str> {
-        let refusal = self.why_not_known.as_ref()?;
-        if refusal.code != Code::UnknownRelease {
-            return None;
-        }
-        let fact = refusal.newer_kafka.as_ref();
-        Some(fact.unwrap_or(&refusal.text).trim_end())
+        let error = self.why_not_known.as_ref()?;
+        let text = self.newer.as_deref().unwrap_or(error.text());
+        (error.code() == Code::UnknownRelease).then_some(text.trim_end())
     }
 }
 
@@ -71,20 +89,22 @@ pub(crate) fn newer_kafka_advice() -> String {
 }
 
 /// Parses `4.1`, `4.1.1` or `7.9.0-ccs`. `source` says where the version came from, for errors.
-pub fn parse_version(version: &str, source: &str) -> Result<Dialect, Refusal> {
+pub fn parse_version(version: &str, source: &str) -> Result<Dialect, UnknownVersion> {
     let latest = KafkaRelease::LATEST.name();
-    let refusal = |advice: &str| Refusal::from(version_unknown(source, version, latest, &advice));
+    let error = |advice: &str| version_unknown(source, version, latest, &advice);
     let parsed = ParsedVersion::parse_whole(version)
-        .map_err(|cause| refusal(&format!("In that text, {}.", cause.requirement())))?;
+        .map_err(|cause| error(&format!("In that text, {}.", cause.requirement())))?;
     match parsed {
         ParsedVersion::Known { version, build } => Ok(Dialect::of_build(version, build)),
-        ParsedVersion::Newer => {
-            Err(refusal(&newer_kafka_advice()).about_newer_kafka(refusal("").text))
-        }
-        ParsedVersion::TooOld => Err(refusal(
+        ParsedVersion::Newer => Err(UnknownVersion {
+            error: error(&newer_kafka_advice()),
+            newer: Some(error("").text().into()),
+        }),
+        ParsedVersion::TooOld => Err(error(
             "Before Kafka 3.3 and Confluent Platform 7.3, use the tools of that release.",
-        )),
-        ParsedVersion::Invalid => Err(refusal("Write a released version, such as 4.3.1.")),
+        )
+        .into()),
+        ParsedVersion::Invalid => Err(error("Write a released version, such as 4.3.1.").into()),
     }
 }
 
@@ -125,8 +145,8 @@ mod tests {
             "4.3.1,3.9.1",
             "4.3.1 -g",
         ] {
-            let refusal = parse_version(version, "test").unwrap_err();
-            assert_eq!(refusal.code, Code::UnknownRelease, "{version}");
+            let refusal = parse_version(version, "test").unwrap_err().error;
+            assert_eq!(refusal.code(), Code::UnknownRelease, "{version}");
         }
     }
 }

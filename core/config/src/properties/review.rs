@@ -8,6 +8,7 @@ use core::mem;
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::RunOptions;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place};
 use krabka_format_formatter::internal::features::KafkaRelease;
 
 use super::dialect::{Dialect, OLDEST_ASSUMED_RELEASE, refusing_since};
@@ -19,7 +20,7 @@ use super::security::voter_access::VoterAccess;
 use super::server_properties::ServerProperties;
 use super::storage::Storage;
 use super::{migration, own_addresses, persistence, security, values};
-use crate::finding::{ConfigFinding, Place, PlannedBootstrap, Suspicion};
+use crate::finding::{PlannedBootstrap, Suspicion};
 
 const VOTER_PORT_RULE: &str = "formatter/voter-port-differs";
 
@@ -34,7 +35,7 @@ pub struct Review {
     /// The known parts, if an unknown is the only reason why `config` is `None`.
     pub partial_config: Option<ComparableConfig>,
     /// The errors and notes, which are distinguished by their codes.
-    pub findings: Vec<ConfigFinding>,
+    pub findings: Vec<Diagnostic>,
     /// The findings that depend on the node's disks or on its format command.
     pub suspicions: Vec<Suspicion>,
     /// Descriptions of what was not checked and may still stop the node.
@@ -80,10 +81,7 @@ impl Review {
                 partial = Some(PartialConfig::read(file, &mut findings));
             }
         }
-        let is_valid = findings
-            .reported
-            .iter()
-            .all(|finding| finding.severity().is_note());
+        let is_valid = findings.reported.iter().all(|finding| !finding.is_fatal());
         let view = config.as_ref().map(NodeConfig::view);
         let view = view.or_else(|| partial.as_ref().map(PartialConfig::view));
         values::review(file, view, node_environment, &mut findings);
@@ -151,11 +149,7 @@ impl Review {
         self.judge_format(bootstrap, joins, command);
         // The deployment rules also compare the voters' ports, and know which ports are forwarded.
         // Keep this less precise finding only if `--strict` would fail on it.
-        let is_about_port = |finding: &ConfigFinding| {
-            finding
-                .rule()
-                .is_some_and(|rule| rule.name == VOTER_PORT_RULE)
-        };
+        let is_about_port = |finding: &Diagnostic| finding.rule_name() == Some(VOTER_PORT_RULE);
         self.findings
             .retain(|finding| !is_about_port(finding) || refuses(options, finding));
     }
@@ -166,7 +160,7 @@ impl Review {
 fn read_for_any_version(
     file: &mut ServerProperties<'_>,
     findings: &mut NodeFindings,
-) -> Result<NodeConfig, ConfigFinding> {
+) -> Result<NodeConfig, Diagnostic> {
     let dialect = file.dialect;
     let error = match NodeConfig::read(file) {
         Err(error) if !dialect.is_known && !error.is_not_checked() => error,
@@ -187,8 +181,8 @@ fn read_for_any_version(
     let Some(read) = lenient else {
         return Err(error);
     };
-    let problem = dialect.uncertain_refusal(&refusing, error.original_problem());
-    let note = ConfigFinding::new(error.place(), problem);
+    let problem = dialect.uncertain_refusal(&refusing, &error.cause());
+    let note = problem.at(error.place());
     findings.add(match refusing_since(&refusing) {
         Some(release) => note.with_error_since(release, error),
         None => note,
@@ -197,8 +191,8 @@ fn read_for_any_version(
 }
 
 /// Returns whether a finding refuses the first format of a node.
-fn refuses(options: &RunOptions, finding: &ConfigFinding) -> bool {
-    options.refuses(finding.code(), finding.format_severity(true))
+fn refuses(options: &RunOptions, finding: &Diagnostic) -> bool {
+    options.refuses(&finding.clone().in_format(true))
 }
 
 /// Applies the rules about listeners, directories and the quorum that do not stop a format.

@@ -8,7 +8,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cell::RefCell;
 
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, Place, declare_rules};
 use krabka_format_formatter::internal::java::properties::{load_with_lines, store_ascii};
 use krabka_format_formatter::internal::java::text::trim;
 use krabka_format_formatter::internal::mask::HIDDEN;
@@ -21,18 +21,17 @@ use super::keys;
 use super::providers::{Provider, Sources};
 use super::redaction::Redaction;
 use super::{edit_mistakes, hidden_keys, provider_limits};
-use crate::finding::{ConfigFinding, ConfigProblem, Place};
 use crate::mask::Secret;
 use crate::mask::has_secret;
 use crate::mask::known::ValueSyntax;
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 use crate::text::first_wide_line;
 
 declare_rules! {
     fn wide_characters(path: &str) {
         name: "reading/wide-characters",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "{path} is in UTF-16 or UTF-32, which Kafka cannot read: save it as ASCII",
         advice: "Convert the file to ASCII, for example with iconv.",
     }
@@ -40,7 +39,7 @@ declare_rules! {
     fn malformed_escape(error: Detail<'_>, line: usize) {
         name: "reading/malformed-escape",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "{error}",
         help: "In line {line}, write each \\ of a path as / or \\\\.",
         meaning: "the properties file has an invalid Unicode escape.",
@@ -50,7 +49,7 @@ declare_rules! {
     fn byte_order_mark() {
         name: "reading/byte-order-mark",
         code: ValueAsTyped,
-        severity: Note,
+        check: Note,
         message: "the file begins with a byte order mark, so Kafka does not see a key in its \
             first line.",
         help: "Save the file without a byte order mark.",
@@ -59,7 +58,7 @@ declare_rules! {
     fn missing(key: &str) {
         name: "reading/missing",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Missing required configuration \"{key}\" which has no default value.",
         advice: "Add the named key to the node's configuration.",
     }
@@ -67,7 +66,7 @@ declare_rules! {
     fn not_a_number(key: &str, value: &str) {
         name: "reading/not-a-number",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Invalid value {value} for configuration {key}: Not a number of type INT",
         advice: "Write a whole number, without a unit or quotation marks.",
     }
@@ -75,7 +74,7 @@ declare_rules! {
     fn not_a_boolean(key: &str, value: &str) {
         name: "reading/not-a-boolean",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Invalid value {value} for configuration {key}: Expected value to be either true \
             or false",
         advice: "Write true or false, without quotation marks.",
@@ -84,7 +83,7 @@ declare_rules! {
     pub(super) fn not_one_of(key: &str, value: &str, allowed: StaticText) {
         name: "reading/not-one-of",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Invalid value {value} for configuration {key}: String must be one of: {allowed}",
         advice: "Use one of the listed values.",
     }
@@ -92,7 +91,7 @@ declare_rules! {
     pub(super) fn empty_list(key: &str, allowed: StaticText) {
         name: "reading/empty-list",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Configuration '{key}' must not be empty. Valid values include: {allowed}",
         advice: "Set at least one of the valid values.",
     }
@@ -100,7 +99,7 @@ declare_rules! {
     pub(super) fn empty_item(key: &str) {
         name: "reading/empty-item",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Configuration '{key}' values must not be empty.",
         advice: "Remove the extra comma from the list.",
     }
@@ -108,7 +107,7 @@ declare_rules! {
     fn not_known_yet(key: &str) {
         name: "reading/not-known-yet",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "the value of {key} is not known before the node runs.",
         advice: "Supply the variable or the file that the value comes from, or accept the note.",
     }
@@ -116,8 +115,9 @@ declare_rules! {
     fn quotation_marks(key: &str) {
         name: "reading/quotation-marks",
         code: ValueAsTyped,
-        severity: FormatWarning,
-        in_format: RefusesNewPath,
+        format: Refuse if NewPath else Warn,
+        check: Note,
+        doctor: Note,
         message: "{key} has quotation marks, which Kafka reads as part of the value.",
         advice: "Remove the quotation marks.",
     }
@@ -125,8 +125,9 @@ declare_rules! {
     fn trailing_comment(key: &str) {
         name: "reading/trailing-comment",
         code: ValueAsTyped,
-        severity: FormatWarning,
-        in_format: RefusesNewPath,
+        format: Refuse if NewPath else Warn,
+        check: Note,
+        doctor: Note,
         message: "{key} has a trailing comment, which Kafka reads as part of the value.",
         advice: "Move the comment to its own line.",
     }
@@ -134,8 +135,9 @@ declare_rules! {
     fn windows_path(key: &str) {
         name: "reading/windows-path",
         code: ValueAsTyped,
-        severity: FormatWarning,
-        in_format: RefusesNewPath,
+        format: Refuse if NewPath else Warn,
+        check: Note,
+        doctor: Note,
         message: "{key} has a Windows path, from which Kafka drops each \\.",
         help: "Write / or \\\\.",
     }
@@ -143,8 +145,9 @@ declare_rules! {
     fn beyond_ascii(key: &str) {
         name: "reading/beyond-ascii",
         code: ValueAsTyped,
-        severity: Note,
-        in_format: RefusesNewPath,
+        format: Refuse if NewPath else Silent,
+        check: Note,
+        doctor: Note,
         message: "{key} has non-ASCII bytes, which Kafka reads as ISO-8859-1.",
         help: "Write \\uXXXX.",
     }
@@ -152,7 +155,7 @@ declare_rules! {
     fn too_long(key: &str, mebibytes: usize) {
         name: "reading/too-long",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "{key} is longer than {mebibytes} MiB",
         advice: "Shorten the value, and check what its references expand to.",
     }
@@ -160,7 +163,7 @@ declare_rules! {
     fn allow_list_ignored(key: &str) {
         name: "reading/allow-list-ignored",
         code: ValueAsTyped,
-        severity: Note,
+        check: Note,
         message: "{key} is resolved without the allow list of its provider, which cannot be \
             evaluated here. The broker applies it.",
         advice: "Verify that the provider's allowlist.pattern or allowed.paths permits this \
@@ -170,7 +173,7 @@ declare_rules! {
     fn provider_needs_java(key: &str, class: &str) {
         name: "reading/provider-needs-java",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "{key} needs the config provider {class}, but only Kafka's providers for the \
             environment, files and directories work without a JVM.",
         advice: "Write this value literally, or use Kafka's environment, file or directory provider.",
@@ -211,11 +214,11 @@ pub struct ServerProperties<'a> {
     bytes: Zeroizing<Vec<u8>>,
     #[debug(skip)]
     pub(crate) sources: &'a dyn Sources,
-    notes: RefCell<Vec<ConfigFinding>>,
+    notes: RefCell<Vec<Diagnostic>>,
     #[debug(skip)]
     redaction: RefCell<Redaction>,
     /// Notes about duplicate keys and merge conflict markers. A format does not print them.
-    pub(crate) edit_notes: Vec<ConfigFinding>,
+    pub(crate) edit_notes: Vec<Diagnostic>,
     /// False if more keys may come from a source that was not read.
     pub is_complete: bool,
     pub(crate) places: Places,
@@ -230,27 +233,26 @@ impl<'a> ServerProperties<'a> {
         bytes: Vec<u8>,
         dialect: Dialect,
         sources: &'a dyn Sources,
-    ) -> Result<Self, ConfigFinding> {
+    ) -> Result<Self, Diagnostic> {
         let bytes = Zeroizing::new(bytes);
         let path = Arc::<str>::from(path);
         let place_of_line = |number| Place::line(Arc::clone(&path), number);
         let whole = Place::file(Arc::clone(&path));
         if first_wide_line(&bytes) == Some(1) {
-            return Err(ConfigFinding::new(&whole, wide_characters(&path)));
+            return Err(wide_characters(&path).at(&whole));
         }
-        let pairs = load_with_lines(&bytes).map_err(|(line, error)| {
-            ConfigFinding::new(&place_of_line(line), malformed_escape(&error, line))
-        })?;
+        let pairs = load_with_lines(&bytes)
+            .map_err(|(line, error)| malformed_escape(&error, line).at(&place_of_line(line)))?;
         let entry =
             |(line, key, value)| Entry::at(place_of_line(line), key, Some(Zeroizing::new(value)));
         let entries: Vec<Entry> = pairs.into_iter().map(entry).collect();
-        let mut notes: Vec<ConfigFinding> = entries
+        let mut notes: Vec<Diagnostic> = entries
             .iter()
             .filter_map(hidden_keys::check_invisible_characters)
             .collect();
         let hides_first_key = notes.first().is_some_and(|note| note.place().number() == 1);
         if bytes.starts_with(b"\xef\xbb\xbf") && !hides_first_key {
-            notes.insert(0, ConfigFinding::new(&whole, byte_order_mark()));
+            notes.insert(0, byte_order_mark().at(&whole));
         }
         notes.extend(hidden_keys::check_mixed_encodings(&bytes, place_of_line));
         Ok(Self {
@@ -326,12 +328,12 @@ impl<'a> ServerProperties<'a> {
     }
 
     /// Returns a copy of the notes on the values that have been read so far.
-    pub fn findings(&self) -> Vec<ConfigFinding> {
+    pub fn findings(&self) -> Vec<Diagnostic> {
         self.notes.borrow().clone()
     }
 
     /// Removes and returns the notes so far.
-    pub(super) fn take_findings(&self) -> Vec<ConfigFinding> {
+    pub(super) fn take_findings(&self) -> Vec<Diagnostic> {
         self.notes.take()
     }
 
@@ -360,11 +362,11 @@ impl<'a> ServerProperties<'a> {
     }
 
     /// Creates a finding at the place of `key`, with any quoted secret redacted.
-    pub fn finding(&self, key: &str, problem: ConfigProblem) -> ConfigFinding {
-        ConfigFinding::new(
-            &self.places.for_key(key),
-            self.redaction.borrow().apply(problem),
-        )
+    pub fn finding(&self, key: &str, problem: Diagnostic) -> Diagnostic {
+        self.redaction
+            .borrow()
+            .apply(problem)
+            .at(&self.places.for_key(key))
     }
 
     /// Masks a value, or a piece of one, for output that is not a [`Self::finding`].
@@ -383,8 +385,8 @@ impl<'a> ServerProperties<'a> {
     }
 
     /// Returns the error for a required key that is missing or empty.
-    pub(crate) fn missing(&self, key: &str) -> ConfigFinding {
-        ConfigFinding::new(&self.places.whole, missing(key))
+    pub(crate) fn missing(&self, key: &str) -> Diagnostic {
+        missing(key).at(&self.places.whole)
     }
 
     /// Refuses a key unless a condition holds.
@@ -392,8 +394,8 @@ impl<'a> ServerProperties<'a> {
         &self,
         key: &str,
         holds: bool,
-        problem: impl FnOnce() -> ConfigProblem,
-    ) -> Result<(), ConfigFinding> {
+        problem: impl FnOnce() -> Diagnostic,
+    ) -> Result<(), Diagnostic> {
         if holds {
             return Ok(());
         }
@@ -401,7 +403,7 @@ impl<'a> ServerProperties<'a> {
     }
 
     /// Returns a trimmed value, with its variables substituted.
-    pub(crate) fn text(&self, key: &str) -> Result<Option<String>, ConfigFinding> {
+    pub(crate) fn text(&self, key: &str) -> Result<Option<String>, Diagnostic> {
         let value = self.resolved(key)?;
         Ok(value.map(|value| self.reveal_to_rule(key, &value).into()))
     }
@@ -412,7 +414,7 @@ impl<'a> ServerProperties<'a> {
         matches!(self.resolved(key), Ok(Some(value)) if has_secret(value.reveal()))
     }
 
-    fn resolved(&self, key: &str) -> Result<Option<Secret>, ConfigFinding> {
+    fn resolved(&self, key: &str) -> Result<Option<Secret>, Diagnostic> {
         let Some(value) = self.values.get(key) else {
             return Ok(None);
         };
@@ -425,7 +427,7 @@ impl<'a> ServerProperties<'a> {
     }
 
     /// Returns the items of a list. From Kafka 4.2 on, repeated ones are dropped.
-    pub(crate) fn list(&self, key: &str) -> Result<Option<Vec<String>>, ConfigFinding> {
+    pub(crate) fn list(&self, key: &str) -> Result<Option<Vec<String>>, Diagnostic> {
         let Some(text) = self.text(key)? else {
             return Ok(None);
         };
@@ -441,7 +443,7 @@ impl<'a> ServerProperties<'a> {
 
     /// Returns an optional list, and refuses an empty list or item. Before Kafka 4.2, empty items
     /// are dropped instead (`Csv.parseCsvList`).
-    pub(crate) fn non_empty_list(&self, key: &str) -> Result<Option<Vec<String>>, ConfigFinding> {
+    pub(crate) fn non_empty_list(&self, key: &str) -> Result<Option<Vec<String>>, Diagnostic> {
         let problem = match self.list(key)? {
             Some(mut items) if !self.dialect.has_typed_lists() => {
                 items.retain(|item| !item.is_empty());
@@ -454,7 +456,7 @@ impl<'a> ServerProperties<'a> {
         Err(self.finding(key, problem))
     }
 
-    pub(crate) fn number(&self, key: &str) -> Result<Option<i32>, ConfigFinding> {
+    pub(crate) fn number(&self, key: &str) -> Result<Option<i32>, Diagnostic> {
         let parse = |text: String| {
             text.parse()
                 .map_err(|_| self.finding(key, not_a_number(key, &text)))
@@ -463,7 +465,7 @@ impl<'a> ServerProperties<'a> {
     }
 
     /// Returns a boolean whose default is false.
-    pub(crate) fn flag(&self, key: &str) -> Result<bool, ConfigFinding> {
+    pub(crate) fn flag(&self, key: &str) -> Result<bool, Diagnostic> {
         match self.text(key)? {
             Some(text) if text.eq_ignore_ascii_case("true") => Ok(true),
             Some(text) if !text.eq_ignore_ascii_case("false") => {
@@ -473,14 +475,14 @@ impl<'a> ServerProperties<'a> {
         }
     }
 
-    fn note(&self, key: &str, problem: fn(&str) -> ConfigProblem) {
+    fn note(&self, key: &str, problem: fn(&str) -> Diagnostic) {
         self.add_note(
             self.finding(key, problem(key))
                 .changing_path(keys::names_directory(key)),
         );
     }
 
-    fn add_note(&self, note: ConfigFinding) {
+    fn add_note(&self, note: Diagnostic) {
         let mut notes = self.notes.borrow_mut();
         if !notes.contains(&note) {
             notes.push(note);
@@ -525,7 +527,7 @@ impl<'a> ServerProperties<'a> {
         key: &str,
         value: &str,
         sources: &dyn Sources,
-    ) -> Result<Secret, ConfigFinding> {
+    ) -> Result<Secret, Diagnostic> {
         let mut resolved = Zeroizing::new(String::new());
         let mut rest = value;
         // Fast path: few values contain `$`, and searching for one character is much faster.
@@ -573,7 +575,7 @@ impl<'a> ServerProperties<'a> {
         key: &str,
         variable: &str,
         sources: &dyn Sources,
-    ) -> Result<Option<String>, ConfigFinding> {
+    ) -> Result<Option<String>, Diagnostic> {
         let Some((name, reference)) = variable.split_once(':') else {
             return Ok(None);
         };

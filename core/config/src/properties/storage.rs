@@ -4,6 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::NodeId;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::features::KafkaRelease;
 use krabka_format_formatter::internal::format::RawSettings;
 use krabka_format_formatter::internal::layout::Layout;
@@ -13,17 +14,15 @@ use super::keys::{
     BROKER_ID, CORDONED_LOG_DIRS, LOG_DIR, LOG_DIRS, METADATA_LOG_DIR, NODE_ID, ROLES,
 };
 use super::server_properties::ServerProperties;
-use crate::finding::ConfigFinding;
 use crate::java::order::sorted;
 use crate::mask::known::ValueSyntax;
 use crate::mask::value::hidden_suffix;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn no_log_directory() {
         name: "node/no-log-directory",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: At least one log directory must be defined via log.dirs or \
             log.dir.",
         advice: "Set log.dirs to a directory on persistent storage.",
@@ -32,7 +31,7 @@ declare_rules! {
     fn cordoned_beside_all() {
         name: "node/cordoned-beside-all",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: When cordoned.log.dirs is set to *, it must not contain \
             other values",
         advice: "Write either * or a list of directories.",
@@ -41,7 +40,7 @@ declare_rules! {
     fn cordoned_not_own(paths: &str) {
         name: "node/cordoned-not-own",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: All entries in cordoned.log.dirs must be present in \
             log.dirs or log.dir. Missing entries : {paths}",
         advice: "Write each cordoned directory exactly as in log.dirs.",
@@ -50,7 +49,7 @@ declare_rules! {
     fn metadata_directory_empty() {
         name: "node/metadata-directory-empty",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "metadata.log.dir is empty, so Kafka would write to the root directory.",
         help: "Set a path, or remove the line.",
     }
@@ -58,7 +57,7 @@ declare_rules! {
     fn path_with_secret(key: &str) {
         name: "node/path-with-secret",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "{key} has a password or a key in its path, so the next line was probably \
                   joined to it.",
         help: "Remove the \\ at its end, or begin the next item with a dash.",
@@ -67,7 +66,7 @@ declare_rules! {
     fn path_with_variable(key: &str, path: &str) {
         name: "node/path-with-variable",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "{key} has the path {path}, with a variable that no config provider has \
                   expanded.",
         help: "Set the variable, and list its provider in config.providers.",
@@ -172,7 +171,7 @@ impl Storage {
     }
 
     /// Checks that a broker cordons only its own log directories (KIP-1066, from 4.3 on).
-    pub(crate) fn check_cordoned(&self, file: &ServerProperties<'_>) -> Result<(), ConfigFinding> {
+    pub(crate) fn check_cordoned(&self, file: &ServerProperties<'_>) -> Result<(), Diagnostic> {
         if !file.dialect.has_key(CORDONED_LOG_DIRS) {
             return Ok(());
         }
@@ -193,7 +192,7 @@ impl Storage {
     pub(crate) fn refuse_unintended_paths(
         &self,
         file: &ServerProperties<'_>,
-    ) -> Result<(), ConfigFinding> {
+    ) -> Result<(), Diagnostic> {
         let refuse = |key, problem| Err(file.finding(key, problem).stricter_than_kafka());
         if self.metadata_log_dir.is_empty() {
             return refuse(METADATA_LOG_DIR, metadata_directory_empty());
@@ -235,7 +234,7 @@ fn default_log_dirs() -> Vec<String> {
 }
 
 /// Returns the log directories as the release reads them.
-pub(crate) fn log_dirs(file: &ServerProperties<'_>) -> Result<Vec<String>, ConfigFinding> {
+pub(crate) fn log_dirs(file: &ServerProperties<'_>) -> Result<Vec<String>, Diagnostic> {
     let key = log_dirs_key(file);
     let paths = file.non_empty_list(key)?.unwrap_or_else(default_log_dirs);
     // `ConfigDef` validates `log.dir` even if `log.dirs` overrides it.
@@ -250,7 +249,7 @@ pub(crate) fn log_dirs(file: &ServerProperties<'_>) -> Result<Vec<String>, Confi
 pub(crate) fn metadata_log_dir(
     file: &ServerProperties<'_>,
     log_dirs: &[String],
-) -> Result<String, ConfigFinding> {
+) -> Result<String, Diagnostic> {
     let path = file.text(METADATA_LOG_DIR)?;
     Ok(path
         .or_else(|| log_dirs.first().cloned())

@@ -6,12 +6,12 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 
 use super::node::NodeConfig;
 use super::providers::Sources;
 use super::release::parse_version;
 use super::server_properties::ServerProperties;
-use crate::finding::ConfigFinding;
 
 const BASE: [&str; 9] = [
     "process.roles=broker,controller",
@@ -57,7 +57,7 @@ pub(crate) fn file(version: &str, changes: &[&str]) -> ServerProperties<'static>
     ServerProperties::of_file("test", lines.join("\n").into(), dialect, &FakeSources).unwrap()
 }
 
-pub(crate) fn read(version: &str, changes: &[&str]) -> Result<NodeConfig, ConfigFinding> {
+pub(crate) fn read(version: &str, changes: &[&str]) -> Result<NodeConfig, Diagnostic> {
     NodeConfig::read(&file(version, changes))
 }
 

@@ -3,19 +3,21 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::diagnostics::Consequence::Note;
-use krabka_format_formatter::internal::diagnostics::{Finding, problems};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::{Quorum, join_ids};
 use crate::node::Replica;
 use crate::remedy::peers;
 use crate::wording::with_noun;
 
-problems! {
-    brokers_without_disk(brokers: &str) => BrokerWithoutDisk,
-        "the log registers {brokers}, whose disks were not passed or have no metadata. A broker \
-         that starts on an empty disk can become a leader, and the other replicas then drop \
-         their records";
+declare_rules! {
+    fn brokers_without_disk(brokers: &str) {
+        code: BrokerWithoutDisk,
+        doctor: Note,
+        message: "the log registers {brokers}, whose disks were not passed or have no metadata. A \
+                  broker that starts on an empty disk can become a leader, and the other replicas \
+                  then drop their records",
+    }
 }
 
 /// Lists the registered brokers for which no given directory has metadata records.
@@ -39,7 +41,7 @@ fn may_have_records(quorum: &Quorum<'_>, replica: &Replica) -> bool {
 }
 
 /// Warns of the brokers whose disks are missing or empty.
-pub(super) fn check(quorum: &Quorum<'_>) -> Option<Finding> {
+pub(super) fn check(quorum: &Quorum<'_>) -> Option<Diagnostic> {
     let brokers = ids_without_disk(quorum);
     if brokers.is_empty() {
         return None;
@@ -50,11 +52,5 @@ pub(super) fn check(quorum: &Quorum<'_>) -> Option<Finding> {
     } else {
         peers::keep_the_empty_brokers_down()
     };
-    Some(
-        Note.without_path(brokers_without_disk(&with_noun(
-            "broker",
-            &join_ids(brokers.into_iter()),
-        )))
-        .with(remedy),
-    )
+    Some(brokers_without_disk(&with_noun("broker", &join_ids(brokers.into_iter()))).with(remedy))
 }

@@ -10,8 +10,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Note, Unknown};
-use krabka_format_formatter::internal::diagnostics::{Finding, problems};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{Degraded, Note};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::shown::joined;
 use serde::Serialize;
 
@@ -21,20 +21,35 @@ use super::report::assignments_in_log;
 use crate::node::{HeldTopic, NO_EPOCH, Replica, ReplicaLists, StoredReplica};
 use crate::remedy::restore::restore_the_cluster;
 
-problems! {
-    lossy_leader(node: i32, partitions: &str) => LeaderLacksRecords,
-        "node {node} has lost records of {partitions}, or has damaged ones. It could lead, and the \
-         other replicas would then drop theirs";
-    shorter_leader(node: i32, partitions: &str) => ReplicasDiffer,
-        "node {node} could lead {partitions}, where another replica has later records and would \
-         be truncated. After a kill, those records may never have been acknowledged. After a \
-         power cut, they may have been";
-    unseen_leader(node: i32, partitions: &str) => ReplicasDiffer,
-        "node {node} could lead {partitions}, but its replicas were not inspected. If they are \
-         gone, the others would drop all records";
-    unclean_leader(node: i32, partitions: &str) => ReplicasDiffer,
-        "node {node} is behind on {partitions}. If unclean elections are enabled, it could lead, \
-         and the other replicas would be truncated";
+declare_rules! {
+    fn lossy_leader(node: i32, partitions: &str) {
+        code: LeaderLacksRecords,
+        doctor: ByState,
+        message: "node {node} has lost records of {partitions}, or has damaged ones. It could \
+                  lead, and the other replicas would then drop theirs",
+    }
+
+    fn shorter_leader(node: i32, partitions: &str) {
+        code: ReplicasDiffer,
+        doctor: Unknown,
+        message: "node {node} could lead {partitions}, where another replica has later records and \
+                  would be truncated. After a kill, those records may never have been \
+                  acknowledged. After a power cut, they may have been",
+    }
+
+    fn unseen_leader(node: i32, partitions: &str) {
+        code: ReplicasDiffer,
+        doctor: Unknown,
+        message: "node {node} could lead {partitions}, but its replicas were not inspected. If \
+                  they are gone, the others would drop all records",
+    }
+
+    fn unclean_leader(node: i32, partitions: &str) {
+        code: ReplicasDiffer,
+        doctor: Note,
+        message: "node {node} is behind on {partitions}. If unclean elections are enabled, it \
+                  could lead, and the other replicas would be truncated",
+    }
 }
 
 /// The maximum number of partitions that a message names.
@@ -222,7 +237,7 @@ fn risk_of_replica(
 }
 
 /// Returns one finding for each node and cause.
-pub(crate) fn risk_findings(quorum: &Quorum<'_>, risks: &[Risk]) -> Vec<Finding> {
+pub(crate) fn risk_findings(quorum: &Quorum<'_>, risks: &[Risk]) -> Vec<Diagnostic> {
     // After a restore, the plan has already chosen the leaders and reported the losses.
     let is_restored = quorum
         .most_up_to_date()
@@ -243,13 +258,13 @@ pub(crate) fn risk_findings(quorum: &Quorum<'_>, risks: &[Risk]) -> Vec<Finding>
         let named = &joined(all.take(MAX_NAMED_PARTITIONS).chain(more));
         let finding = match cause {
             RiskCause::LostRecords if is_restored => {
-                Note.without_path(lossy_leader(*node_id, named))
+                lossy_leader(*node_id, named).with_effect(Note)
             }
             _ if is_restored => continue,
-            RiskCause::LostRecords => Degraded.without_path(lossy_leader(*node_id, named)),
-            RiskCause::Shorter => Unknown.without_path(shorter_leader(*node_id, named)),
-            RiskCause::NotSeen => Unknown.without_path(unseen_leader(*node_id, named)),
-            RiskCause::OutOfSync => Note.without_path(unclean_leader(*node_id, named)),
+            RiskCause::LostRecords => lossy_leader(*node_id, named).with_effect(Degraded),
+            RiskCause::Shorter => shorter_leader(*node_id, named),
+            RiskCause::NotSeen => unseen_leader(*node_id, named),
+            RiskCause::OutOfSync => unclean_leader(*node_id, named),
         };
         findings.push(finding.with(restore_the_cluster().for_broker(quorum.broker())));
     }

@@ -6,9 +6,8 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Fails, Note};
 use krabka_format_formatter::internal::diagnostics::never_joined::format_with_shared_id;
-use krabka_format_formatter::internal::diagnostics::{Detail, Finding, Problem, problems};
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::layout::METADATA_PARTITION;
 use krabka_format_formatter::internal::shown::Shown;
@@ -19,56 +18,114 @@ use crate::remedy::metadata_log::inspect_records;
 use crate::remedy::restore::plan_again;
 use crate::remedy::{krabka, peers};
 
-problems! {
-    not_a_voter(node: Detail<'_>, found: Uuid, voter: Uuid) => NotAVoter,
-        "{node} has directory id {found}, but the voter set has {voter}. The node does not vote";
-    votes_as_old_directory(node: Detail<'_>, found: Uuid, voter: Uuid) => DirectoryIdChanged,
-        "{node} has directory id {found}, but the voter set has {voter}. krabka lets it vote anyway";
-    cluster_id_differs(node: Detail<'_>, id: Shown<'_>, best: Detail<'_>, expected: Shown<'_>)
-        => ClusterIdMismatch, "{node} has cluster id {id}, but {best} has {expected}";
-    same_directory_id(first: Detail<'_>, second: Detail<'_>, id: Uuid) => DuplicateDirectoryId,
-        "{first} and {second} have the same directory id {id}: one is a copy of the other";
-    same_node_id(first: Detail<'_>, second: Detail<'_>) => NodeIdRepeated,
-        "{first} and {second} have the same node id. Pass one metadata log directory for each \
-         node";
-    initial_voters_differ(first: Detail<'_>, second: Detail<'_>) => FoundedSeparately,
-        "{first} and {second} have different initial controllers: they were bootstrapped as \
-         separate clusters, for example by two runs with --standalone";
-    no_common_voter(first: Detail<'_>, second: Detail<'_>) => FoundedSeparately,
-        "{first} and {second} have no voter in common: they were bootstrapped as separate \
-         clusters, or one is older than every current voter";
-    logs_conflict(first: Detail<'_>, second: Detail<'_>, offset: i64, epoch: i32) => LogsConflict,
-        "{first} and {second} have different records at offset {offset} in epoch {epoch}. Raft does \
-         not notice that, so their metadata stays different";
-    unconfirmed_tail(node: Detail<'_>, offset: i64, best: Detail<'_>) => UncommittedTail,
-        "{node} has extra records from offset {offset} on, and nothing shows that they were \
-         committed. A leader with the log of {best} truncates them";
-    committed_log_replaced(node: Detail<'_>, best: Detail<'_>) => FoundedSeparately,
-        "{node} has committed records from offset 0 on, which {best} lacks: voters without them \
-         have started another cluster. If these nodes connect, those records and their topics \
-         are lost";
-    committed_tail_replaced(node: Detail<'_>, offset: i64, best: Detail<'_>) => LogsConflict,
-        "{node} has committed records from offset {offset} on, which {best} lacks: voters \
-         without them have elected a leader. If these nodes connect, those records and their \
-         topics are lost";
-    observer_ahead_of_voters(observer: Detail<'_>, voter: Detail<'_>, offset: i64) => ObserverAhead,
-        "the observer {observer} is ahead of {voter}, the most up-to-date of the inspected \
-         voters. No inspected voter has its records from offset {offset} on. The disks do not \
-         show whether all of them were committed";
-    restores_differ(first: Detail<'_>, second: Detail<'_>) => RestoresDiffer,
-        "{first} and {second} have different restored logs, from two plans or two krabka-format \
-         releases. One would erase what the cluster acknowledges with the other";
-    majority_without_records(voters: &str, best: Detail<'_>) => EmptyMajority,
-        "voters {voters} have no records, and are a majority. They can elect one of themselves, which \
-         erases or contradicts the log of {best}";
+declare_rules! {
+    fn not_a_voter(node: Detail<'_>, found: Uuid, voter: Uuid) {
+        code: NotAVoter,
+        doctor: Degraded,
+        message: "{node} has directory id {found}, but the voter set has {voter}. The node does \
+                  not vote",
+    }
+
+    fn votes_as_old_directory(node: Detail<'_>, found: Uuid, voter: Uuid) {
+        code: DirectoryIdChanged,
+        doctor: Note,
+        message: "{node} has directory id {found}, but the voter set has {voter}. krabka lets it \
+                  vote anyway",
+    }
+
+    fn cluster_id_differs(node: Detail<'_>, id: Shown<'_>, best: Detail<'_>, expected: Shown<'_>) {
+        code: ClusterIdMismatch,
+        doctor: Fails,
+        message: "{node} has cluster id {id}, but {best} has {expected}",
+    }
+
+    fn same_directory_id(first: Detail<'_>, second: Detail<'_>, id: Uuid) {
+        code: DuplicateDirectoryId,
+        doctor: Fails,
+        message: "{first} and {second} have the same directory id {id}: one is a copy of the other",
+    }
+
+    fn same_node_id(first: Detail<'_>, second: Detail<'_>) {
+        code: NodeIdRepeated,
+        doctor: Fails,
+        message: "{first} and {second} have the same node id. Pass one metadata log directory for \
+                  each node",
+    }
+
+    fn initial_voters_differ(first: Detail<'_>, second: Detail<'_>) {
+        code: FoundedSeparately,
+        doctor: Fails,
+        message: "{first} and {second} have different initial controllers: they were bootstrapped \
+                  as separate clusters, for example by two runs with --standalone",
+    }
+
+    fn no_common_voter(first: Detail<'_>, second: Detail<'_>) {
+        code: FoundedSeparately,
+        doctor: Fails,
+        message: "{first} and {second} have no voter in common: they were bootstrapped as separate \
+                  clusters, or one is older than every current voter",
+    }
+
+    fn logs_conflict(first: Detail<'_>, second: Detail<'_>, offset: i64, epoch: i32) {
+        code: LogsConflict,
+        doctor: Fails,
+        message: "{first} and {second} have different records at offset {offset} in epoch {epoch}. \
+                  Raft does not notice that, so their metadata stays different",
+    }
+
+    fn unconfirmed_tail(node: Detail<'_>, offset: i64, best: Detail<'_>) {
+        code: UncommittedTail,
+        doctor: Note,
+        message: "{node} has extra records from offset {offset} on, and nothing shows that they \
+                  were committed. A leader with the log of {best} truncates them",
+    }
+
+    fn committed_log_replaced(node: Detail<'_>, best: Detail<'_>) {
+        code: FoundedSeparately,
+        doctor: Fails,
+        message: "{node} has committed records from offset 0 on, which {best} lacks: voters \
+                  without them have started another cluster. If these nodes connect, those records \
+                  and their topics are lost",
+    }
+
+    fn committed_tail_replaced(node: Detail<'_>, offset: i64, best: Detail<'_>) {
+        code: LogsConflict,
+        doctor: Fails,
+        message: "{node} has committed records from offset {offset} on, which {best} lacks: voters \
+                  without them have elected a leader. If these nodes connect, those records and \
+                  their topics are lost",
+    }
+
+    fn observer_ahead_of_voters(observer: Detail<'_>, voter: Detail<'_>, offset: i64) {
+        code: ObserverAhead,
+        doctor: Note,
+        message: "the observer {observer} is ahead of {voter}, the most up-to-date of the \
+                  inspected voters. No inspected voter has its records from offset {offset} on. \
+                  The disks do not show whether all of them were committed",
+    }
+
+    fn restores_differ(first: Detail<'_>, second: Detail<'_>) {
+        code: RestoresDiffer,
+        doctor: Fails,
+        message: "{first} and {second} have different restored logs, from two plans or two \
+                  krabka-format releases. One would erase what the cluster acknowledges with the \
+                  other",
+    }
+
+    fn majority_without_records(voters: &str, best: Detail<'_>) {
+        code: EmptyMajority,
+        doctor: Fails,
+        message: "voters {voters} have no records, and are a majority. They can elect one of \
+                  themselves, which erases or contradicts the log of {best}",
+    }
 }
 
-pub(super) fn check(quorum: &Quorum<'_>) -> Vec<Finding> {
+pub(super) fn check(quorum: &Quorum<'_>) -> Vec<Diagnostic> {
     let Some(best) = quorum.most_up_to_date() else {
         return Vec::new();
     };
     let all = quorum.replicas.all.iter();
-    let mut findings: Vec<Finding> = all
+    let mut findings: Vec<Diagnostic> = all
         .filter_map(|replica| check_cluster_id(quorum, replica, best))
         .collect();
     for (rank, member) in quorum.members.iter().enumerate() {
@@ -76,7 +133,7 @@ pub(super) fn check(quorum: &Quorum<'_>) -> Vec<Finding> {
         if let Some(problem) =
             higher_ranked.find_map(|other| find_incompatibility(quorum, other, member))
         {
-            findings.push(Fails.about(&member.path, problem).with(peers::keep_both()));
+            findings.push(problem.about(&member.path).with(peers::keep_both()));
         } else if let Some(finding) = check_competing_restore(quorum, member) {
             findings.push(finding);
         } else {
@@ -94,7 +151,7 @@ pub(super) fn check(quorum: &Quorum<'_>) -> Vec<Finding> {
 }
 
 /// Raft rejects requests with another cluster id (`KafkaRaftClient.hasValidClusterId`).
-fn check_cluster_id(quorum: &Quorum<'_>, replica: &Replica, best: &Replica) -> Option<Finding> {
+fn check_cluster_id(quorum: &Quorum<'_>, replica: &Replica, best: &Replica) -> Option<Diagnostic> {
     let id = Shown(replica.cluster_id()?);
     let expected = Shown(best.cluster_id()?);
     (!is_same_cluster(best, replica)).then(|| {
@@ -114,12 +171,16 @@ fn check_cluster_id(quorum: &Quorum<'_>, replica: &Replica, best: &Replica) -> O
             } else {
                 peers::keep_both()
             };
-        Fails.about(&replica.path, problem).with(remedy)
+        problem.about(&replica.path).with(remedy)
     })
 }
 
 /// Returns the reason why two nodes of one cluster cannot be in one quorum.
-fn find_incompatibility(quorum: &Quorum<'_>, first: &Replica, second: &Replica) -> Option<Problem> {
+fn find_incompatibility(
+    quorum: &Quorum<'_>,
+    first: &Replica,
+    second: &Replica,
+) -> Option<Diagnostic> {
     let first_name = &NodeLabel(first);
     let second_name = &NodeLabel(second);
     let if_both_known = |voters: fn(&Replica) -> BTreeSet<ReplicaKey>| {
@@ -166,7 +227,7 @@ fn find_incompatibility(quorum: &Quorum<'_>, first: &Replica, second: &Replica) 
 
 /// Reports a restored log that a different, later restored log would overwrite. Before the first
 /// start, it is unknown which of the two will lead first.
-fn check_competing_restore(quorum: &Quorum<'_>, replica: &Replica) -> Option<Finding> {
+fn check_competing_restore(quorum: &Quorum<'_>, replica: &Replica) -> Option<Diagnostic> {
     if !replica.summary.is_freshly_restored() {
         return None;
     }
@@ -176,17 +237,17 @@ fn check_competing_restore(quorum: &Quorum<'_>, replica: &Replica) -> Option<Fin
             && quorum.first_extra_offset(replica, other).is_some()
     })?;
     let problem = restores_differ(&NodeLabel(other), &NodeLabel(replica));
-    Some(Fails.about(&replica.path, problem).with(plan_again()))
+    Some(problem.about(&replica.path).with(plan_again()))
 }
 
 /// Reports a node that has a voter's node id but not its directory id. A dynamic quorum identifies
 /// a voter by both (`VoterSet.isVoter`).
-fn check_directory_id(quorum: &Quorum<'_>, replica: &Replica) -> Option<Finding> {
+fn check_directory_id(quorum: &Quorum<'_>, replica: &Replica) -> Option<Diagnostic> {
     if replica.is_krabka() {
         let voter = quorum.voter_key(replica)?.directory_id;
         let found = replica.directory_id();
         let problem = votes_as_old_directory(&NodeLabel(replica), found, voter);
-        let finding = Note.about(&replica.path, problem).with(krabka::auto_join());
+        let finding = problem.about(&replica.path).with(krabka::auto_join());
         return (voter != found && voter != Uuid::ZERO).then_some(finding);
     }
     let is_already_reported = quorum
@@ -205,11 +266,7 @@ fn check_directory_id(quorum: &Quorum<'_>, replica: &Replica) -> Option<Finding>
         replica.directory_id(),
         voter.directory_id,
     );
-    Some(
-        Degraded
-            .about(&replica.path, problem)
-            .with(peers::replace_voter()),
-    )
+    Some(problem.about(&replica.path).with(peers::replace_voter()))
 }
 
 /// Reports the records of `replica` from `offset` on, which the most up-to-date log lacks.
@@ -217,23 +274,21 @@ fn check_directory_id(quorum: &Quorum<'_>, replica: &Replica) -> Option<Finding>
 /// Such records are normally uncommitted, because Raft elects no leader that lacks committed
 /// records. If they are committed, voters with lost or new logs have elected a leader without them,
 /// and the most up-to-date log belongs to a different history.
-fn check_extra_records(replica: &Replica, best: &Replica, offset: i64) -> Finding {
+fn check_extra_records(replica: &Replica, best: &Replica, offset: i64) -> Diagnostic {
     let holder = &NodeLabel(replica);
     let leader = &NodeLabel(best);
     let problem = match offset {
         _ if offset >= outdated::committed_end(replica) => {
-            return Note.about(&replica.path, unconfirmed_tail(holder, offset, leader));
+            return unconfirmed_tail(holder, offset, leader).about(&replica.path);
         }
         0 => committed_log_replaced(holder, leader),
         _ => committed_tail_replaced(holder, offset, leader),
     };
-    Fails
-        .about(&replica.path, problem)
-        .with(peers::keep_apart())
+    problem.about(&replica.path).with(peers::keep_apart())
 }
 
 /// Reports a majority of voters that have empty logs and can elect one of themselves.
-fn check_empty_majority(quorum: &Quorum<'_>, best: &Replica) -> Option<Finding> {
+fn check_empty_majority(quorum: &Quorum<'_>, best: &Replica) -> Option<Diagnostic> {
     let mut empty = quorum.surviving_voters();
     empty.retain(|voter| voter.end().offset == 0);
     let is_candidate =
@@ -242,18 +297,15 @@ fn check_empty_majority(quorum: &Quorum<'_>, best: &Replica) -> Option<Finding> 
         best.end().offset > 0 && empty.len() >= quorum.majority() && empty.iter().any(is_candidate);
     can_elect_empty_leader.then(|| {
         let voters = join_ids(empty.iter().map(|voter| voter.node_id()));
-        Fails
-            .about(
-                &best.path,
-                majority_without_records(&voters, &NodeLabel(best)),
-            )
+        majority_without_records(&voters, &NodeLabel(best))
+            .about(&best.path)
             .with(peers::keep_the_empty_voters_down())
     })
 }
 
 /// Notes an observer that is ahead of every given voter. This need not be a loss, because observers
 /// also fetch uncommitted records.
-fn check_observer_ahead(quorum: &Quorum<'_>, best: &Replica) -> Option<Finding> {
+fn check_observer_ahead(quorum: &Quorum<'_>, best: &Replica) -> Option<Diagnostic> {
     let voter = *quorum.surviving_voters().first()?;
     let offset = quorum
         .first_extra_offset(best, voter)
@@ -261,5 +313,5 @@ fn check_observer_ahead(quorum: &Quorum<'_>, best: &Replica) -> Option<Finding> 
     let problem = observer_ahead_of_voters(&NodeLabel(best), &NodeLabel(voter), offset);
     let log = (!best.is_reported).then(|| join(&best.path, METADATA_PARTITION));
     let remedy = log.map(|log| inspect_records(log, offset));
-    Some(Note.about(&best.path, problem).with(remedy))
+    Some(problem.about(&best.path).with(remedy))
 }

@@ -43,8 +43,9 @@ use core::fmt;
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::Consequence::{Fails, MayNotStart, Unknown};
-use krabka_format_formatter::internal::diagnostics::{self, Finding};
+use krabka_format_formatter::internal::diagnostics;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{Fails, MayNotStart, Unknown};
 use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::internal::shown::Shown;
 
@@ -245,7 +246,7 @@ impl<'a> Quorum<'a> {
     }
 
     /// Returns the findings from checking a node in isolation.
-    pub(crate) fn findings_on(&self, replica: &Replica) -> &[Finding] {
+    pub(crate) fn findings_on(&self, replica: &Replica) -> &[Diagnostic] {
         self.diagnoses
             .get(replica.number)
             .map_or(&[], |diagnosis| &diagnosis.findings)
@@ -347,7 +348,7 @@ impl<'a> Quorum<'a> {
     pub(crate) fn can_elect(&self) -> Option<bool> {
         let has_finding = |replica: &Replica, consequence| {
             let mut findings = self.findings_on(replica).iter();
-            findings.any(|finding| finding.consequence() == consequence)
+            findings.any(|finding| finding.doctor_effect() == consequence)
         };
         let mut voting = self.surviving_voters();
         voting.retain(|survivor| !has_finding(survivor, Fails));
@@ -395,12 +396,12 @@ impl<'a> Quorum<'a> {
     }
 
     /// Returns the findings about each node, followed by those from comparing the nodes.
-    pub(crate) fn check(&self) -> Vec<Finding> {
+    pub(crate) fn check(&self) -> Vec<Diagnostic> {
         let per_node = self
             .diagnoses
             .iter()
             .flat_map(|diagnosis| &diagnosis.findings);
-        let mut findings: Vec<Finding> = per_node.cloned().collect();
+        let mut findings: Vec<Diagnostic> = per_node.cloned().collect();
         if !self.has_other_product() {
             findings.extend(logs::check(self));
             findings.extend(brokers::check(self));

@@ -4,9 +4,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Note};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::Note;
 use krabka_format_formatter::internal::diagnostics::bootstrap::run_doctor_remedy;
-use krabka_format_formatter::internal::diagnostics::{Detail, Finding, problems};
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::layout::QUORUM_STATE;
 use krabka_format_formatter::internal::log_directories::{State, Unreadable};
@@ -19,10 +19,19 @@ use crate::metadata_log::verdict;
 use crate::node::Replica;
 use crate::startup::{GivenConfig, Startup};
 
-problems! {
-    running(node: Detail<'_>) => NodeRunning, "{node} is running, so its row is out of date";
-    row_incomplete(path: Shown<'_>, end: i64) => DamagedFiles,
-        "{path} is damaged, unreadable or incomplete. Its row covers the log up to offset {end}";
+declare_rules! {
+    fn running(node: Detail<'_>) {
+        code: NodeRunning,
+        doctor: Note,
+        message: "{node} is running, so its row is out of date",
+    }
+
+    fn row_incomplete(path: Shown<'_>, end: i64) {
+        code: DamagedFiles,
+        doctor: Degraded,
+        message: "{path} is damaged, unreadable or incomplete. Its row covers the log up to offset \
+                  {end}",
+    }
 }
 
 /// Trusts the node id in `meta.properties`. The `logs` module compares it with the other nodes.
@@ -55,7 +64,7 @@ pub(super) fn diagnose(replica: &Replica, partitions: Option<&Partitions>) -> No
     }
 }
 
-fn check_metadata_directory(replica: &Replica) -> Vec<Finding> {
+fn check_metadata_directory(replica: &Replica) -> Vec<Diagnostic> {
     let Some(facts) = replica.facts() else {
         return Vec::new();
     };
@@ -69,21 +78,19 @@ fn check_metadata_directory(replica: &Replica) -> Vec<Finding> {
     }
     let mut findings = startup_of(replica).check_controller();
     // The node's own voter set may be out of date, so `logs` checks against the latest set instead.
-    findings.retain(|finding| finding.code() != Code::NotAVoter || finding.consequence() != Note);
-    findings.extend(flawed_file(replica).map(|path| {
-        Degraded.about(
-            &replica.path,
-            row_incomplete(Shown(&path), replica.end().offset),
-        )
-    }));
+    findings.retain(|finding| finding.code() != Code::NotAVoter || finding.doctor_effect() != Note);
+    findings.extend(
+        flawed_file(replica)
+            .map(|path| row_incomplete(Shown(&path), replica.end().offset).about(&replica.path)),
+    );
     // Refer to `doctor` for the remedies. They need all real directories of the node, and the given
     // ones may be copies.
-    let mut findings: Vec<Finding> = findings
+    let mut findings: Vec<Diagnostic> = findings
         .into_iter()
         .map(|finding| finding.with(run_doctor_remedy()))
         .collect();
     if replica.node.is_running() {
-        findings.push(Note.about(&replica.path, running(&NodeLabel(replica))));
+        findings.push(running(&NodeLabel(replica)).about(&replica.path));
     }
     findings
 }

@@ -8,25 +8,35 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::diagnostics::Consequence::Fails;
-use krabka_format_formatter::internal::diagnostics::{Detail, Finding, problems};
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 
 use super::{NodeLabel, Quorum, join_ids};
 use crate::node::Replica;
 use crate::remedy::restore::start_no_node;
 
-problems! {
-    behind_commits(voters: &str, witness: Detail<'_>, offset: i64) => VotersBehind,
-        "voters {voters} are a majority, and lack committed records that {witness} has before \
-         offset {offset}. They are backups or old disks. Their leader would truncate the logs of \
-         the other nodes";
-    behind_own_records(voters: &str, witness: Detail<'_>) => VotersBehind,
-        "voters {voters} are a majority, and lack records that {witness} fetched from one of \
-         them. They may be backups or old disks. Their leader would truncate the logs of the \
-         other nodes";
-    behind_a_restore(voters: &str, witness: Detail<'_>) => VotersBehind,
-        "voters {voters} are a majority, and lack the restored log of {witness}. That log would erase \
-         what they commit";
+declare_rules! {
+    fn behind_commits(voters: &str, witness: Detail<'_>, offset: i64) {
+        code: VotersBehind,
+        doctor: Fails,
+        message: "voters {voters} are a majority, and lack committed records that {witness} has \
+                  before offset {offset}. They are backups or old disks. Their leader would \
+                  truncate the logs of the other nodes",
+    }
+
+    fn behind_own_records(voters: &str, witness: Detail<'_>) {
+        code: VotersBehind,
+        doctor: Fails,
+        message: "voters {voters} are a majority, and lack records that {witness} fetched from one \
+                  of them. They may be backups or old disks. Their leader would truncate the logs \
+                  of the other nodes",
+    }
+
+    fn behind_a_restore(voters: &str, witness: Detail<'_>) {
+        code: VotersBehind,
+        doctor: Fails,
+        message: "voters {voters} are a majority, and lack the restored log of {witness}. That log \
+                  would erase what they commit",
+    }
 }
 
 /// A majority of the voters that is out of date.
@@ -135,7 +145,7 @@ fn last_leader(replica: &Replica) -> Option<i32> {
     logged.or(stored.map(|election| election.leader_id))
 }
 
-pub(super) fn check(quorum: &Quorum<'_>) -> Option<Finding> {
+pub(super) fn check(quorum: &Quorum<'_>) -> Option<Diagnostic> {
     let outdated = find(quorum)?;
     let mut ids: Vec<i32> = outdated.voters.iter().map(|node| node.node_id()).collect();
     ids.sort_unstable();
@@ -147,8 +157,8 @@ pub(super) fn check(quorum: &Quorum<'_>) -> Option<Finding> {
         Evidence::Restored => behind_a_restore(voters, witness),
     };
     Some(
-        Fails
-            .about(&outdated.witness.path, problem)
+        problem
+            .about(&outdated.witness.path)
             .with(start_no_node().for_broker(quorum.broker())),
     )
 }

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::internal::diagnostics::bootstrap::run_doctor_remedy;
 use krabka_format_formatter::internal::diagnostics::{
-    Consequence, Detail, Finding, Problem, problems,
+    Detail, Diagnostic, DoctorEffect, declare_rules,
 };
 use krabka_format_formatter::internal::shown::Shown;
 use serde::{Deserialize, Serialize};
@@ -18,9 +18,12 @@ use crate::node::{Assignments, Coverage, Holdings, LoadedLog, Replica, Summary};
 use crate::remedy::metadata_log::report_again;
 use crate::remedy::peers::Peers;
 
-problems! {
-    report_unusable(why: Detail<'_>) => ReportUnusable,
-        "is not a directory, and cannot be used as the report of a node: {why}";
+declare_rules! {
+    fn report_unusable(why: Detail<'_>) {
+        code: ReportUnusable,
+        doctor: Unknown,
+        message: "is not a directory, and cannot be used as the report of a node: {why}",
+    }
 }
 
 /// Everything that `quorum` needs to know about one node.
@@ -47,7 +50,7 @@ pub(crate) struct Partitions {
     /// The first finding of each code that stops the node. A report stores these in its own
     /// `findings`.
     #[serde(skip)]
-    pub(super) fatal: Vec<Finding>,
+    pub(super) fatal: Vec<Diagnostic>,
 }
 
 /// The number of findings with the same code and consequence, and the first of them.
@@ -72,14 +75,14 @@ pub(crate) struct NodeDetails {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 struct Reported {
     code: Code,
-    consequence: Consequence,
+    consequence: DoctorEffect,
     message: String,
 }
 
 /// The result of checking one node in isolation.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct NodeDiagnosis {
-    pub(super) findings: Vec<Finding>,
+    pub(super) findings: Vec<Diagnostic>,
     pub(super) is_flawed: bool,
 }
 
@@ -94,33 +97,33 @@ impl NodeDetails {
 }
 
 impl Reported {
-    fn new(finding: &Finding) -> Self {
+    fn new(finding: &Diagnostic) -> Self {
         Self {
             code: finding.code(),
-            consequence: finding.consequence(),
+            consequence: finding.doctor_effect(),
             message: finding.message(),
         }
     }
 
     /// Converts back to a finding. The message names files on the node's own machine, so it is
     /// prefixed with `path`, under which the user gave the node.
-    fn finding(&self, path: &str) -> Finding {
-        let problem = Problem::from_error(self.code, &Shown(&self.message));
-        self.consequence.within(path, problem)
+    fn finding(&self, path: &str) -> Diagnostic {
+        let problem = Diagnostic::new(self.code, &Shown(&self.message));
+        problem.in_directory(path).with_effect(self.consequence)
     }
 }
 
 impl Counted {
-    pub(crate) fn finding(&self, path: &str) -> Finding {
+    pub(crate) fn finding(&self, path: &str) -> Diagnostic {
         self.first.finding(path)
     }
 }
 
 impl Partitions {
-    pub(crate) fn add(&mut self, finding: Finding) {
+    pub(crate) fn add(&mut self, finding: Diagnostic) {
         let code = finding.code();
-        let consequence = finding.consequence();
-        if matches!(consequence, Consequence::Fails | Consequence::NeedsFormat) {
+        let consequence = finding.doctor_effect();
+        if matches!(consequence, DoctorEffect::Fails | DoctorEffect::NeedsFormat) {
             if self.fatal.iter().all(|known| known.code() != code) {
                 self.fatal.push(finding);
             }
@@ -178,7 +181,7 @@ impl NodeDiagnosis {
     /// Describes a file that is not a valid report. The node's state is then unknown, so it never
     /// counts as lost.
     pub(crate) fn unusable_report(path: &str, reason: Detail<'_>) -> Self {
-        let finding = Consequence::Unknown.at(path, report_unusable(reason));
+        let finding = report_unusable(reason).at_path(path);
         Self {
             findings: [finding.with(report_again())].into(),
             ..Self::default()

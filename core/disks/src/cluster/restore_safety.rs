@@ -3,8 +3,8 @@
 use alloc::string::{String, ToString as _};
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::internal::diagnostics::Consequence::Note;
-use krabka_format_formatter::internal::diagnostics::Finding;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::Note;
 
 use super::{NodeLabel, Quorum};
 use crate::node::Replica;
@@ -40,13 +40,13 @@ pub(crate) fn check_source(quorum: &Quorum<'_>, source: &Replica) -> Result<(), 
     if source.summary.is_running {
         return Err(UnsafeRestore::Running(label()));
     }
-    let is_unfit = |finding: &&Finding| match finding.code() {
+    let is_unfit = |finding: &&Diagnostic| match finding.code() {
         // The source need not vote.
         Code::NotAVoter => false,
         // These can be mere notes elsewhere, but only because a leader has the whole log.
         Code::SegmentsOverlap | Code::SnapshotDamaged => true,
         Code::MetadataLogCut if !source.summary.is_cut => true,
-        _ => finding.consequence() != Note,
+        _ => finding.doctor_effect() != Note,
     };
     if let Some(finding) = quorum.findings_on(source).iter().find(is_unfit) {
         let message = finding.message();

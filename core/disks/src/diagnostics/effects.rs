@@ -1,9 +1,9 @@
-//! Adapts a [`Problem`] to its context: appends the effect on the node, or sets the line that Kafka
+//! Adapts a [`Diagnostic`] to its context: appends the effect on the node, or sets the line that Kafka
 //! logs for it. The problem's code never changes.
 
 use alloc::format;
 
-use krabka_format_formatter::internal::diagnostics::Problem;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::shown::Shown;
 
 use super::parser_exception::ParserException;
@@ -22,7 +22,7 @@ pub(crate) enum OfflineRole {
     OneOfSeveral,
 }
 
-/// The adaptations of a [`Problem`].
+/// The adaptations of a [`Diagnostic`].
 pub(crate) trait Effects {
     /// Prefixes the text with a path, if the finding itself is about a different path.
     fn prefixed_with_path(self, path: &str) -> Self;
@@ -54,24 +54,24 @@ pub(crate) trait Effects {
     fn logged_as_unformatted(self) -> Self;
 }
 
-impl Effects for Problem {
+impl Effects for Diagnostic {
     fn prefixed_with_path(mut self, path: &str) -> Self {
-        self.text = format!("{} {}", Shown(path), self.text);
+        self.set_text(format!("{} {}", Shown(path), self.text()));
         self
     }
 
-    fn with_parser_exception(mut self, exception: ParserException) -> Self {
-        self.log_line = exception.line.map(Into::into);
-        self
+    fn with_parser_exception(self, exception: ParserException) -> Self {
+        self.with_log_line(exception.line)
     }
 
-    fn logged_with_path(mut self, path: &str) -> Self {
-        self.log_line = Some(format!("{}", Shown(path)));
-        self
+    fn logged_with_path(self, path: &str) -> Self {
+        self.with_log_line(Some(&format!("{}", Shown(path))))
     }
 
     fn newer_than(mut self, kafka: &str) -> Self {
-        self.text = format!("has a newer format version than Kafka {kafka} reads");
+        self.set_text(format!(
+            "has a newer format version than Kafka {kafka} reads"
+        ));
         self
     }
 
@@ -86,7 +86,9 @@ impl Effects for Problem {
             OfflineRole::OneOfSeveral => "and serves none of its partitions",
         };
         let directory = Shown(directory);
-        self.log_line.get_or_insert_with(|| OFFLINE_LOG_LINE.into());
+        if self.log_line().is_none() {
+            self = self.with_log_line(Some(OFFLINE_LOG_LINE));
+        }
         append(
             self,
             &format!(". Kafka takes the log directory {directory} offline, {effect}"),
@@ -124,13 +126,12 @@ impl Effects for Problem {
         )
     }
 
-    fn logged_as_unformatted(mut self) -> Self {
-        self.log_line = Some("meta.properties".into());
-        self
+    fn logged_as_unformatted(self) -> Self {
+        self.with_log_line(Some("meta.properties"))
     }
 }
 
-fn append(mut problem: Problem, suffix: &str) -> Problem {
-    problem.text.push_str(suffix);
+fn append(mut problem: Diagnostic, suffix: &str) -> Diagnostic {
+    problem.append(suffix);
     problem
 }

@@ -3,13 +3,12 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_formatter::filesystem::Filesystem;
-use krabka_format_formatter::internal::Severity;
-use krabka_format_formatter::internal::diagnostics::{Depth, DirectoryFacts, NodeFacts};
+use krabka_format_formatter::internal::diagnostics::{
+    Depth, Diagnostic, DirectoryFacts, DoctorEffect, FormatEffect, NodeFacts, declare_rules,
+};
 use krabka_format_formatter::internal::format::{DiskEvidence, Plan, Unproven};
 use krabka_format_formatter::internal::log_directories::{DirectoryHistory, Survey};
-use krabka_format_formatter::{Code, Note};
 
 use super::examination::{Effect, Entry};
 use super::preview::Preview;
@@ -18,13 +17,22 @@ use crate::metadata_log::Output;
 use crate::node::{NodeFiles, NodeOnDisk, OpenNode, ReplayScope};
 use crate::startup::{Startup, disk_evidence};
 
+declare_rules! {
+    /// `doctor` cannot examine the planned result.
+    fn no_preview() {
+        code: NotChecked,
+        format: Warn,
+        message: "doctor cannot preview this format. Run kafka-storage doctor afterwards.",
+    }
+}
+
 /// The plan of a format, and what the format has reported about its input.
 #[derive(Debug, Clone, Copy)]
 pub struct PlannedFormat<'a> {
     pub plan: &'a Plan,
-    pub input_notes: &'a [Note],
-    pub config_findings: &'a [ConfigFinding],
-    /// See [`ConfigFinding::format_severity`].
+    pub input_notes: &'a [Diagnostic],
+    pub config_findings: &'a [Diagnostic],
+    /// See [`Diagnostic::in_format`].
     pub has_new_paths: bool,
 }
 
@@ -100,19 +108,17 @@ fn read_node<'a>(
 pub fn review_format(
     options: &DoctorOptions,
     format: PlannedFormat<'_>,
-    mut notes: Vec<Note>,
+    mut notes: Vec<Diagnostic>,
     filesystem: &dyn Filesystem,
     open_linked: OpenLinked<'_>,
     output: &mut dyn Output,
-) -> Vec<Note> {
+) -> Vec<Diagnostic> {
     let Some(preview) = Preview::new(format.plan, filesystem) else {
-        let text = "doctor cannot preview this format. Run kafka-storage doctor afterwards.";
-        let note = Note::new(Code::NotChecked, text);
-        notes.push(note.into_warning());
+        notes.push(no_preview());
         return notes;
     };
     let findings = examine(options, &preview, open_linked, output).findings;
-    let warnings: Vec<Note> = findings
+    let warnings: Vec<Diagnostic> = findings
         .iter()
         .filter_map(|entry| warning(entry, format, &notes))
         .collect();
@@ -120,19 +126,21 @@ pub fn review_format(
     notes
 }
 
-fn warning(entry: &Entry, format: PlannedFormat<'_>, on_plan: &[Note]) -> Option<Note> {
+fn warning(entry: &Entry, format: PlannedFormat<'_>, on_plan: &[Diagnostic]) -> Option<Diagnostic> {
     if let Some(finding) = &entry.config_finding {
         // Many configuration rules share a code, so the whole problems are compared.
-        let is_new = !format.config_findings.iter().any(|earlier| {
-            earlier.format_severity(format.has_new_paths) > Severity::Note
-                && earlier.original_problem() == finding.original_problem()
-        });
-        let note = finding.format_note(format.has_new_paths);
-        return (is_new && (note.warning || finding.is_printed_by_format())).then_some(note);
+        let in_format = |it: &Diagnostic| it.clone().in_format(format.has_new_paths);
+        let mut earlier = format.config_findings.iter();
+        let is_new = !earlier.any(|it| it.cause() == finding.cause() && in_format(it).is_warning());
+        // Only the node's environment or the other nodes, which a format cannot see, decide such a note.
+        let is_printed = finding
+            .rule()
+            .is_some_and(|rule| rule.format == FormatEffect::Note);
+        return Some(in_format(finding)).filter(|it| is_new && (it.is_warning() || is_printed));
     }
     let is_prediction = !matches!(entry.consequence, Effect::Note | Effect::Unknown);
     let mut notes = format.input_notes.iter().chain(on_plan);
-    if !is_prediction || notes.any(|note| note.warning && note.code == entry.code) {
+    if !is_prediction || notes.any(|note| note.is_warning() && note.code() == entry.code) {
         return None;
     }
     // A command would refer to files that do not exist yet.
@@ -144,9 +152,9 @@ fn warning(entry: &Entry, format: PlannedFormat<'_>, on_plan: &[Note]) -> Option
     let has_command = commands.into_iter().any(Option::is_some);
     let remedy = entry.remedy.as_deref().filter(|_| !has_command);
     let advice = remedy.unwrap_or("Run kafka-storage doctor for the fix.");
-    let mut warning = entry.to_note(advice).into_warning();
-    warning
-        .message
-        .insert_str(0, "after this format, doctor would report: ");
-    Some(warning)
+    let text = format_args!(
+        "after this format, doctor would report: {}",
+        entry.to_note(advice)
+    );
+    Some(Diagnostic::new(entry.code, text).with_effect(DoctorEffect::Degraded))
 }

@@ -1,15 +1,14 @@
 //! Converts the findings about a node's configuration into entries of `doctor`'s result.
 
 use alloc::boxed::Box;
-use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::cluster_facts;
 use super::examination::{Effect, Entry, Source, SourceLine};
 use crate::startup::{Startup, release};
-use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::node::Configuration;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place};
 
 /// Returns an entry for each finding. `start` is `None` if the disks could not be opened.
 pub(super) fn entries(configuration: &Configuration, start: Option<&Startup<'_>>) -> Vec<Entry> {
@@ -26,20 +25,16 @@ pub(super) fn entries(configuration: &Configuration, start: Option<&Startup<'_>>
     found.map(to_entry).collect()
 }
 
-fn to_entry(finding: &ConfigFinding) -> Entry {
-    let message = format!("{}: {}", finding.place(), finding.text());
+fn to_entry(finding: &Diagnostic) -> Entry {
+    let message = finding.message();
     Entry {
         source: source(finding).map(Box::new),
         config_finding: Some(finding.clone()),
-        ..Entry::without_path(
-            finding.code(),
-            Effect::from_consequence(finding.consequence()),
-            message,
-        )
+        ..Entry::without_path(finding.code(), Effect::of(finding.doctor_effect()), message)
     }
 }
 
-fn source(finding: &ConfigFinding) -> Option<Source> {
+fn source(finding: &Diagnostic) -> Option<Source> {
     let place = finding.place();
     Some(Source {
         text: finding.text().into(),

@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::diagnostics::{Consequence, Finding, Remedy};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, DoctorEffect, Remedy};
 use krabka_format_formatter::internal::json::encoded;
 use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::internal::shown::Shown;
@@ -13,8 +13,6 @@ use krabka_format_formatter::{Code, ExitCode, Note};
 use serde::Serialize;
 
 use crate::remedy::command;
-
-use krabka_format_config::finding::ConfigFinding;
 
 /// The verdict on a node, and its reasons. As JSON, it is one object with the names of these fields
 /// in `camelCase`.
@@ -70,12 +68,12 @@ pub enum Effect {
 }
 
 impl Effect {
-    pub(super) const fn from_consequence(consequence: Consequence) -> Self {
+    pub(super) const fn of(consequence: DoctorEffect) -> Self {
         match consequence {
-            Consequence::Note => Self::Note,
-            Consequence::Degraded => Self::Degraded,
-            Consequence::Unknown | Consequence::MayNotStart => Self::Unknown,
-            Consequence::NeedsFormat | Consequence::Fails => Self::Fails,
+            DoctorEffect::Note => Self::Note,
+            DoctorEffect::Degraded => Self::Degraded,
+            DoctorEffect::Unknown | DoctorEffect::MayNotStart => Self::Unknown,
+            DoctorEffect::NeedsFormat | DoctorEffect::Fails => Self::Fails,
         }
     }
 }
@@ -171,7 +169,7 @@ pub struct Entry {
     pub(super) source: Option<Box<Source>>,
     /// The finding about the configuration, if the entry has one.
     #[serde(skip)]
-    pub(super) config_finding: Option<ConfigFinding>,
+    pub(super) config_finding: Option<Diagnostic>,
 }
 
 /// The parts of a message about a line of the configuration, for a terminal that shows the line.
@@ -274,18 +272,18 @@ impl Entry {
     }
 
     /// Converts a finding. The entry gets only read-only commands: repairs are added later.
-    pub(crate) fn from_finding(finding: &Finding) -> Self {
+    pub(crate) fn from_finding(finding: &Diagnostic) -> Self {
         let path = finding.path().map(String::from);
         let remedy = finding.remedy();
         Self {
             code: finding.code(),
-            consequence: Effect::from_consequence(finding.consequence()),
+            consequence: Effect::of(finding.doctor_effect()),
             paths: path.iter().cloned().collect(),
             path,
             count: 1,
             messages_of_path: Vec::new(),
             message: finding.message(),
-            kafka_logs: finding.problem().log_line().map(Into::into),
+            kafka_logs: finding.log_line().map(Into::into),
             remedy: remedy.map(|remedy| remedy.advice().into()),
             command: remedy.and_then(|remedy| command(remedy.actions())),
             line: None,
@@ -294,7 +292,7 @@ impl Entry {
             loss_command: None,
             old_records_command: None,
             ignored: false,
-            needs_only_a_format: finding.consequence() == Consequence::NeedsFormat,
+            needs_only_a_format: finding.doctor_effect() == DoctorEffect::NeedsFormat,
             source: None,
             config_finding: None,
         }

@@ -6,7 +6,7 @@
 //! node from its log output.
 
 mod assumptions;
-mod before_format;
+pub(crate) mod before_format;
 mod cluster_facts;
 mod collect;
 mod configuration;
@@ -29,7 +29,7 @@ use alloc::vec::Vec;
 use krabka_format_config::node::Configuration;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::Filesystem;
-use krabka_format_formatter::internal::diagnostics::{Depth, Finding, NodeFacts, Problem, mounts};
+use krabka_format_formatter::internal::diagnostics::{Depth, Diagnostic, NodeFacts, mounts};
 use krabka_format_formatter::internal::features::KafkaVersion;
 use krabka_format_formatter::internal::filesystem::NodeUser;
 use krabka_format_formatter::internal::layout::{
@@ -95,7 +95,7 @@ pub struct DoctorOptions {
     /// The result of checking the node's configuration, if it was read.
     pub configuration: Option<Configuration>,
     /// The problem to report if the node's Kafka version was named, but is unknown to this program.
-    pub unknown_release: Option<Problem>,
+    pub unknown_release: Option<Diagnostic>,
 }
 
 impl DoctorOptions {
@@ -247,7 +247,7 @@ pub(crate) fn examine_for_repair(
 fn collect_entries(
     options: &DoctorOptions,
     start: &Startup<'_>,
-    aliases: Vec<Finding>,
+    aliases: Vec<Diagnostic>,
     findings: Vec<Guarded>,
     filesystem: &dyn Filesystem,
 ) -> Collector {
@@ -309,7 +309,7 @@ fn surveyed_node_user(survey: &Survey) -> Option<NodeUser> {
 }
 
 /// Returns the result for a finding that keeps the directories from being read.
-fn stop_early(options: &DoctorOptions, finding: &Finding) -> ExaminationWithRepairs {
+fn stop_early(options: &DoctorOptions, finding: &Diagnostic) -> ExaminationWithRepairs {
     let mut collector = Collector::default();
     collector.add(&Guarded::without_actions(finding.clone()));
     let mut not_read = Vec::from(["the content of the log directories".into()]);

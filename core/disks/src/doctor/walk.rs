@@ -4,7 +4,7 @@
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::internal::diagnostics::Finding;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::layout::METADATA_PARTITION;
 
 use crate::node::search::Search;
@@ -60,7 +60,7 @@ pub(crate) fn check_partitions(
     reader: &mut SegmentReader<'_>,
     emit: EmitFinding<'_>,
     mut purpose: Purpose<'_>,
-) -> Vec<Finding> {
+) -> Vec<Diagnostic> {
     let search = match purpose {
         Purpose::Repair { search, .. } => Some(search),
         Purpose::Compare(_) => None,

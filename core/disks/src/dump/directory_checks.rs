@@ -6,7 +6,7 @@ use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::internal::diagnostics::{
-    Consequence, DirectoryFacts, Finding, NodeFacts, bootstrap, placement,
+    Diagnostic, DirectoryFacts, DoctorEffect, NodeFacts, bootstrap, placement,
 };
 use krabka_format_formatter::{Code, Note};
 
@@ -18,7 +18,7 @@ use crate::metadata_log::verdict::NotRead;
 use crate::startup::bootstrap_agreement;
 
 /// Prints a finding with its remedy.
-pub(super) fn emit(finding: &Finding, output: &mut dyn Output) {
+pub(super) fn emit(finding: &Diagnostic, output: &mut dyn Output) {
     output.diagnosis(&Note::new(finding.code(), finding.to_string()));
 }
 
@@ -37,18 +37,18 @@ pub(super) fn check_directory(
         .into_iter()
         .chain(bootstrap_agreement::check(facts))
     {
-        match (finding.consequence(), finding.code()) {
+        match (finding.doctor_effect(), finding.code()) {
             (_, Code::NotCompared) => tally.set_not_read(NotRead::NotCompared),
             // The scan has reported the error, or has read the large file.
-            (Consequence::Unknown, _) | (_, Code::TooLarge) => {}
-            (Consequence::Degraded | Consequence::MayNotStart, _)
+            (DoctorEffect::Unknown, _) | (_, Code::TooLarge) => {}
+            (DoctorEffect::Degraded | DoctorEffect::MayNotStart, _)
                 if are_files_valid || finding.is_of_directory() =>
             {
                 emit(&finding, output);
                 tally.add_damage(
                     None,
                     &Damage::FilesDisagree(if finding.is_of_directory() {
-                        finding.problem().text().into()
+                        finding.text().into()
                     } else {
                         finding.message()
                     }),

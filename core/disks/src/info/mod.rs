@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::filesystem::Filesystem;
 use krabka_format_formatter::ids::DirectoryId;
 use krabka_format_formatter::internal::diagnostics::{
-    Consequence, Depth, DirectoryFacts, Finding, NodeFacts, bootstrap, partitions, placement,
+    Depth, Diagnostic, DirectoryFacts, DoctorEffect, NodeFacts, bootstrap, partitions, placement,
 };
 use krabka_format_formatter::internal::format::SCHEMA;
 use krabka_format_formatter::internal::json::encoded;
@@ -179,14 +179,14 @@ impl Info {
         }
     }
 
-    fn add_finding(&mut self, finding: &Finding) {
+    fn add_finding(&mut self, finding: &Diagnostic) {
         let code = finding.code();
         let message = finding.to_string();
-        let result = match finding.consequence() {
-            Consequence::Note => return self.notes.push(Note::new(code, message)),
-            Consequence::NeedsFormat => InfoResult::NotFormatted,
-            Consequence::Unknown => InfoResult::Unreadable,
-            Consequence::Degraded | Consequence::MayNotStart | Consequence::Fails => {
+        let result = match finding.doctor_effect() {
+            DoctorEffect::Note => return self.notes.push(Note::new(code, message)),
+            DoctorEffect::NeedsFormat => InfoResult::NotFormatted,
+            DoctorEffect::Unknown => InfoResult::Unreadable,
+            DoctorEffect::Degraded | DoctorEffect::MayNotStart | DoctorEffect::Fails => {
                 InfoResult::Inconsistent
             }
         };

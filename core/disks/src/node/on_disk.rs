@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::EntryKind;
 use krabka_format_formatter::internal::diagnostics::{
-    Consequence, DirectoryFacts, Finding, NodeFacts, other_product,
+    Diagnostic, DirectoryFacts, DoctorEffect, NodeFacts, other_product,
 };
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::layout::{
@@ -76,7 +76,7 @@ impl NodeOnDisk {
     }
 
     /// Returns the finding that replaces all others if another product has written the metadata.
-    pub(crate) fn other_product(&self) -> Option<Finding> {
+    pub(crate) fn other_product(&self) -> Option<Diagnostic> {
         let path = &self.facts.directories.first()?.path;
         let in_bootstrap_file = self
             .bootstrap_checkpoint
@@ -89,7 +89,7 @@ impl NodeOnDisk {
         in_bootstrap_file
             .chain(in_log)
             .any(|level| other_product::is_its_feature(&level.feature))
-            .then(|| other_product::finding(Consequence::Unknown, path))
+            .then(|| other_product::finding(DoctorEffect::Unknown, path))
     }
 
     pub(crate) fn is_running(&self) -> bool {

@@ -16,7 +16,7 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::Filesystem;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::{Consequence, Finding};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, DoctorEffect};
 use krabka_format_formatter::internal::format::SCHEMA;
 use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::internal::shown::Shown;
@@ -234,26 +234,26 @@ fn exit_code(description: &Description) -> ExitCode {
     }
 }
 
-fn findings_exit_code(findings: &[Finding]) -> ExitCode {
-    let consequences = findings.iter().map(Finding::consequence);
+fn findings_exit_code(findings: &[Diagnostic]) -> ExitCode {
+    let consequences = findings.iter().map(Diagnostic::doctor_effect);
     let mut errors = consequences
-        .filter(|consequence| *consequence != Consequence::Note)
+        .filter(|consequence| *consequence != DoctorEffect::Note)
         .peekable();
     if errors.peek().is_none() {
         ExitCode::Success
-    } else if errors.all(|consequence| consequence == Consequence::Unknown) {
+    } else if errors.all(|consequence| consequence == DoctorEffect::Unknown) {
         ExitCode::Write
     } else {
         ExitCode::Directory
     }
 }
 
-fn node_row(quorum: &Quorum<'_>, replica: &Replica, findings: &[Finding]) -> Row {
+fn node_row(quorum: &Quorum<'_>, replica: &Replica, findings: &[Diagnostic]) -> Row {
     let key = replica.key();
     let summary = &replica.summary;
     let is_member = quorum.has_member(replica);
     let voter = quorum.voter_key(replica).filter(|_| is_member);
-    let is_separate_cluster = |finding: &Finding| {
+    let is_separate_cluster = |finding: &Diagnostic| {
         finding.code() == Code::FoundedSeparately && finding.path() == Some(&replica.path)
     };
     let is_comparable =

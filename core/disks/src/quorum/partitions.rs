@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::{Depth, DirectoryFacts, Finding};
+use krabka_format_formatter::internal::diagnostics::{Depth, Diagnostic, DirectoryFacts};
 use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::internal::partition_name::PartitionState;
 
@@ -82,7 +82,7 @@ fn scan_partitions(
     let mut builder = HoldingsBuilder::new(startup, is_exhaustive);
     let has_all_directories = builder.holdings.is_complete;
     let mut partitions = Partitions::default();
-    let mut emit = |finding: Finding| {
+    let mut emit = |finding: Diagnostic| {
         // A directory that the user left out is not a missing disk. Voter ids are checked later,
         // across all nodes.
         let is_left_out = finding.code() == Code::DiskMissing && !has_all_directories;

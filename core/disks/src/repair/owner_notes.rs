@@ -14,7 +14,7 @@ use super::disks::Disks;
 pub(super) fn on_links(disks: &Disks, filesystem: &dyn Filesystem) -> Vec<Note> {
     let warning = |path: &str| {
         let user = filesystem.volume(path, path)?.foreign_link_owner?;
-        Some(foreign_link(Shown(path), user))
+        Some(Note::from(&foreign_link(Shown(path), user)))
     };
     let folders = disks.folders();
     folders.filter_map(|folder| warning(&folder.path)).collect()

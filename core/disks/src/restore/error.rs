@@ -6,7 +6,7 @@ use alloc::string::String;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::FsError;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::Finding;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::shown::Shown;
 
 use super::refusal::PlanRefusal;
@@ -48,7 +48,7 @@ pub(super) enum KitError {
     )]
     Reused { restarted: i32, outdated: String },
     #[error("{0}")]
-    NotMounted(Box<Finding>),
+    NotMounted(Box<Diagnostic>),
     // The order of the steps
     #[error("The kit has no survivor. Run restore collect on each surviving node.")]
     NothingCollected,

@@ -13,7 +13,7 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::{Consequence, Finding};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, DoctorEffect};
 use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::internal::voters::VoterSet;
 use sha2::{Digest as _, Sha256};
@@ -131,8 +131,8 @@ impl MetadataLogs {
                 "Node {id} has the cluster id {cluster}, but node {first} has a different one"
             )));
         }
-        let is_conflict = |finding: &Finding| {
-            finding.consequence() != Consequence::Note
+        let is_conflict = |finding: &Diagnostic| {
+            finding.doctor_effect() != DoctorEffect::Note
                 && ![Code::NotAVoter, Code::VotersBehind].contains(&finding.code())
         };
         match quorum.check().into_iter().find(is_conflict) {

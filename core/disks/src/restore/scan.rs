@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::{Consequence, Depth, Finding, Target};
+use krabka_format_formatter::internal::diagnostics::{Depth, Diagnostic, DoctorEffect, Target};
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::layout::{Layout, METADATA_PARTITION};
 use krabka_format_formatter::internal::partition_name::{PartitionName, PartitionState};
@@ -84,7 +84,7 @@ pub(super) fn scan_replicas(
     let mut blocking_error = None;
     let mut has_findings = false;
     let mut has_foreign_entries = start.log.is_some_and(|log| log.files.has_foreign_entries);
-    let mut on_finding = |finding: Finding| {
+    let mut on_finding = |finding: Diagnostic| {
         has_findings = true;
         if !is_tolerated(&finding, &paths) {
             blocking_error.get_or_insert(KitError::Unfit(finding.message()));
@@ -220,7 +220,7 @@ fn log_start(facts: &PartitionFacts, replica: &LoadedReplica) -> Option<i64> {
 }
 
 /// Returns whether a restore can proceed despite a finding.
-fn is_tolerated(finding: &Finding, directories: &[String]) -> bool {
+fn is_tolerated(finding: &Diagnostic, directories: &[String]) -> bool {
     // A restore would move or replace the file, whose content is not known (INV-13).
     if finding.code() == Code::NewerFormat {
         return false;
@@ -243,7 +243,7 @@ fn is_tolerated(finding: &Finding, directories: &[String]) -> bool {
     // `plan` checks the copy of the metadata log, and `apply` checks write access.
     let is_checked_later = is_in_metadata_log || finding.code() == Code::ReadOnly;
     let is_salvageable = is_live && damage::SALVAGEABLE.contains(&finding.code());
-    finding.consequence() == Consequence::Note
+    finding.doctor_effect() == DoctorEffect::Note
         || is_checked_later
         || is_salvageable
         || SUPERSEDED_BY_RESTORE.contains(&finding.code())

@@ -6,9 +6,8 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Note};
 use krabka_format_formatter::internal::diagnostics::{
-    DirectoryFacts, Finding, Problem, UnreadReason, is_same_cluster, problems,
+    Diagnostic, DirectoryFacts, UnreadReason, declare_rules, is_same_cluster,
 };
 use krabka_format_formatter::internal::layout::{
     BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, Layout, ZERO_CHECKPOINT,
@@ -18,32 +17,52 @@ use krabka_format_formatter::internal::records::krabka::{ManifestFile, read_payl
 use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::records::{LeaderRecoveryState, MetadataRecord};
 
-problems! {
-    not_compared() => NotCompared, "the bootstrap records are too long to be compared";
-    manifest_of_other_cluster(stored: Shown<'_>, manifest: &str, named: Shown<'_>) => FilesDisagree,
-        "meta.properties has cluster id {stored}, but {manifest} has {named}";
-    record_differs(manifest: &str, records: &str, index: usize, record: &str) => FilesDisagree,
-        "{manifest} and {records} differ in record {index}: {records} has {record}";
-    more_records(manifest: &str, more: usize, records: &str) => FilesDisagree,
-        "{manifest} has {more} more records than {records}";
-    record_only_in(file: &str, record: &str, other: &str) => FilesDisagree,
-        "{file} has {record}, but {other} does not";
+declare_rules! {
+    fn not_compared() {
+        code: NotCompared,
+        doctor: Note,
+        message: "the bootstrap records are too long to be compared",
+    }
+
+    fn manifest_of_other_cluster(stored: Shown<'_>, manifest: &str, named: Shown<'_>) {
+        code: FilesDisagree,
+        doctor: Degraded,
+        message: "meta.properties has cluster id {stored}, but {manifest} has {named}",
+    }
+
+    fn record_differs(manifest: &str, records: &str, index: usize, record: &str) {
+        code: FilesDisagree,
+        doctor: Degraded,
+        message: "{manifest} and {records} differ in record {index}: {records} has {record}",
+    }
+
+    fn more_records(manifest: &str, more: usize, records: &str) {
+        code: FilesDisagree,
+        doctor: Degraded,
+        message: "{manifest} has {more} more records than {records}",
+    }
+
+    fn record_only_in(file: &str, record: &str, other: &str) {
+        code: FilesDisagree,
+        doctor: Degraded,
+        message: "{file} has {record}, but {other} does not",
+    }
 }
 
 /// Reports the first difference between the copies, or notes that they are too large to compare.
-pub(crate) fn check(directory: &DirectoryFacts) -> Option<Finding> {
+pub(crate) fn check(directory: &DirectoryFacts) -> Option<Diagnostic> {
     let files = &directory.bootstrap;
     let is_large = [&files.krabka_records, &files.zero_checkpoint].map(|file| match file {
         Ok(file) => file.bytes.is_none() && files.krabka_records.is_ok(),
         Err(why) => *why == UnreadReason::TooLarge && directory.layout == Some(Layout::Krabka),
     });
     if is_large.contains(&true) || matches!(files.manifest, Err(UnreadReason::TooLarge)) {
-        return Some(Note.within(&directory.path, not_compared()));
+        return Some(not_compared().in_directory(&directory.path));
     }
-    Some(Degraded.within(&directory.path, first_difference(directory)?))
+    Some(first_difference(directory)?.in_directory(&directory.path))
 }
 
-fn first_difference(directory: &DirectoryFacts) -> Option<Problem> {
+fn first_difference(directory: &DirectoryFacts) -> Option<Diagnostic> {
     let files = &directory.bootstrap;
     let manifest = files.manifest.as_ref().ok();
     let stored = directory.properties()?.cluster_id_text();
@@ -65,7 +84,7 @@ fn first_difference(directory: &DirectoryFacts) -> Option<Problem> {
 
 /// Compares the records of `bootstrap.json` and `bootstrap.records.bin`, in their order.
 /// `records` are the payloads in `bootstrap.records.bin`.
-fn compare_manifest(manifest: &ManifestFile, records: &[&[u8]]) -> Option<Problem> {
+fn compare_manifest(manifest: &ManifestFile, records: &[&[u8]]) -> Option<Diagnostic> {
     let mut payloads = manifest.payloads();
     for (index, expected) in records.iter().enumerate() {
         let payload = payloads.next().flatten().unwrap_or_default();
@@ -91,7 +110,7 @@ fn compare_manifest(manifest: &ManifestFile, records: &[&[u8]]) -> Option<Proble
 fn compare_checkpoint(
     checkpoint: &[MetadataRecord],
     mut records: Vec<MetadataRecord>,
-) -> Option<Problem> {
+) -> Option<Diagnostic> {
     let mut only_in_checkpoint = BTreeMap::new();
     for record in checkpoint.iter().cloned() {
         let normalized = NormalizedRecord::new(record, &BTreeMap::new());

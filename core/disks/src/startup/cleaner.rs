@@ -10,8 +10,8 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::EntryKind;
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Note, Unknown};
-use krabka_format_formatter::internal::diagnostics::{Finding, problems};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{Degraded, Note, Unknown};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::layout::CLEANER_OFFSETS;
 use krabka_format_formatter::internal::partition_name::{PartitionName, PartitionState};
@@ -20,18 +20,21 @@ use krabka_format_formatter::internal::shown::Shown;
 use super::{LogDir, Startup};
 use crate::remedy::directories::reset_the_cleaner;
 
-problems! {
-    cleaner_dies(partition: Shown<'_>, release: &str, when: &str) => CleanerDies,
-        "has an entry for {partition}, which is not in this log directory. {release} log cleaner \
-         crashes {when}, and compaction stops for all topics",
-        logs "Duplicate key";
+declare_rules! {
+    fn cleaner_dies(partition: Shown<'_>, release: &str, when: &str) {
+        code: CleanerDies,
+        doctor: ByState,
+        message: "has an entry for {partition}, which is not in this log directory. {release} log \
+                  cleaner crashes {when}, and compaction stops for all topics",
+        logs: "Duplicate key",
+    }
 }
 
 /// The lowest `metadata.version` level that requires Kafka 4.1.
 const LEVEL_OF_4_1: i16 = 26;
 
 /// Reports each checkpoint with a stale entry that is, or will be, repeated on another disk.
-pub(super) fn check(startup: &Startup<'_>) -> Vec<Finding> {
+pub(super) fn check(startup: &Startup<'_>) -> Vec<Diagnostic> {
     // A running node may move an entry between the reads of two checkpoints.
     if startup.is_running || startup.data_dirs().count() < 2 {
         return Vec::new();
@@ -91,7 +94,7 @@ fn disks_with_log(startup: &Startup<'_>, name: &str) -> Vec<usize> {
     future.map(|log_dir| log_dir.number).collect()
 }
 
-fn stale_entry_finding(startup: &Startup<'_>, disk: usize, name: &str, when: &str) -> Finding {
+fn stale_entry_finding(startup: &Startup<'_>, disk: usize, name: &str, when: &str) -> Diagnostic {
     let is_affected = startup
         .kafka
         .map(|kafka| kafka.release.node().cleaner_dies_on_duplicate);
@@ -104,10 +107,8 @@ fn stale_entry_finding(startup: &Startup<'_>, disk: usize, name: &str, when: &st
         ),
     };
     let directory = startup.path(disk);
-    consequence
-        .at(
-            &join(directory, CLEANER_OFFSETS),
-            cleaner_dies(Shown(name), release, when),
-        )
+    cleaner_dies(Shown(name), release, when)
+        .at_path(&join(directory, CLEANER_OFFSETS))
+        .with_effect(consequence)
         .with(reset_the_cleaner(directory))
 }

@@ -6,7 +6,7 @@
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::internal::diagnostics::Finding;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::layout::METADATA_PARTITION;
 
 use super::Startup;
@@ -24,7 +24,7 @@ pub(super) struct ClonedDisk {
 
 impl ClonedDisk {
     /// Returns whether the advice to take one disk out of `log.dirs` replaces a finding.
-    pub(super) fn explains(self, startup: &Startup<'_>, finding: &Finding) -> bool {
+    pub(super) fn explains(self, startup: &Startup<'_>, finding: &Diagnostic) -> bool {
         let entry = finding.path().and_then(|path| startup.target_at(path));
         let directory = entry.map(|entry| entry.directory);
         let is_on = |disk| directory.as_deref() == Some(startup.path(disk));

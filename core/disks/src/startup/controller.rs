@@ -5,13 +5,15 @@
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::ErrorKind;
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Fails, Note, Unknown};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{
+    Degraded, Fails, Note, Unknown,
+};
 use krabka_format_formatter::internal::diagnostics::bootstrap::{
     self, bootstrap_damaged, replace_bootstrap_files,
 };
 use krabka_format_formatter::internal::diagnostics::partitions::{OrphanCause, Orphans};
 use krabka_format_formatter::internal::diagnostics::{
-    Detail, DirectoryFacts, Finding, MetadataLogState, UnreadReason, placement, problems,
+    Detail, Diagnostic, DirectoryFacts, MetadataLogState, UnreadReason, declare_rules, placement,
 };
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::layout::{
@@ -25,22 +27,60 @@ use crate::node::{LoadedLog, ReplayedFile};
 use crate::remedy::directories::drop_bootstrap_file;
 use crate::remedy::metadata_log::{fill_the_empty_log, mount_the_target, put_directory_back};
 
-problems! {
-    bootstrap_not_read(why: Detail<'_>) => BootstrapRecords, "was not read: {why}";
-    bootstrap_refused() => BootstrapRecords, "is damaged, so the node stops";
-    bootstrap_is_a_directory() => BootstrapRecords, "is damaged, so the node stops",
-        logs "Is a directory";
-    bootstrap_misleads() => BootstrapRecords,
-        "is damaged, so the cluster may bootstrap with the wrong users or features";
-    bootstrap_tolerated() => BootstrapRecords, "is damaged, but Kafka can read it";
-    log_is_no_directory() => NotADirectory, "is not a directory, so the node stops";
-    dangling_link() => NotADirectory, "is a dangling symlink, so the node stops";
-    without_records() => MetadataLogMissing,
-        "has no records and no voters. Whether the node starts depends on other controllers";
+declare_rules! {
+    fn bootstrap_not_read(why: Detail<'_>) {
+        code: BootstrapRecords,
+        doctor: Unknown,
+        message: "was not read: {why}",
+    }
+
+    fn bootstrap_refused() {
+        code: BootstrapRecords,
+        doctor: Fails,
+        message: "is damaged, so the node stops",
+    }
+
+    fn bootstrap_is_a_directory() {
+        code: BootstrapRecords,
+        doctor: Fails,
+        message: "is damaged, so the node stops",
+        logs: "Is a directory",
+    }
+
+    fn bootstrap_misleads() {
+        code: BootstrapRecords,
+        doctor: Degraded,
+        message: "is damaged, so the cluster may bootstrap with the wrong users or features",
+    }
+
+    fn bootstrap_tolerated() {
+        code: BootstrapRecords,
+        doctor: Note,
+        message: "is damaged, but Kafka can read it",
+    }
+
+    fn log_is_no_directory() {
+        code: NotADirectory,
+        doctor: Fails,
+        message: "is not a directory, so the node stops",
+    }
+
+    fn dangling_link() {
+        code: NotADirectory,
+        doctor: Fails,
+        message: "is a dangling symlink, so the node stops",
+    }
+
+    fn without_records() {
+        code: MetadataLogMissing,
+        doctor: Unknown,
+        message: "has no records and no voters. Whether the node starts depends on other \
+                  controllers",
+    }
 }
 
 /// Checks the directory, and its consistency with the node's other log directories.
-pub(super) fn check(startup: &Startup<'_>) -> Vec<Finding> {
+pub(super) fn check(startup: &Startup<'_>) -> Vec<Diagnostic> {
     let mut findings = check_files(startup);
     let Some((log_dir, facts)) = startup.disk(0).zip(startup.node.directories.first()) else {
         return findings;
@@ -58,12 +98,12 @@ pub(super) fn check(startup: &Startup<'_>) -> Vec<Finding> {
 }
 
 /// Checks the directory in isolation.
-pub(super) fn check_files(startup: &Startup<'_>) -> Vec<Finding> {
+pub(super) fn check_files(startup: &Startup<'_>) -> Vec<Diagnostic> {
     let Some((log_dir, facts)) = startup.disk(0).zip(startup.node.directories.first()) else {
         return Vec::new();
     };
     let file = startup.bootstrap_checkpoint;
-    let mut findings: Vec<Finding> = file
+    let mut findings: Vec<Diagnostic> = file
         .and_then(|file| check_bootstrap_checkpoint(startup, log_dir, file))
         .into_iter()
         .collect();
@@ -80,10 +120,11 @@ pub(super) fn check_files(startup: &Startup<'_>) -> Vec<Finding> {
     // This is only a note, because Kafka loads just the latest snapshot. If that is the zero
     // checkpoint, `raft` has already reported the consequence.
     if matches!(facts.bootstrap.zero_checkpoint, Err(UnreadReason::Damaged)) {
-        findings.push(Note.at(
-            &startup.metadata_file(ZERO_CHECKPOINT).path(),
-            bootstrap_damaged(),
-        ));
+        findings.push(
+            bootstrap_damaged()
+                .at_path(&startup.metadata_file(ZERO_CHECKPOINT).path())
+                .with_effect(Note),
+        );
     }
     // Once a broker has run here, a missing file no longer shows how the directory was formatted.
     if may_be_new_controller(startup, facts) && !log_dir.disk.has_broker_files() {
@@ -102,16 +143,16 @@ fn may_be_new_controller(startup: &Startup<'_>, facts: &DirectoryFacts) -> bool 
     facts.bootstrap.log != Ok(MetadataLogState::Written) && !startup.is_observer()
 }
 
-fn check_non_directory(log_dir: LogDir<'_>) -> Option<Finding> {
+fn check_non_directory(log_dir: LogDir<'_>) -> Option<Diagnostic> {
     let path = join(log_dir.path, METADATA_PARTITION);
     if log_dir.disk.access_problems.has_unread_files() {
         None
     } else if log_dir.disk.listing.dangles(METADATA_PARTITION) {
-        Some(Fails.at(&path, dangling_link()).with(mount_the_target()))
+        Some(dangling_link().at_path(&path).with(mount_the_target()))
     } else {
         Some(
-            Fails
-                .at(&path, log_is_no_directory())
+            log_is_no_directory()
+                .at_path(&path)
                 .with(put_directory_back()),
         )
     }
@@ -119,20 +160,26 @@ fn check_non_directory(log_dir: LogDir<'_>) -> Option<Finding> {
 
 /// Reports a missing bootstrap file. Without the zero checkpoint, the node is not a voter
 /// (`KRaftControlRecordStateMachine`), unless its configuration lists the voters.
-fn check_missing_bootstrap_file(startup: &Startup<'_>, facts: &DirectoryFacts) -> Option<Finding> {
+fn check_missing_bootstrap_file(
+    startup: &Startup<'_>,
+    facts: &DirectoryFacts,
+) -> Option<Diagnostic> {
     let problem = bootstrap::missing_file_problem(&facts.bootstrap)?;
     let is_used = startup.log_dirs().any(|log_dir| log_dir.disk.is_used());
     let is_new = facts.bootstrap.log == Ok(MetadataLogState::Empty) && !is_used;
     let finding = if is_new && startup.voters.is_empty() {
-        Fails.within(&facts.path, problem.unless_others_lead())
+        problem
+            .unless_others_lead()
+            .in_directory(&facts.path)
+            .with_effect(Fails)
     } else {
-        Degraded.within(&facts.path, problem)
+        problem.in_directory(&facts.path).with_effect(Degraded)
     };
     Some(finding.with(replace_bootstrap_files()))
 }
 
 /// Reports *orphans*: partitions beside a metadata log that is missing or does not know them.
-fn check_orphans(startup: &Startup<'_>, facts: &DirectoryFacts) -> Option<Finding> {
+fn check_orphans(startup: &Startup<'_>, facts: &DirectoryFacts) -> Option<Diagnostic> {
     // Without its log, a sole voter fails, while any other node fetches the log again. If the
     // voters are unknown, the node could be either.
     let may_be_sole_voter = !startup.is_observer() && startup.voters.is_empty();
@@ -140,7 +187,7 @@ fn check_orphans(startup: &Startup<'_>, facts: &DirectoryFacts) -> Option<Findin
         let has_records = startup.log.is_some_and(LoadedLog::has_had_records);
         let is_lost = !has_records && startup.has_partitions() && facts.properties().is_some();
         let path = join(&facts.path, METADATA_PARTITION);
-        let finding = Unknown.at(&path, without_records());
+        let finding = without_records().at_path(&path);
         return (is_lost && may_be_sole_voter).then(|| finding.with(fill_the_empty_log()));
     };
     let consequence = match orphans.cause {
@@ -154,8 +201,11 @@ fn check_orphans(startup: &Startup<'_>, facts: &DirectoryFacts) -> Option<Findin
     let log = join(&facts.path, METADATA_PARTITION);
     let holder = orphans.log_directory;
     Some(
-        consequence
-            .about(&log, orphans.problem.prefixed_with_path(holder))
+        orphans
+            .problem
+            .prefixed_with_path(holder)
+            .about(&log)
+            .with_effect(consequence)
             .with(remedy),
     )
 }
@@ -165,7 +215,7 @@ fn check_bootstrap_checkpoint(
     startup: &Startup<'_>,
     log_dir: LogDir<'_>,
     file: &ReplayedFile,
-) -> Option<Finding> {
+) -> Option<Diagnostic> {
     let target = log_dir.target(BOOTSTRAP_CHECKPOINT);
     let path = &target.path();
     // Only the first leader of a cluster writes these records to the log.
@@ -175,13 +225,13 @@ fn check_bootstrap_checkpoint(
     let is_needed = !startup.is_observer() && !is_superseded;
     let finding = match &file.state {
         State::NotRead(why) if why.is_newer() => return Some(newer_format::records(path, why)),
-        State::NotRead(why) => return Some(Unknown.at(path, bootstrap_not_read(why))),
+        State::NotRead(why) => return Some(bootstrap_not_read(why).at_path(path)),
         State::Unreadable(fault) if fault.kind == ErrorKind::IsADirectory => {
-            Fails.at(path, bootstrap_is_a_directory())
+            bootstrap_is_a_directory().at_path(path)
         }
-        _ if file.is_refused => Fails.at(path, bootstrap_refused()),
-        State::Damaged(_) if is_needed => Degraded.at(path, bootstrap_misleads()),
-        State::Damaged(_) => Note.at(path, bootstrap_tolerated()),
+        _ if file.is_refused => bootstrap_refused().at_path(path),
+        State::Damaged(_) if is_needed => bootstrap_misleads().at_path(path),
+        State::Damaged(_) => bootstrap_tolerated().at_path(path),
         _ => return None,
     };
     Some(finding.with(if is_needed {

@@ -4,8 +4,8 @@
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::ErrorKind;
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Fails, Note, Unknown};
-use krabka_format_formatter::internal::diagnostics::{Detail, Finding, Remedy, problems};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{Fails, Note, Unknown};
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, Remedy, declare_rules};
 use krabka_format_formatter::internal::filesystem::{clean, join};
 use krabka_format_formatter::internal::layout::{
     CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS, META_PROPERTIES_TMP,
@@ -22,56 +22,136 @@ use crate::remedy::directories as remedy;
 use crate::remedy::metadata_log::mount_the_target;
 use crate::remedy::partitions::DELETE_AGAIN;
 
-problems! {
-    locked_by_node(holder: Detail<'_>) => NodeRunning, "is locked by {holder}: the node is running";
-    same_directory(other: Shown<'_>) => DuplicateDirectoryId,
-        "is the same directory as {other}, as with a symlink or a second mount. A broker does not \
-         start with both";
-    foreign_directory() => ForeignName,
-        "is a directory whose name is not TOPIC-PARTITION, so a broker stops",
-        logs "is not in the form of topic-partition";
-    directory_for_the_marker() => ForeignName,
-        "is a directory whose name is not TOPIC-PARTITION, so a broker stops", logs "Is a directory";
-    renamed_metadata_log() => ForeignName,
-        "is a directory whose name is not TOPIC-PARTITION, so a broker stops";
-    shutdown_mark_stays() => IsADirectory, "cannot be removed";
-    offsets_damaged() => OffsetCheckpoint, "is damaged";
-    start_offsets_missing() => OffsetCheckpoint,
-        "is missing, so Kafka may serve records that clients have deleted";
-    offsets_not_needed() => OffsetCheckpoint, "is damaged, but no partition needs it";
-    offsets_left_out() => OffsetCheckpoint, "is damaged, so Kafka ignores it";
-    watermarks_damaged() => OffsetCheckpoint,
-        "is damaged, so the broker opens none of the partitions in this log directory";
-    cleaner_offsets_damaged() => OffsetCheckpoint, "is damaged, so no topic is compacted";
-    read_only() => ReadOnly,
-        "is on a file system that is mounted read-only here. If it is read-only for the node \
-         too, Kafka cannot use the directory";
-    read_only_alone() => ReadOnly, "is mounted read-only, unlike another log directory of the node",
-        logs "Read-only file system";
-    full() => NoSpace,
-        "is on a full file system, so the node cannot write its metadata log, and stops",
-        logs "No space left on device";
-    nearly_full() => NoSpace,
-        "is on a file system with little or no free space. Kafka takes the directory offline at \
-         the first write that does not fit, or stops";
-    access_denied() => NoAccess, "cannot be read or written by the user that runs the node";
-    denied_to_the_owner(owner: u32) => OwnedByRoot,
-        "cannot be read or written by user {owner}, who owns the node's disk";
+declare_rules! {
+    fn locked_by_node(holder: Detail<'_>) {
+        code: NodeRunning,
+        doctor: Note,
+        message: "is locked by {holder}: the node is running",
+    }
+
+    fn same_directory(other: Shown<'_>) {
+        code: DuplicateDirectoryId,
+        doctor: Fails,
+        message: "is the same directory as {other}, as with a symlink or a second mount. A broker \
+                  does not start with both",
+    }
+
+    fn foreign_directory() {
+        code: ForeignName,
+        doctor: Fails,
+        message: "is a directory whose name is not TOPIC-PARTITION, so a broker stops",
+        logs: "is not in the form of topic-partition",
+    }
+
+    fn directory_for_the_marker() {
+        code: ForeignName,
+        doctor: Fails,
+        message: "is a directory whose name is not TOPIC-PARTITION, so a broker stops",
+        logs: "Is a directory",
+    }
+
+    fn renamed_metadata_log() {
+        code: ForeignName,
+        doctor: Fails,
+        message: "is a directory whose name is not TOPIC-PARTITION, so a broker stops",
+    }
+
+    fn shutdown_mark_stays() {
+        code: IsADirectory,
+        doctor: ByState,
+        message: "cannot be removed",
+    }
+
+    fn offsets_damaged() {
+        code: OffsetCheckpoint,
+        doctor: ByState,
+        message: "is damaged",
+    }
+
+    fn start_offsets_missing() {
+        code: OffsetCheckpoint,
+        doctor: Note,
+        message: "is missing, so Kafka may serve records that clients have deleted",
+    }
+
+    fn offsets_not_needed() {
+        code: OffsetCheckpoint,
+        doctor: Note,
+        message: "is damaged, but no partition needs it",
+    }
+
+    fn offsets_left_out() {
+        code: OffsetCheckpoint,
+        doctor: Note,
+        message: "is damaged, so Kafka ignores it",
+    }
+
+    fn watermarks_damaged() {
+        code: OffsetCheckpoint,
+        doctor: Degraded,
+        message: "is damaged, so the broker opens none of the partitions in this log directory",
+    }
+
+    fn cleaner_offsets_damaged() {
+        code: OffsetCheckpoint,
+        doctor: Degraded,
+        message: "is damaged, so no topic is compacted",
+    }
+
+    fn read_only() {
+        code: ReadOnly,
+        doctor: ByState,
+        message: "is on a file system that is mounted read-only here. If it is read-only for the \
+                  node too, Kafka cannot use the directory",
+    }
+
+    fn read_only_alone() {
+        code: ReadOnly,
+        doctor: ByState,
+        message: "is mounted read-only, unlike another log directory of the node",
+        logs: "Read-only file system",
+    }
+
+    fn full() {
+        code: NoSpace,
+        doctor: ByState,
+        message: "is on a full file system, so the node cannot write its metadata log, and stops",
+        logs: "No space left on device",
+    }
+
+    fn nearly_full() {
+        code: NoSpace,
+        doctor: ByState,
+        message: "is on a file system with little or no free space. Kafka takes the directory \
+                  offline at the first write that does not fit, or stops",
+    }
+
+    pub(crate) fn access_denied() {
+        code: NoAccess,
+        doctor: ByState,
+        message: "cannot be read or written by the user that runs the node",
+    }
+
+    fn denied_to_the_owner(owner: u32) {
+        code: OwnedByRoot,
+        doctor: ByState,
+        message: "cannot be read or written by user {owner}, who owns the node's disk",
+    }
 }
 
-pub(super) fn check_running(startup: &Startup<'_>) -> Option<Finding> {
+pub(super) fn check_running(startup: &Startup<'_>) -> Option<Diagnostic> {
     startup.log_dirs().find_map(|log_dir| {
         let problem = locked_by_node(log_dir.disk.lock_holder.as_ref()?);
-        Some(Note.at(log_dir.path, problem).with(remedy::stop_the_node()))
+        Some(problem.at_path(log_dir.path).with(remedy::stop_the_node()))
     })
 }
 
 /// Reports two different paths of one directory. Kafka reads its directory id twice.
-pub(crate) fn check_aliases(survey: &Survey) -> Vec<Finding> {
+pub(crate) fn check_aliases(survey: &Survey) -> Vec<Diagnostic> {
     let aliases = survey.directories.iter().filter_map(|directory| {
         let alias = directory.second_spelling.as_ref()?;
         (clean(alias) != clean(&directory.path)).then(|| {
-            let finding = Fails.at(alias, same_directory(Shown(&directory.path)));
+            let finding = same_directory(Shown(&directory.path)).at_path(alias);
             finding.with(Remedy::new(
                 "If another disk belongs at one of these paths, mount it there. Otherwise, keep only \
                  one of them in log.dirs and metadata.log.dir.",
@@ -86,7 +166,7 @@ pub(super) fn check_foreign_name(
     startup: &Startup<'_>,
     log_dir: LogDir<'_>,
     name: &str,
-) -> Option<Finding> {
+) -> Option<Diagnostic> {
     let entry = log_dir.target(name);
     let path = &join(log_dir.path, name);
     Some(match name {
@@ -106,17 +186,19 @@ pub(super) fn check_foreign_name(
             && startup.log.is_none()
             && name.starts_with(METADATA_PARTITION) =>
         {
-            Fails
-                .at(path, renamed_metadata_log())
+            renamed_metadata_log()
+                .at_path(path)
                 .with(remedy::move_foreign(entry))
         }
         // Before it checks the names, a node writes a missing directory id through this temporary
         // file.
-        META_PROPERTIES_TMP if startup.directory_id(log_dir.number).is_none() => Fails
-            .at(path, directory_for_the_marker())
-            .with(remedy::move_foreign(entry)),
-        _ => Fails
-            .at(path, foreign_directory())
+        META_PROPERTIES_TMP if startup.directory_id(log_dir.number).is_none() => {
+            directory_for_the_marker()
+                .at_path(path)
+                .with(remedy::move_foreign(entry))
+        }
+        _ => foreign_directory()
+            .at_path(path)
             .with(remedy::move_foreign(entry)),
     })
 }
@@ -126,7 +208,7 @@ pub(super) fn check_foreign_name(
 pub(super) fn check_checkpoints(
     startup: &Startup<'_>,
     log_dir: LogDir<'_>,
-) -> impl Iterator<Item = Finding> {
+) -> impl Iterator<Item = Diagnostic> {
     log_dir
         .disk
         .invalid_checkpoints
@@ -137,7 +219,7 @@ pub(super) fn check_checkpoints(
                 let refused = offsets_damaged().with_parser_exception(refusal);
                 return newer_format::file(startup, path, refused, |problem| {
                     if name == HIGH_WATERMARKS && !log_dir.disk.has_partitions() {
-                        Note.at(path, problem.not_logged())
+                        problem.not_logged().at_path(path).with_effect(Note)
                     } else {
                         startup.offline_finding(log_dir.number, path, problem)
                     }
@@ -146,21 +228,22 @@ pub(super) fn check_checkpoints(
             let finding = match name {
                 // Kafka reads the high watermarks when it opens a partition.
                 HIGH_WATERMARKS if !log_dir.disk.has_partitions() => {
-                    Note.at(path, offsets_not_needed())
+                    offsets_not_needed().at_path(path)
                 }
                 _ if refusal.is_io => startup.offline_finding(
                     log_dir.number,
                     path,
                     offsets_damaged().with_parser_exception(refusal),
                 ),
-                HIGH_WATERMARKS => {
-                    Degraded.at(path, watermarks_damaged().with_parser_exception(refusal))
-                }
-                CLEANER_OFFSETS => Degraded.at(
-                    path,
-                    cleaner_offsets_damaged().with_parser_exception(refusal),
-                ),
-                _ => Note.at(path, offsets_left_out().with_parser_exception(refusal)),
+                HIGH_WATERMARKS => watermarks_damaged()
+                    .with_parser_exception(refusal)
+                    .at_path(path),
+                CLEANER_OFFSETS => cleaner_offsets_damaged()
+                    .with_parser_exception(refusal)
+                    .at_path(path),
+                _ => offsets_left_out()
+                    .with_parser_exception(refusal)
+                    .at_path(path),
             };
             finding.with(remedy::drop_checkpoint(log_dir.target(name)))
         })
@@ -168,15 +251,13 @@ pub(super) fn check_checkpoints(
 
 /// Notes a missing `log-start-offset-checkpoint`. A broker always creates it, and no other file
 /// records which part of a segment clients have deleted.
-pub(super) fn check_start_offsets(log_dir: LogDir<'_>) -> Option<Finding> {
+pub(super) fn check_start_offsets(log_dir: LogDir<'_>) -> Option<Diagnostic> {
     let is_missing =
         log_dir.disk.was_shut_down_cleanly && !log_dir.disk.listing.has(LOG_START_OFFSETS);
     (is_missing && log_dir.disk.has_partitions()).then(|| {
-        Note.at(
-            &join(log_dir.path, LOG_START_OFFSETS),
-            start_offsets_missing(),
-        )
-        .with(Remedy::new(DELETE_AGAIN))
+        start_offsets_missing()
+            .at_path(&join(log_dir.path, LOG_START_OFFSETS))
+            .with(Remedy::new(DELETE_AGAIN))
     })
 }
 
@@ -186,7 +267,7 @@ pub(super) fn check_free_space(
     startup: &Startup<'_>,
     log_dir: LogDir<'_>,
     segments_at_risk: u64,
-) -> Option<Finding> {
+) -> Option<Diagnostic> {
     /// With fewer free blocks or inodes than this, the node may or may not start.
     const LOW_SPACE: u64 = 64;
     let free = match &log_dir.disk.free_space {
@@ -200,7 +281,7 @@ pub(super) fn check_free_space(
                 Unknown if is_another_writable => {
                     startup.offline_finding(log_dir.number, log_dir.path, read_only_alone())
                 }
-                consequence => consequence.at(log_dir.path, read_only()),
+                consequence => read_only().at_path(log_dir.path).with_effect(consequence),
             };
             return Some(finding.with(remedy::see_the_system_log()));
         }
@@ -221,8 +302,9 @@ pub(super) fn check_free_space(
         problem
     };
     Some(
-        consequence
-            .at(log_dir.path, problem)
+        problem
+            .at_path(log_dir.path)
+            .with_effect(consequence)
             .with(remedy::free_disk_space()),
     )
 }
@@ -232,13 +314,13 @@ pub(super) fn check_access(
     startup: &Startup<'_>,
     disk: usize,
     obstacles: &AccessProblems,
-) -> Option<Finding> {
+) -> Option<Diagnostic> {
     if let Some(path) = &obstacles.denied {
         return Some(access_denied_finding(startup, disk, path));
     }
     if let Some(error) = &obstacles.fault {
         let dangles = error.fault.kind == ErrorKind::DanglingLink;
-        return Some(Finding::unread(error).with(dangles.then(mount_the_target)));
+        return Some(Diagnostic::unread(error).with(dangles.then(mount_the_target)));
     }
     let path = obstacles.denied_to_owner.as_ref()?;
     let owner = startup.owner?;
@@ -246,7 +328,7 @@ pub(super) fn check_access(
     let problem = failed_recovery::without_access(startup, disk, path, problem);
     // If the node is running, either it runs as another user or it has not needed the file yet.
     let finding = if startup.is_running {
-        Unknown.at(path, problem)
+        problem.at_path(path).with_effect(Unknown)
     } else {
         startup.offline_finding(disk, path, problem)
     };
@@ -257,7 +339,7 @@ pub(super) fn check_access(
 ///
 /// `chown` is offered only if this user can write one of the node's `meta.properties`. Any other
 /// user probably does not run the node, and changing the owner would break a healthy node.
-pub(super) fn access_denied_finding(startup: &Startup<'_>, disk: usize, path: &str) -> Finding {
+pub(super) fn access_denied_finding(startup: &Startup<'_>, disk: usize, path: &str) -> Diagnostic {
     let mut accesses = startup
         .log_dirs()
         .filter_map(|log_dir| log_dir.disk.meta_properties_access);

@@ -10,12 +10,12 @@ use alloc::vec::Vec;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, FsError};
 use krabka_format_formatter::ids::{NodeId, Uuid};
-use krabka_format_formatter::internal::diagnostics::Consequence::{
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{
     Fails, NeedsFormat, Note, Unknown,
 };
 use krabka_format_formatter::internal::diagnostics::{
-    Detail, DirectoryFacts, Finding, Problem, Remedy, bootstrap, id_conflicts, never_joined,
-    problems,
+    Detail, Diagnostic, DirectoryFacts, Remedy, bootstrap, declare_rules, id_conflicts,
+    never_joined,
 };
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::log_directories::{EnsembleError, State, Unreadable};
@@ -32,29 +32,69 @@ use crate::remedy::directories::{self as remedy, NewMetaProperties};
 use crate::remedy::metadata_log::mount_the_target;
 use crate::remedy::{peers, release};
 
-problems! {
-    marker_damaged(cause: Detail<'_>) => MetaProperties, "is damaged: {cause}",
-        logs "Error while reading meta.properties file";
-    marker_without_id(cause: Detail<'_>) => MetaProperties, "is damaged: {cause}",
-        logs "ID not found in";
-    marker_is_no_file() => NotARegularFile, "is not a regular file",
-        logs "Error while reading meta.properties file";
-    marker_dangles() => MetaPropertiesLinked, "is a dangling symlink, so the node stops",
-        logs "meta.properties";
-    marker_lost() => BrokerDirectory,
-        "is missing, although a node has used the directory. The node stops", logs "meta.properties";
-    not_the_only_voter(found: Detail<'_>, voter: Uuid) => NotAVoter,
-        "has {found}, but the latest voter set has {voter} for this node. No leader is elected, so \
-         the node never serves";
-    not_a_voter(found: Detail<'_>, voter: Uuid) => NotAVoter,
-        "has {found}, but the latest voter set has {voter} for this node. The node follows the log, \
-         but does not vote";
-    id_changed(found: Detail<'_>, former: Uuid) => DirectoryIdChanged,
-        "has {found}, but the metadata has {former} for partitions in this directory. Those without \
-         another replica may have no leader until the second start";
-    cloned(other: i32, own: i32) => ClonedDirectory,
-        "has the directory id with which broker {other} has registered. The controller refuses it for \
-         broker {own}, so the node never serves";
+declare_rules! {
+    fn marker_damaged(cause: Detail<'_>) {
+        code: MetaProperties,
+        doctor: ByState,
+        message: "is damaged: {cause}",
+        logs: "Error while reading meta.properties file",
+    }
+
+    fn marker_without_id(cause: Detail<'_>) {
+        code: MetaProperties,
+        doctor: Fails,
+        message: "is damaged: {cause}",
+        logs: "ID not found in",
+    }
+
+    fn marker_is_no_file() {
+        code: NotARegularFile,
+        doctor: ByState,
+        message: "is not a regular file",
+        logs: "Error while reading meta.properties file",
+    }
+
+    fn marker_dangles() {
+        code: MetaPropertiesLinked,
+        doctor: Fails,
+        message: "is a dangling symlink, so the node stops",
+        logs: "meta.properties",
+    }
+
+    fn marker_lost() {
+        code: BrokerDirectory,
+        doctor: Fails,
+        message: "is missing, although a node has used the directory. The node stops",
+        logs: "meta.properties",
+    }
+
+    fn not_the_only_voter(found: Detail<'_>, voter: Uuid) {
+        code: NotAVoter,
+        doctor: Fails,
+        message: "has {found}, but the latest voter set has {voter} for this node. No leader is \
+                  elected, so the node never serves",
+    }
+
+    fn not_a_voter(found: Detail<'_>, voter: Uuid) {
+        code: NotAVoter,
+        doctor: Note,
+        message: "has {found}, but the latest voter set has {voter} for this node. The node \
+                  follows the log, but does not vote",
+    }
+
+    fn id_changed(found: Detail<'_>, former: Uuid) {
+        code: DirectoryIdChanged,
+        doctor: ByState,
+        message: "has {found}, but the metadata has {former} for partitions in this directory. \
+                  Those without another replica may have no leader until the second start",
+    }
+
+    fn cloned(other: i32, own: i32) {
+        code: ClonedDirectory,
+        doctor: ByState,
+        message: "has the directory id with which broker {other} has registered. The controller \
+                  refuses it for broker {own}, so the node never serves",
+    }
 }
 
 /// Checks the identity of all directories.
@@ -62,14 +102,14 @@ pub(super) fn check(
     startup: &Startup<'_>,
     assigned: &AssignmentCounts,
     clones: &[ClonedDisk],
-) -> Vec<Finding> {
+) -> Vec<Diagnostic> {
     let checker = IdentityChecker {
         startup,
         assigned,
         clones,
     };
     let directories = startup.node.directories.iter().enumerate();
-    let mut findings: Vec<Finding> = directories
+    let mut findings: Vec<Diagnostic> = directories
         .filter_map(|(disk, facts)| checker.check_state(disk, facts))
         .collect();
     if let Some(Ok(node_id)) = startup.node_id.map(NodeId::new) {
@@ -85,7 +125,7 @@ pub(super) fn check(
         findings.extend(identity::check_ids(startup.node));
     }
     let has_all_ids = startup.node.formatted().count() == startup.node.directories.len();
-    let is_only_newer = |finding: &Finding| has_all_ids && finding.code() == Code::NewerFormat;
+    let is_only_newer = |finding: &Diagnostic| has_all_ids && finding.code() == Code::NewerFormat;
     if findings.iter().all(is_only_newer) && !startup.is_running {
         findings.extend((0..startup.disks.len()).filter_map(|disk| checker.check_changed_id(disk)));
         findings.extend(
@@ -215,7 +255,7 @@ impl IdentityChecker<'_> {
 
     /// Reports a directory without a usable `meta.properties`. Kafka refuses to start, unless it
     /// treats the directory as a failed disk (`MetaPropertiesEnsemble`).
-    fn check_state(&self, disk: usize, facts: &DirectoryFacts) -> Option<Finding> {
+    fn check_state(&self, disk: usize, facts: &DirectoryFacts) -> Option<Diagnostic> {
         let path = &facts.path;
         let marker = &join(&facts.path, FILE_NAME);
         if facts.state.is_newer() {
@@ -224,7 +264,7 @@ impl IdentityChecker<'_> {
             return Some(newer_format::file(self.startup, marker, refusal, offline));
         }
         let rewritten =
-            |finding: Finding| finding.with(self.rewrite_remedy(disk, self.former_id(disk)));
+            |finding: Diagnostic| finding.with(self.rewrite_remedy(disk, self.former_id(disk)));
         Some(match &facts.state {
             State::Formatted(_) => return None,
             State::Absent => self.unformatted_finding(disk, absent(), None),
@@ -249,17 +289,21 @@ impl IdentityChecker<'_> {
                         return None;
                     }
                     Code::MetaPropertiesLinked => {
-                        Fails.at(marker, marker_dangles()).with(mount_the_target())
+                        marker_dangles().at_path(marker).with(mount_the_target())
                     }
-                    Code::BrokerDirectory => rewritten(Fails.at(marker, marker_lost())),
-                    _ => Fails.about(path, foreign.logged_as_unformatted()).with(
-                        self.lost_metadata_disk(disk)
-                            .unwrap_or_else(remedy::clear_directory),
-                    ),
+                    Code::BrokerDirectory => rewritten(marker_lost().at_path(marker)),
+                    _ => foreign
+                        .logged_as_unformatted()
+                        .about(path)
+                        .with_effect(Fails)
+                        .with(
+                            self.lost_metadata_disk(disk)
+                                .unwrap_or_else(remedy::clear_directory),
+                        ),
                 }
             }
             State::Unreadable(Unreadable::MetaProperties { cause, .. }) => rewritten(match cause {
-                MetaPropertiesError::Start(_) => Fails.at(marker, marker_without_id(cause)),
+                MetaPropertiesError::Start(_) => marker_without_id(cause).at_path(marker),
                 _ => self
                     .startup
                     .offline_finding(disk, marker, marker_damaged(cause)),
@@ -268,7 +312,7 @@ impl IdentityChecker<'_> {
         })
     }
 
-    fn unreadable_finding(&self, disk: usize, error: &FsError) -> Finding {
+    fn unreadable_finding(&self, disk: usize, error: &FsError) -> Diagnostic {
         let startup = self.startup;
         let path = self.startup.path(disk);
         match error.fault.kind {
@@ -281,7 +325,7 @@ impl IdentityChecker<'_> {
             ErrorKind::PermissionDenied => {
                 directories::access_denied_finding(startup, disk, &error.path)
             }
-            _ => Finding::unread(error),
+            _ => Diagnostic::unread(error),
         }
     }
 
@@ -296,14 +340,14 @@ impl IdentityChecker<'_> {
     fn unformatted_finding(
         &self,
         disk: usize,
-        problem: Problem,
+        problem: Diagnostic,
         specific_remedy: Option<Remedy>,
-    ) -> Finding {
+    ) -> Diagnostic {
         let startup = self.startup;
         let problem = problem.logged_as_unformatted();
         let path = startup.path(disk);
         if let Some(remedy) = self.lost_metadata_disk(disk) {
-            return Fails.at(path, problem).with(remedy);
+            return problem.at_path(path).with_effect(Fails).with(remedy);
         }
         let metadata = startup.node.directories.first();
         // The files of an interrupted run have to be removed, which no repair does.
@@ -311,16 +355,19 @@ impl IdentityChecker<'_> {
             specific_remedy.is_none() && metadata.is_some_and(|first| first.properties().is_some());
         let may_be_unmounted =
             self.registered_ids().is_empty() || self.unmatched_ids().next().is_some();
-        NeedsFormat.at(path, problem).with(if is_added {
-            remedy::add_directory(path, may_be_unmounted)
-        } else {
-            specific_remedy.unwrap_or_else(remedy::format_directory)
-        })
+        problem
+            .at_path(path)
+            .with_effect(NeedsFormat)
+            .with(if is_added {
+                remedy::add_directory(path, may_be_unmounted)
+            } else {
+                specific_remedy.unwrap_or_else(remedy::format_directory)
+            })
     }
 
     /// Reports directories whose ids conflict. `meta.properties` is rewritten only if the metadata
     /// shows which disk is wrong, and that the disk belongs to this node.
-    fn mismatch_finding(&self, error: &EnsembleError) -> Finding {
+    fn mismatch_finding(&self, error: &EnsembleError) -> Diagnostic {
         let startup = self.startup;
         let disk = self.disk_at(error.path()).unwrap_or(0);
         let own_id = || {
@@ -375,8 +422,9 @@ impl IdentityChecker<'_> {
             EnsembleError::DuplicateDirectoryId { .. } => self.shared_id_remedy(disk),
             _ => remedy::check_the_ids(),
         });
-        Fails
-            .about(error.path(), identity::id_conflict_problem(error))
+        identity::id_conflict_problem(error)
+            .about(error.path())
+            .with_effect(Fails)
             .with(remedy)
     }
 
@@ -404,7 +452,7 @@ impl IdentityChecker<'_> {
 
     /// Reports a directory id that another broker has registered, which the controller refuses
     /// (`ClusterControlManager.registerBroker`).
-    fn check_cloned(&self, disk: usize) -> Option<Finding> {
+    fn check_cloned(&self, disk: usize) -> Option<Diagnostic> {
         let startup = self.startup;
         let own = startup.node_id?;
         let id = startup.directory_id(disk)?;
@@ -418,13 +466,15 @@ impl IdentityChecker<'_> {
         } else {
             Unknown
         });
-        let finding = consequence.at(&join(startup.path(disk), FILE_NAME), cloned(*other, own));
+        let finding = cloned(*other, own)
+            .at_path(&join(startup.path(disk), FILE_NAME))
+            .with_effect(consequence);
         (consequence != Note).then(|| finding.with(remedy::undo_the_clone()))
     }
 
     /// Compares a disk's directory id with the latest voter set, and with the assignments of its
     /// partitions.
-    fn check_changed_id(&self, disk: usize) -> Option<Finding> {
+    fn check_changed_id(&self, disk: usize) -> Option<Diagnostic> {
         let startup = self.startup;
         let own = self.startup.directory_id(disk);
         let path = &join(startup.path(disk), FILE_NAME);
@@ -434,11 +484,12 @@ impl IdentityChecker<'_> {
             .filter(|_| disk == 0 && !startup.is_observer());
         if let Some(voter) = voter.filter(|voter| Some(*voter) != own) {
             return Some(if startup.is_only_voter() {
-                Fails
-                    .at(path, not_the_only_voter(found, voter))
+                not_the_only_voter(found, voter)
+                    .at_path(path)
                     .with(self.rewrite_remedy(disk, Some(voter)))
             } else {
-                Note.at(path, not_a_voter(found, voter))
+                not_a_voter(found, voter)
+                    .at_path(path)
                     .with(peers::replace_voter())
             });
         }
@@ -446,7 +497,9 @@ impl IdentityChecker<'_> {
             // The id is right, but another disk was merged into this one. No record is at risk.
             let mut assigned = self.assigned.keys().filter(|key| key.disk == disk);
             let merged = assigned.find(|key| startup.disk_with_id(key.directory_id).is_none())?;
-            let note = Note.at(path, id_changed(found, merged.directory_id));
+            let note = id_changed(found, merged.directory_id)
+                .at_path(path)
+                .with_effect(Note);
             return Some(note.with(remedy::start_twice()));
         };
         // If some partitions are assigned to the current id, the others were moved here from
@@ -454,9 +507,9 @@ impl IdentityChecker<'_> {
         let mut assigned = self.assigned.keys();
         let has_own = assigned.any(|key| key.disk == disk && Some(key.directory_id) == own);
         Some(
-            startup
-                .unless_comparing_nodes(Unknown)
-                .at(path, id_changed(found, former))
+            id_changed(found, former)
+                .at_path(path)
+                .with_effect(startup.unless_comparing_nodes(Unknown))
                 .with(if has_own {
                     remedy::start_twice()
                 } else {

@@ -12,8 +12,8 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Note};
-use krabka_format_formatter::internal::diagnostics::{Finding, Remedy, problems};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{Degraded, Note};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Remedy, declare_rules};
 use krabka_format_formatter::internal::shown::Shown;
 
 use super::files::LogFolder;
@@ -22,15 +22,23 @@ use crate::node::ReplicaId;
 use crate::remedy::peers::Peers;
 use crate::wording::first_names;
 
-problems! {
-    recreated(directory_ids: &str) => DiskMissing,
-        "was recreated empty when the node started without its log directory, which has the \
-         directory id {directory_ids}. The node does not serve the records on that disk, and writes \
-         reuse their offsets";
-    moved_or_recreated(directory_ids: &str) => DiskMissing,
-        "has no records from before the log directory with directory id {directory_ids} was \
-         removed. Other partitions were moved from there by hand. Either this one was empty when it \
-         was moved, and nothing is lost. Or it was left behind, and its records are on that disk";
+declare_rules! {
+    fn recreated(directory_ids: &str) {
+        code: DiskMissing,
+        doctor: ByState,
+        message: "was recreated empty when the node started without its log directory, which has \
+                  the directory id {directory_ids}. The node does not serve the records on that \
+                  disk, and writes reuse their offsets",
+    }
+
+    fn moved_or_recreated(directory_ids: &str) {
+        code: DiskMissing,
+        doctor: Note,
+        message: "has no records from before the log directory with directory id {directory_ids} \
+                  was removed. Other partitions were moved from there by hand. Either this one was \
+                  empty when it was moved, and nothing is lost. Or it was left behind, and its \
+                  records are on that disk",
+    }
 }
 
 /// The recreated partitions often get a leader, and their first writes, only at the second start.
@@ -91,7 +99,7 @@ impl DroppedDisks {
         }
     }
 
-    pub(super) fn findings(&self, startup: &Startup<'_>) -> Vec<Finding> {
+    pub(super) fn findings(&self, startup: &Startup<'_>) -> Vec<Diagnostic> {
         let Some(absent) = AbsentDisks::find(startup) else {
             return Vec::new();
         };
@@ -103,7 +111,9 @@ impl DroppedDisks {
         let is_past = has_new_records && absent.starts_without > STARTS_TO_ELECT;
         let consequence = if is_past { Note } else { Degraded };
         let finding = |replica: &Recreated| {
-            let finding = consequence.at(&replica.path, recreated(&absent.ids));
+            let finding = recreated(&absent.ids)
+                .at_path(&replica.path)
+                .with_effect(consequence);
             finding.with(remedy(has_new_records))
         };
         self.recreated.iter().map(finding).collect()
@@ -111,7 +121,7 @@ impl DroppedDisks {
 
     /// Only the removed disk tells the two histories apart. These are notes, because a complete
     /// move by hand leaves a healthy node.
-    fn possible_losses(&self, absent: &AbsentDisks) -> Vec<Finding> {
+    fn possible_losses(&self, absent: &AbsentDisks) -> Vec<Diagnostic> {
         let replicas = self.recreated.iter();
         let mut names: Vec<&str> = replicas.map(|replica| replica.name.as_str()).collect();
         // Kafka's own topics have many empty partitions, which must not crowd out the others.
@@ -128,7 +138,7 @@ impl DroppedDisks {
             Shown(&first_names(&names, MAX_NAMED_PARTITIONS)),
         ));
         let finding = |replica: &Recreated| {
-            let finding = Note.at(&replica.path, moved_or_recreated(&absent.ids));
+            let finding = moved_or_recreated(&absent.ids).at_path(&replica.path);
             finding.with(remedy.clone())
         };
         self.recreated.iter().map(finding).collect()

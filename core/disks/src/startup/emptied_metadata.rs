@@ -3,18 +3,21 @@
 //!
 //! An empty last segment is normal after a roll or a fetched snapshot, so more evidence is needed.
 
-use krabka_format_formatter::internal::diagnostics::{Problem, problems};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::Startup;
 use crate::node::LoadedLog;
 
-problems! {
-    emptied(evidence: &str, first: i64) => MetadataLogCut,
-        "was truncated: its last segment has zero bytes, {evidence}. It has lost any records from \
-         offset {first} on";
+declare_rules! {
+    fn emptied(evidence: &str, first: i64) {
+        code: MetadataLogCut,
+        doctor: ByState,
+        message: "was truncated: its last segment has zero bytes, {evidence}. It has lost any \
+                  records from offset {first} on",
+    }
 }
 
-pub(super) fn problem(startup: &Startup<'_>, log: &LoadedLog) -> Option<Problem> {
+pub(super) fn problem(startup: &Startup<'_>, log: &LoadedLog) -> Option<Diagnostic> {
     log.last_segment.as_ref().filter(|last| last.size == 0)?;
     let mut bases = log.files.segments.keys().rev().copied();
     let last = bases.next()?;

@@ -8,7 +8,7 @@
 use core::ops::RangeInclusive;
 
 use krabka_format_formatter::filesystem::EntryKind;
-use krabka_format_formatter::internal::diagnostics::Problem;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::layout::{Layout, METADATA_PARTITION};
 use krabka_format_formatter::internal::partition_name::PartitionName;
 
@@ -49,8 +49,8 @@ pub(super) fn is_metadata_at_risk(startup: &Startup<'_>, log_dir: LogDir<'_>) ->
 }
 
 /// Adds the loss to the problem of a disk that has no room for the snapshots.
-pub(super) fn without_room(mut problem: Problem) -> Problem {
-    problem.text.push_str(
+pub(super) fn without_room(mut problem: Diagnostic) -> Diagnostic {
+    problem.append(
         ". A start can also erase records: Kafka 4.0 to 4.4.0 empties each segment that it cannot \
          recover for lack of room (KAFKA-21629)",
     );
@@ -63,8 +63,8 @@ pub(super) fn without_access(
     startup: &Startup<'_>,
     disk: usize,
     path: &str,
-    mut problem: Problem,
-) -> Problem {
+    mut problem: Diagnostic,
+) -> Diagnostic {
     let is_recovered = |(log_dir, name): (LogDir<'_>, &str)| {
         if name == METADATA_PARTITION {
             return is_metadata_at_risk(startup, log_dir);
@@ -77,7 +77,7 @@ pub(super) fn without_access(
     let target = startup.target_at(path);
     let entry = target.as_ref().map(|target| target.entry.as_str());
     if startup.disk(disk).zip(entry).is_some_and(is_recovered) {
-        problem.text.push_str(
+        problem.append(
             ". A start can erase records: if that user can write the segments, Kafka 4.0 to 4.4.0 \
              empties those that it recovers (KAFKA-21629)",
         );

@@ -5,8 +5,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::Consequence::Fails;
-use krabka_format_formatter::internal::diagnostics::{Finding, Problem, Remedy, Target, problems};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::Fails;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Remedy, Target, declare_rules};
 use krabka_format_formatter::internal::layout::{
     LEADER_EPOCHS, METADATA_PARTITION, PARTITION_METADATA,
 };
@@ -19,15 +19,38 @@ use crate::remedy::directories::move_foreign;
 use crate::remedy::partitions as remedy;
 use crate::remedy::peers::{self, Peers};
 
-problems! {
-    name_without_offset() => ForeignName,
-        "has a Kafka file extension, but no offset in its name, so the node stops",
-        logs "NumberFormatException";
-    snapshot_name_without_offset() => ForeignName,
-        "has a Kafka file extension, but no offset in its name, so the node stops";
-    directory_for_a_file() => IsADirectory, "is a directory", logs "Is a directory";
-    epochs_damaged() => EpochCheckpoint, "is damaged";
-    topic_id_damaged() => PartitionMetadata, "is damaged";
+declare_rules! {
+    fn name_without_offset() {
+        code: ForeignName,
+        doctor: Fails,
+        message: "has a Kafka file extension, but no offset in its name, so the node stops",
+        logs: "NumberFormatException",
+    }
+
+    fn snapshot_name_without_offset() {
+        code: ForeignName,
+        doctor: Fails,
+        message: "has a Kafka file extension, but no offset in its name, so the node stops",
+    }
+
+    fn directory_for_a_file() {
+        code: IsADirectory,
+        doctor: ByState,
+        message: "is a directory",
+        logs: "Is a directory",
+    }
+
+    fn epochs_damaged() {
+        code: EpochCheckpoint,
+        doctor: ByState,
+        message: "is damaged",
+    }
+
+    fn topic_id_damaged() {
+        code: PartitionMetadata,
+        doctor: ByState,
+        message: "is damaged",
+    }
 }
 
 /// Kafka's `Uuid.METADATA_TOPIC_ID`.
@@ -114,23 +137,26 @@ impl<'a> LogFolder<'a> {
         &self,
         startup: &Startup<'_>,
         name: &str,
-        problem: Problem,
+        problem: Diagnostic,
         refusal: ParserException,
-    ) -> Finding {
+    ) -> Diagnostic {
         let path = self.file(name).path();
         let problem = problem.with_parser_exception(refusal);
         if refusal.is_io {
             startup.offline_finding(self.disk, &path, problem)
         } else {
-            Fails.at(&path, problem.stopping_the_node())
+            problem
+                .stopping_the_node()
+                .at_path(&path)
+                .with_effect(Fails)
         }
     }
 }
 
 /// Reports the errors that keep Kafka from loading the directory.
-pub(super) fn check(startup: &Startup<'_>, folder: &LogFolder<'_>) -> Vec<Finding> {
+pub(super) fn check(startup: &Startup<'_>, folder: &LogFolder<'_>) -> Vec<Diagnostic> {
     let names = folder.files.invalid_names.iter();
-    let mut findings: Vec<Finding> = names.map(|name| unparsable_name(folder, name)).collect();
+    let mut findings: Vec<Diagnostic> = names.map(|name| unparsable_name(folder, name)).collect();
     findings.extend(check_blocking_directories(startup, folder));
     findings.extend(check_leader_epochs(startup, folder));
     findings.extend(check_topic_id(startup, folder));
@@ -138,7 +164,7 @@ pub(super) fn check(startup: &Startup<'_>, folder: &LogFolder<'_>) -> Vec<Findin
 }
 
 /// Kafka parses the offset of every file with one of its suffixes (`LogFileUtils`, `Snapshots`).
-fn unparsable_name(folder: &LogFolder<'_>, name: &str) -> Finding {
+fn unparsable_name(folder: &LogFolder<'_>, name: &str) -> Diagnostic {
     // Kafka slices the offset and epoch out of a snapshot's name, so a short name throws a
     // different exception.
     let is_short = name.chars().count() < "00000000000000000000-0000000000".len();
@@ -148,13 +174,16 @@ fn unparsable_name(folder: &LogFolder<'_>, name: &str) -> Finding {
         name_without_offset()
     };
     let file = folder.file(name);
-    Fails.at(&file.path(), problem).with(move_foreign(file))
+    problem
+        .at_path(&file.path())
+        .with_effect(Fails)
+        .with(move_foreign(file))
 }
 
 /// Reports a damaged `leader-epoch-checkpoint`. Without its epochs, a replica may keep records that
 /// the other replicas have truncated, so the file is moved aside only if no other node depends on
 /// this log.
-fn check_leader_epochs(startup: &Startup<'_>, folder: &LogFolder<'_>) -> Option<Finding> {
+fn check_leader_epochs(startup: &Startup<'_>, folder: &LogFolder<'_>) -> Option<Diagnostic> {
     let Some(Err(refusal)) = folder.files.first_epoch_offset else {
         return None;
     };
@@ -180,7 +209,7 @@ fn check_leader_epochs(startup: &Startup<'_>, folder: &LogFolder<'_>) -> Option<
     Some(finding.with(remedy))
 }
 
-fn check_topic_id(startup: &Startup<'_>, folder: &LogFolder<'_>) -> Option<Finding> {
+fn check_topic_id(startup: &Startup<'_>, folder: &LogFolder<'_>) -> Option<Diagnostic> {
     let refusal = match folder.files.topic_id? {
         Err(refusal) => refusal,
         Ok(id) if folder.is_metadata_log() && id != METADATA_TOPIC_ID => {
@@ -199,7 +228,7 @@ fn check_topic_id(startup: &Startup<'_>, folder: &LogFolder<'_>) -> Option<Findi
 }
 
 /// Reports subdirectories that have the name of a file that Kafka must write.
-fn check_blocking_directories(startup: &Startup<'_>, folder: &LogFolder<'_>) -> Vec<Finding> {
+fn check_blocking_directories(startup: &Startup<'_>, folder: &LogFolder<'_>) -> Vec<Diagnostic> {
     let segments = &folder.files.segments;
     let is_clean = startup
         .disk(folder.disk)
@@ -247,7 +276,7 @@ mod tests {
             let startup = startup(&node, voters);
             let folder = LogFolder::for_metadata_log(&startup, &startup.log.unwrap().files);
             let finding = check_leader_epochs(&startup, &folder).unwrap();
-            assert_eq!(finding.consequence(), Fails);
+            assert_eq!(finding.doctor_effect(), Fails);
             assert_eq!(finding.remedy().unwrap().actions().len(), actions);
         }
     }

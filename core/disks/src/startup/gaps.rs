@@ -2,8 +2,8 @@
 //!
 //! Retention and compaction remove records too, so each rule must tell their traces from a loss.
 
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Note};
-use krabka_format_formatter::internal::diagnostics::{Finding, Problem, problems};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::Degraded;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::layout::LOG_START_OFFSETS;
 
 use super::files::LogFolder;
@@ -15,36 +15,76 @@ use crate::remedy::peers::Peers;
 use crate::startup::misplaced_records::problems::segment_after_the_end;
 use crate::startup::misplaced_records::remedies::move_out_of_partition;
 
-problems! {
-    gap_in_the_index(first: i64, last: i64) => RecordsMissing,
-        "lacks the records at offsets {first} to {last}, although an index has them. Consumers skip \
-         them";
-    unexplained_gap(first: i64, last: i64) => RecordsMissing,
-        "lacks the records at offsets {first} to {last}, and nothing shows that it was compacted. \
-         Consumers skip them";
-    beginning_lost(first: i64, last: i64) => RecordsMissing,
-        "lacks its first records, at offsets {first} to {last}";
-    indexed_beginning_lost(first: i64, last: i64) => RecordsMissing,
-        "lacks the records at offsets {first} to {last}, whose index is left, and perhaps earlier ones";
-    beginning_unchecked(first: i64) => NotChecked,
-        "begins at offset {first}, and has no leader-epoch-checkpoint. Whether retention removed the \
-         earlier records cannot be checked";
-    expired_segments(first: i64, log_start: i64) => ExpiredSegments,
-        "has segments from offset {first} on, but its leader epochs begin at {log_start}, where \
-         retention has left the log. Kafka would serve the expired records again";
-    overlap(begin: i64, end: i64) => SegmentsOverlap,
-        "begins at offset {begin}, but the previous segment extends to {end}. Kafka may hide the \
-         records between them";
-    start_beyond_end(end: i64, checkpoint: &str, start: i64) => StartBeyondEnd,
-        "ends at offset {end}, but {checkpoint} sets its log start offset to {start}. Kafka \
-         deletes all its segments",
-        logs "Deleting all segments";
-    shorter_than_checkpoint(end: i64, reached: i64) => PartitionShort,
-        "ends at offset {end}, but its checkpoint has {reached}. The node continues without the \
-         missing records";
-    shorter_than_its_files(end: i64, reached: i64) => PartitionShort,
-        "ends at offset {end}, but its other files have {reached}. The node continues without \
-         the missing records";
+declare_rules! {
+    fn gap_in_the_index(first: i64, last: i64) {
+        code: RecordsMissing,
+        doctor: ByState,
+        message: "lacks the records at offsets {first} to {last}, although an index has them. \
+                  Consumers skip them",
+    }
+
+    pub(crate) fn unexplained_gap(first: i64, last: i64) {
+        code: RecordsMissing,
+        doctor: ByState,
+        message: "lacks the records at offsets {first} to {last}, and nothing shows that it was \
+                  compacted. Consumers skip them",
+    }
+
+    fn beginning_lost(first: i64, last: i64) {
+        code: RecordsMissing,
+        doctor: ByState,
+        message: "lacks its first records, at offsets {first} to {last}",
+    }
+
+    fn indexed_beginning_lost(first: i64, last: i64) {
+        code: RecordsMissing,
+        doctor: ByState,
+        message: "lacks the records at offsets {first} to {last}, whose index is left, and perhaps \
+                  earlier ones",
+    }
+
+    fn beginning_unchecked(first: i64) {
+        code: NotChecked,
+        doctor: Note,
+        message: "begins at offset {first}, and has no leader-epoch-checkpoint. Whether retention \
+                  removed the earlier records cannot be checked",
+    }
+
+    fn expired_segments(first: i64, log_start: i64) {
+        code: ExpiredSegments,
+        doctor: ByState,
+        message: "has segments from offset {first} on, but its leader epochs begin at {log_start}, \
+                  where retention has left the log. Kafka would serve the expired records again",
+    }
+
+    fn overlap(begin: i64, end: i64) {
+        code: SegmentsOverlap,
+        doctor: Degraded,
+        message: "begins at offset {begin}, but the previous segment extends to {end}. Kafka may \
+                  hide the records between them",
+    }
+
+    fn start_beyond_end(end: i64, checkpoint: &str, start: i64) {
+        code: StartBeyondEnd,
+        doctor: Degraded,
+        message: "ends at offset {end}, but {checkpoint} sets its log start offset to {start}. \
+                  Kafka deletes all its segments",
+        logs: "Deleting all segments",
+    }
+
+    pub(crate) fn shorter_than_checkpoint(end: i64, reached: i64) {
+        code: PartitionShort,
+        doctor: ByState,
+        message: "ends at offset {end}, but its checkpoint has {reached}. The node continues \
+                  without the missing records",
+    }
+
+    fn shorter_than_its_files(end: i64, reached: i64) {
+        code: PartitionShort,
+        doctor: ByState,
+        message: "ends at offset {end}, but its other files have {reached}. The node continues \
+                  without the missing records",
+    }
 }
 
 /// Returns the offset below which a gap is attributed to compaction without further evidence.
@@ -118,7 +158,7 @@ impl PartitionLog<'_> {
         segment: &Segment,
         next: Option<&Segment>,
         compacted_to: i64,
-    ) -> Option<Finding> {
+    ) -> Option<Diagnostic> {
         let end = segment.end();
         let next = next?;
         if self.startup.is_running || segment.batches.damage.is_some() || end == next.base {
@@ -137,10 +177,7 @@ impl PartitionLog<'_> {
             && next.batches.end_offset.is_some()
             && !is_compacted
         {
-            let finding = Degraded.at(
-                &self.folder.file(&next.name).path(),
-                segment_after_the_end(end),
-            );
+            let finding = segment_after_the_end(end).at_path(&self.folder.file(&next.name).path());
             return Some(finding.with(move_out_of_partition()));
         }
         if is_deleted || is_past_shutdown_offset || is_compacted {
@@ -154,15 +191,16 @@ impl PartitionLog<'_> {
         }))
     }
 
-    fn missing_records(&self, problem: Problem) -> Finding {
-        Degraded
-            .at(&self.folder.path(), problem)
+    fn missing_records(&self, problem: Diagnostic) -> Diagnostic {
+        problem
+            .at_path(&self.folder.path())
+            .with_effect(Degraded)
             .with(self.refetch_or(remedy::segments_from_backup()))
     }
 
-    fn overlap_finding(&self, end: i64, next: &Segment) -> Finding {
+    fn overlap_finding(&self, end: i64, next: &Segment) -> Diagnostic {
         let path = self.folder.file(&next.name).path();
-        let finding = Degraded.at(&path, overlap(next.base, end));
+        let finding = overlap(next.base, end).at_path(&path);
         finding.with(if next.size == 0 {
             remedy::drop_empty_segment()
         } else {
@@ -171,7 +209,7 @@ impl PartitionLog<'_> {
     }
 
     /// Compares the first and the last offset with the checkpoints.
-    pub(super) fn check_bounds(&self) -> Option<Finding> {
+    pub(super) fn check_bounds(&self) -> Option<Diagnostic> {
         let path = &self.folder.path();
         let reached = self.checkpointed_end();
         let log_start = self.checkpointed.log_start.unwrap_or(0);
@@ -183,7 +221,7 @@ impl PartitionLog<'_> {
         if end < log_start && end >= reached && end > first {
             let problem = start_beyond_end(end, LOG_START_OFFSETS, log_start);
             let remedy = remedy::drop_start_offsets(self.startup.path(self.folder.disk));
-            return Some(Degraded.at(path, problem).with(remedy));
+            return Some(problem.at_path(path).with(remedy));
         }
         let problem = match self.end_by_auxiliary_files() {
             _ if end.max(log_start) < reached => shorter_than_checkpoint(end, reached),
@@ -222,7 +260,7 @@ impl PartitionLog<'_> {
     ///
     /// Retention moves the start of that epoch to a segment's base offset. A recreated epoch
     /// checkpoint also starts late, but at the log end offset, which is rarely a base offset.
-    fn check_expired_segments(&self, first: i64) -> Option<Finding> {
+    fn check_expired_segments(&self, first: i64) -> Option<Diagnostic> {
         let Some(Ok(Some(log_start))) = self.folder.files.first_epoch_offset else {
             return None;
         };
@@ -237,10 +275,9 @@ impl PartitionLog<'_> {
         let is_served = self.checkpointed.log_start < Some(log_start);
         (is_base && is_served && earlier.any(|segment| segment.size > 0)).then(|| {
             let problem = expired_segments(first, log_start);
-            let finding = self
-                .startup
-                .unless_comparing_nodes(Degraded)
-                .at(&self.folder.path(), problem);
+            let finding = problem
+                .at_path(&self.folder.path())
+                .with_effect(self.startup.unless_comparing_nodes(Degraded));
             finding.with(remedy::move_expired_segments_out())
         })
     }
@@ -250,7 +287,7 @@ impl PartitionLog<'_> {
     ///
     /// Retention trims the epochs too, but in the background (`truncateFromStartAsyncFlush`). If
     /// the broker was killed before that, the `.deleted` segments are still there.
-    fn check_lost_beginning(&self, first: i64) -> Option<Finding> {
+    fn check_lost_beginning(&self, first: i64) -> Option<Diagnostic> {
         let log_start = self.checkpointed.log_start;
         let first_epoch = match self.folder.files.first_epoch_offset {
             None => None,
@@ -283,7 +320,7 @@ impl PartitionLog<'_> {
         } else if first_orphan.is_some() {
             self.missing_records(indexed_beginning_lost(begin, last))
         } else {
-            Note.at(&self.folder.path(), beginning_unchecked(first))
+            beginning_unchecked(first).at_path(&self.folder.path())
         })
     }
 }

@@ -7,8 +7,8 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::internal::diagnostics::Consequence::{Fails, Note};
-use krabka_format_formatter::internal::diagnostics::{Finding, placement};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{Fails, Note};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, placement};
 use krabka_format_formatter::internal::log_directories::State;
 use krabka_format_formatter::internal::partition_name::PartitionState;
 
@@ -47,7 +47,7 @@ pub(crate) struct KafkaChecker<'a> {
     has_unread_partition: bool,
     /// The findings about partitions that exist on several disks. They are held back, because a
     /// remedy may move one of the copies aside.
-    deferred: Vec<Finding>,
+    deferred: Vec<Diagnostic>,
 }
 
 impl<'a> KafkaChecker<'a> {
@@ -59,7 +59,8 @@ impl<'a> KafkaChecker<'a> {
         search: Option<&'a Search<'a>>,
         emit: EmitFinding<'_>,
     ) -> Self {
-        let mut findings: Vec<Finding> = directories::check_running(startup).into_iter().collect();
+        let mut findings: Vec<Diagnostic> =
+            directories::check_running(startup).into_iter().collect();
         if placement::misplaced_log(startup.node).is_some() {
             findings.extend(placement::check(startup.node));
         } else {
@@ -71,7 +72,7 @@ impl<'a> KafkaChecker<'a> {
         } else {
             findings.extend(settings::check_for_readers(startup));
         }
-        let lacks_log = |finding: &Finding| finding.code() == Code::MetadataLogMissing;
+        let lacks_log = |finding: &Diagnostic| finding.code() == Code::MetadataLogMissing;
         let may_never_register = findings.iter().any(lacks_log) && !startup.is_observer();
         findings.into_iter().for_each(emit);
         Self {
@@ -177,7 +178,7 @@ impl<'a> KafkaChecker<'a> {
         &mut self,
         directory: PartitionDirectory<'a>,
         facts: &PartitionFacts,
-        findings: &mut Vec<Finding>,
+        findings: &mut Vec<Diagnostic>,
     ) -> Option<LoadedReplica> {
         let startup = self.startup;
         let state = directory.parsed.state;
@@ -205,7 +206,7 @@ impl<'a> KafkaChecker<'a> {
         let becomes_stray = inventory_finding
             .as_ref()
             .is_some_and(|found| found.code() == Code::StrayPartition);
-        let is_fault = |finding: &Finding| finding.consequence() != Note;
+        let is_fault = |finding: &Diagnostic| finding.doctor_effect() != Note;
         let is_needed_stray = becomes_stray && inventory_finding.as_ref().is_some_and(is_fault);
         // Checkpoint entries belong to the live log, not to other directories of the partition.
         let is_live = state == PartitionState::Live && !becomes_stray;
@@ -230,12 +231,12 @@ impl<'a> KafkaChecker<'a> {
         // A broker also loads the logs that it does not serve, so their fatal errors count too.
         let mut log_findings = log.check();
         let faults = log_findings.iter().filter(|finding| is_fault(finding));
-        let faults: Vec<Code> = faults.map(Finding::code).collect();
+        let faults: Vec<Code> = faults.map(Diagnostic::code).collect();
         // An emptied directory without a topic id would also count as a missing partition.
         if is_live && faults.contains(&Code::PartitionShort) {
             self.inventory.add_unread(directory);
         }
-        log_findings.retain(|finding| is_live || finding.consequence() == Fails);
+        log_findings.retain(|finding| is_live || finding.doctor_effect() == Fails);
         if is_live {
             findings.extend(self.check_live_log(directory, &folder, facts, faults.is_empty()));
         }
@@ -254,7 +255,7 @@ impl<'a> KafkaChecker<'a> {
         folder: &LogFolder<'_>,
         facts: &PartitionFacts,
         is_intact: bool,
-    ) -> Vec<Finding> {
+    ) -> Vec<Diagnostic> {
         let startup = self.startup;
         let end = facts.end();
         self.start_offsets.add(startup, directory, folder, end);
@@ -338,7 +339,7 @@ impl<'a> KafkaChecker<'a> {
 
     /// Checks `meta.properties`. Kafka reads these files first, but their remedies need the
     /// partitions.
-    pub(crate) fn check_identity(&self) -> Vec<Finding> {
+    pub(crate) fn check_identity(&self) -> Vec<Diagnostic> {
         let clones = self.cloned_disks();
         let mut findings =
             directory_identity::check(self.startup, &self.inventory.assigned, &clones);
@@ -356,7 +357,7 @@ impl<'a> KafkaChecker<'a> {
 
     /// Adjusts a finding in an offline log directory, which cannot stop the node until the
     /// directory is online again.
-    fn adjust_for_log_dir(&self, log_dir: LogDir<'_>, finding: Finding) -> Finding {
+    fn adjust_for_log_dir(&self, log_dir: LogDir<'_>, finding: Diagnostic) -> Diagnostic {
         self.adjust_for_registration(
             if directory_identity::is_offline(self.startup, log_dir.number) {
                 finding.once_online()
@@ -367,7 +368,7 @@ impl<'a> KafkaChecker<'a> {
     }
 
     /// Removes the predicted Kafka log line if the node may never get far enough to log it.
-    fn adjust_for_registration(&self, finding: Finding) -> Finding {
+    fn adjust_for_registration(&self, finding: Diagnostic) -> Diagnostic {
         if self.may_never_register {
             finding.not_logged()
         } else {
@@ -379,12 +380,13 @@ impl<'a> KafkaChecker<'a> {
 /// Reduces a log's findings, sorted worst first, to the first one, because they often share a
 /// cause. As long as the user ignores the last chosen code, the next error with a new code is added
 /// too.
-fn most_severe(sorted: Vec<Finding>, accepted: &[Code]) -> Vec<Finding> {
+fn most_severe(sorted: Vec<Diagnostic>, accepted: &[Code]) -> Vec<Diagnostic> {
     let is_accepted =
-        |last: &Finding| last.consequence() != Fails && accepted.contains(&last.code());
-    let mut chosen: Vec<Finding> = Vec::new();
+        |last: &Diagnostic| last.doctor_effect() != Fails && accepted.contains(&last.code());
+    let mut chosen: Vec<Diagnostic> = Vec::new();
     for finding in sorted {
-        let covers_finding = |last: &Finding| !is_accepted(last) || finding.consequence() == Note;
+        let covers_finding =
+            |last: &Diagnostic| !is_accepted(last) || finding.doctor_effect() == Note;
         if chosen.last().is_some_and(covers_finding) {
             break;
         }
@@ -400,7 +402,7 @@ fn most_severe(sorted: Vec<Finding>, accepted: &[Code]) -> Vec<Finding> {
 fn check_interrupted_copy(
     log: &PartitionLog<'_>,
     checkpointed: Option<CheckpointedOffsets>,
-) -> Option<Finding> {
+) -> Option<Diagnostic> {
     if log.folder.replica.is_none() || log.folder.files.has_partition_metadata {
         return None;
     }
@@ -417,22 +419,24 @@ mod tests {
     use super::*;
     use crate::startup::gaps::{shorter_than_checkpoint, unexplained_gap};
     use crate::startup::transactions::aborts_torn;
-    use krabka_format_formatter::internal::diagnostics::Consequence::Degraded;
+    use krabka_format_formatter::internal::diagnostics::DoctorEffect::Degraded;
 
     #[test]
     fn an_accepted_loss_hides_no_other_one() {
         let sorted = || {
             [
-                Degraded.at("t-0", unexplained_gap(1, 2)),
-                Degraded.at("t-0", unexplained_gap(5, 6)),
-                Degraded.at("t-0", shorter_than_checkpoint(7, 9)),
-                Note.at("t-0", aborts_torn()),
+                unexplained_gap(1, 2).at_path("t-0").with_effect(Degraded),
+                unexplained_gap(5, 6).at_path("t-0").with_effect(Degraded),
+                shorter_than_checkpoint(7, 9)
+                    .at_path("t-0")
+                    .with_effect(Degraded),
+                aborts_torn().at_path("t-0"),
             ]
         };
         let codes = |accepted| -> Vec<Code> {
             most_severe(sorted().into(), accepted)
                 .iter()
-                .map(Finding::code)
+                .map(Diagnostic::code)
                 .collect()
         };
         assert_eq!(codes(&[]), [Code::RecordsMissing]);

@@ -12,7 +12,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::diagnostics::{Finding, Remedy, problems};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Remedy, declare_rules};
 
 use super::dropped_disks::predates_displacement;
 use super::files::LogFolder;
@@ -23,11 +23,14 @@ use crate::remedy::PATH;
 use crate::remedy::partitions::DELETE_AGAIN;
 use crate::remedy::peers::Peers;
 
-problems! {
-    lacks_latest_epoch(found: i32, latest: i32) => PartitionShort,
-        "is from an earlier run of the broker: its last leader epoch is {found}, but this node has \
-         led the partition in epoch {latest}. Any records written since are missing, and deleted \
-         ones are back";
+declare_rules! {
+    fn lacks_latest_epoch(found: i32, latest: i32) {
+        code: PartitionShort,
+        doctor: ByState,
+        message: "is from an earlier run of the broker: its last leader epoch is {found}, but this \
+                  node has led the partition in epoch {latest}. Any records written since are \
+                  missing, and deleted ones are back",
+    }
 }
 
 impl Startup<'_> {
@@ -110,7 +113,7 @@ impl<'a> LeaderEpochs<'a> {
         &self,
         startup: &Startup<'_>,
         disks: &StaleDisks,
-    ) -> BTreeMap<usize, Vec<Finding>> {
+    ) -> BTreeMap<usize, Vec<Diagnostic>> {
         // A restore raises the epochs on purpose.
         let is_checked = !startup.is_running
             && matches!(startup.scope, CheckScope::OneNode)
@@ -131,7 +134,7 @@ impl<'a> LeaderEpochs<'a> {
                 && !self.with_current_partition.contains(&log_dir.number);
             let proven =
                 outdated.filter(|directory| directory.is_proven(startup, has_missed_shutdown));
-            let found: Vec<Finding> = proven.map(OutdatedDirectory::finding).collect();
+            let found: Vec<Diagnostic> = proven.map(OutdatedDirectory::finding).collect();
             if !found.is_empty() {
                 findings.insert(log_dir.number, found);
             }
@@ -161,7 +164,7 @@ impl OutdatedDirectory<'_> {
         has_missed_shutdown || !may_have_moved && self.replica.peers == Peers::None
     }
 
-    fn finding(&self) -> Finding {
+    fn finding(&self) -> Diagnostic {
         let problem = lacks_latest_epoch(self.found, self.latest);
         let remedy = if self.is_recreated {
             look_in_replacement()

@@ -4,21 +4,28 @@
 //! The first leader records that state if it has `zookeeper.metadata.migration.enable`. Only a
 //! migration ends the state, so removing the setting does not help. Kafka 4 ignores the record.
 
-use krabka_format_formatter::internal::diagnostics::Consequence::{Fails, Unknown};
-use krabka_format_formatter::internal::diagnostics::{Finding, Remedy, problems};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{Fails, Unknown};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Remedy, declare_rules};
 
 use super::Startup;
 use crate::remedy::release::keep_kafka_version;
 use krabka_format_config::finding::MigrationState;
 
-problems! {
-    waits_for_migration() => NotMigrated,
-        "shows that the cluster waits for a migration from ZooKeeper, because its first leader had \
-         zookeeper.metadata.migration.enable. Until the migration has run, Kafka 3.x refuses this \
-         node's broker, and the node stops";
-    undefined_state(number: i8) => RecordNotSupported,
-        "has the ZooKeeper migration state {number}, which Apache Kafka does not define. Kafka 3.x stops \
-         on that record";
+declare_rules! {
+    fn waits_for_migration() {
+        code: NotMigrated,
+        doctor: ByState,
+        message: "shows that the cluster waits for a migration from ZooKeeper, because its first \
+                  leader had zookeeper.metadata.migration.enable. Until the migration has run, \
+                  Kafka 3.x refuses this node's broker, and the node stops",
+    }
+
+    fn undefined_state(number: i8) {
+        code: RecordNotSupported,
+        doctor: ByState,
+        message: "has the ZooKeeper migration state {number}, which Apache Kafka does not define. \
+                  Kafka 3.x stops on that record",
+    }
 }
 
 /// Returns the state that the metadata log records, or `None` if the log may lack that record.
@@ -32,14 +39,16 @@ pub(crate) fn state(startup: &Startup<'_>) -> Option<MigrationState> {
     Some(image.metadata.migration)
 }
 
-pub(super) fn check(startup: &Startup<'_>) -> Option<Finding> {
+pub(super) fn check(startup: &Startup<'_>) -> Option<Diagnostic> {
     if let MigrationState::Undefined(number) = state(startup)? {
         let consequence = match startup.kafka {
             Some(kafka) if !kafka.release.config().has_zookeeper_mode => return None,
             Some(_) => Fails,
             None => Unknown,
         };
-        let finding = consequence.at(&startup.log?.path, undefined_state(number));
+        let finding = undefined_state(number)
+            .at_path(&startup.log?.path)
+            .with_effect(consequence);
         return Some(finding.with(keep_kafka_version()));
     }
     // A broker in ZooKeeper mode also copies the metadata log, and is the broker that is awaited.
@@ -54,7 +63,9 @@ pub(super) fn check(startup: &Startup<'_>) -> Option<Finding> {
         // The version may be 4.x, or the other voters may have run the migration since.
         Some(_) | None => Unknown,
     };
-    let finding = consequence.at(&startup.log?.path, waits_for_migration());
+    let finding = waits_for_migration()
+        .at_path(&startup.log?.path)
+        .with_effect(consequence);
     Some(finding.with(Remedy::new(
         "Removing the setting is not enough. If there is no ZooKeeper cluster to migrate, remove \
          the setting, move the directories of all nodes aside, and format new ones: the cluster has \

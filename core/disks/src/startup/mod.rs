@@ -16,14 +16,14 @@ pub(crate) mod controller;
 pub(crate) mod directories;
 pub(crate) mod directory_identity;
 pub(crate) mod disk_evidence;
-mod dropped_disks;
-mod emptied_metadata;
+pub(crate) mod dropped_disks;
+pub(crate) mod emptied_metadata;
 mod failed_recovery;
 pub(crate) mod files;
 pub(crate) mod gaps;
 pub(crate) mod kafka;
 pub(crate) mod krabka;
-mod leader_epochs;
+pub(crate) mod leader_epochs;
 mod loaded_replica;
 pub(crate) mod migration;
 pub(crate) mod misplaced_records;
@@ -35,7 +35,7 @@ pub(crate) mod restored;
 pub(crate) mod seed;
 pub(crate) mod segments;
 pub(crate) mod settings;
-mod stale_disks;
+pub(crate) mod stale_disks;
 pub(crate) mod start_offsets;
 pub(crate) mod stored_quorum;
 pub(crate) mod strays;
@@ -51,10 +51,12 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::Consequence::{
-    self, Degraded, Fails, Note, Unknown,
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{
+    Degraded, Fails, Note, Unknown,
 };
-use krabka_format_formatter::internal::diagnostics::{Finding, NodeFacts, Problem, Remedy, Target};
+use krabka_format_formatter::internal::diagnostics::{
+    Diagnostic, DoctorEffect, NodeFacts, Remedy, Target,
+};
 use krabka_format_formatter::internal::features::KafkaVersion;
 use krabka_format_formatter::internal::layout::{Layout, METADATA_PARTITION};
 use krabka_format_formatter::internal::partition_name::PartitionName;
@@ -109,7 +111,7 @@ pub(crate) struct LogDir<'a> {
 }
 
 /// A callback that receives findings.
-pub(crate) type EmitFinding<'a> = &'a mut dyn FnMut(Finding);
+pub(crate) type EmitFinding<'a> = &'a mut dyn FnMut(Diagnostic);
 
 /// A directory whose name Kafka parses as a partition.
 #[derive(Clone, Copy)]
@@ -197,7 +199,7 @@ impl<'a> Startup<'a> {
 
     /// Returns `consequence` if a single node is being diagnosed. `quorum` and `restore` compare
     /// the logs of all nodes themselves, so they get only a note.
-    fn unless_comparing_nodes(&self, consequence: Consequence) -> Consequence {
+    fn unless_comparing_nodes(&self, consequence: DoctorEffect) -> DoctorEffect {
         match self.scope {
             CheckScope::OneNode => consequence,
             CheckScope::Cluster => Note,
@@ -298,7 +300,7 @@ impl<'a> Startup<'a> {
 
     /// Reports an error for which Kafka takes a log directory offline (`LogDirFailureChannel`). The
     /// node stops if that directory has the metadata log or is its only one.
-    fn offline_finding(&self, disk: usize, path: &str, cause: Problem) -> Finding {
+    fn offline_finding(&self, disk: usize, path: &str, cause: Diagnostic) -> Diagnostic {
         let has_others =
             (0..self.disks.len()).any(|other| other != disk && self.is_data_dir(other));
         let (consequence, offline) = match disk {
@@ -306,11 +308,14 @@ impl<'a> Startup<'a> {
             _ if !has_others => (Fails, OfflineRole::OnlyDirectory),
             _ => (Degraded, OfflineRole::OneOfSeveral),
         };
-        consequence.at(path, cause.taking_offline(self.path(disk), offline))
+        cause
+            .taking_offline(self.path(disk), offline)
+            .at_path(path)
+            .with_effect(consequence)
     }
 
     /// Checks only the metadata log directory, which decides whether the node can vote.
-    pub(super) fn check_controller(&self) -> Vec<Finding> {
+    pub(super) fn check_controller(&self) -> Vec<Diagnostic> {
         match self.node.broker {
             Layout::Kafka => {
                 let assigned = replica_inventory::AssignmentCounts::new();
@@ -344,11 +349,14 @@ fn replace_log_remedy(startup: &Startup<'_>) -> Remedy {
 fn loss_finding(
     replica: Option<AssignedReplica<'_>>,
     path: &str,
-    cause: Problem,
+    cause: Diagnostic,
     if_unreplicated: Remedy,
-) -> Finding {
+) -> Diagnostic {
     if replica.is_some_and(|replica| replica.is_follower_only) {
-        return Note.at(path, cause).with(restore::fetch_from_leader());
+        return cause
+            .at_path(path)
+            .with_effect(Note)
+            .with(restore::fetch_from_leader());
     }
     let others = replica.map_or(Peers::None, |replica| replica.peers);
     loss_without_remedy(others, path, cause).with(match others {
@@ -358,10 +366,16 @@ fn loss_finding(
 }
 
 /// The part of [`loss_finding`] that holds for both brokers.
-fn loss_without_remedy(others: Peers, path: &str, cause: Problem) -> Finding {
+fn loss_without_remedy(others: Peers, path: &str, cause: Diagnostic) -> Diagnostic {
     if others.any_in_sync() {
-        Unknown.at(path, cause.with_replicas_in_sync())
+        cause
+            .with_replicas_in_sync()
+            .at_path(path)
+            .with_effect(Unknown)
     } else {
-        Degraded.at(path, cause.without_replicas_in_sync())
+        cause
+            .without_replicas_in_sync()
+            .at_path(path)
+            .with_effect(Degraded)
     }
 }

@@ -8,11 +8,11 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::internal::diagnostics::Consequence::{
-    self, Degraded, Fails, Note, Unknown,
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{
+    Degraded, Fails, Note, Unknown,
 };
 use krabka_format_formatter::internal::diagnostics::{
-    Detail, Finding, Problem, Remedy, Target, problems,
+    Detail, Diagnostic, DoctorEffect, Remedy, Target, declare_rules,
 };
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::layout::{METADATA_PARTITION, QUORUM_STATE};
@@ -25,78 +25,171 @@ use crate::metadata_log::verdict::State;
 use crate::node::{BadBatchHeader, LoadedLog, LogTruncation, segment_file};
 use crate::remedy::{metadata_log as remedy, peers};
 
-problems! {
-    not_read(why: Detail<'_>) => FilesNotRead, "was not read: {why}";
-    election_damaged() => QuorumState, "is damaged, so the node stops";
-    transaction_index_damaged() => WrongIndex, "is damaged, so the node stops",
-        logs "Unexpected aborted transaction version";
-    snapshot_missing(begin: i64) => SnapshotMissing,
-        "begins at offset {begin}, and no snapshot has the records before it. The node stops",
-        logs "Inconsistent snapshot state";
-    snapshot_corrupt(fault: &str) => SnapshotDamaged,
-        "is the latest snapshot, and is damaged: {fault}. The node stops, or never serves",
-        logs "Record is corrupt";
-    snapshot_unusable(fault: &str) => SnapshotDamaged,
-        "is the latest snapshot, and is damaged: {fault}. The node stops, or never serves";
-    snapshot_is_a_directory() => SnapshotDamaged,
-        "is the latest snapshot, and is damaged: it is not a file. The node stops, or never serves",
-        logs "Is a directory";
-    snapshot_tolerated(fault: &str) => SnapshotDamaged,
-        "is the latest snapshot, and is damaged: {fault}. Kafka loads it anyway";
-    batch_before_its_segment(due: i64, found: i64, magic: i8) => RecordConflict,
-        "cannot be loaded: the batch at offset {due} has base offset {found} and magic {magic}. \
-         The node stops",
-        logs "Split operation is only permitted";
-    batch_header_invalid(due: i64, found: i64, magic: i8) => RecordConflict,
-        "cannot be loaded: the batch at offset {due} has base offset {found} and magic {magic}. \
-         The node stops";
-    controller_cannot_replay(offset: i64, conflict: &str, gap: &str) => RecordConflict,
-        "cannot be replayed: the record at offset {offset} is inconsistent: {conflict}{gap}. A \
-         controller stops",
-        logs "Encountered fatal fault";
-    broker_cannot_replay(offset: i64, conflict: &str, gap: &str) => RecordConflict,
-        "cannot be replayed: the record at offset {offset} is inconsistent: {conflict}{gap}. The \
-         broker's metadata stays wrong",
-        logs "Encountered metadata loading fault";
-    offsets_missing(first: i64, last: i64) => MetadataLogGap,
-        "lacks the records at offsets {first} to {last}";
-    gap_at_the_end(end: i64) => MetadataLogGap,
-        "has no records, and the log before it ends at offset {end}. The node hangs, without an error",
-        logs "Reading KRaft snapshot and log as part of the initialization";
-    end_hidden_and_fetched(end: i64) => SegmentsOverlap,
-        "has no records, but the log before it extends to offset {end}. The node uses the file \
-         name as the log end offset, and fetches the rest again";
-    end_hidden_and_dropped(end: i64) => SegmentsOverlap,
-        "has no records, but the log before it extends to offset {end}. The node uses the file \
-         name as the log end offset, and drops the records after the snapshot";
-    end_hidden_for_good(end: i64) => SegmentsOverlap,
-        "has no records, but the log before it extends to offset {end}. The node uses the file \
-         name as the log end offset, and never serves";
-    end_lost(first: i64, last: i64) => MetadataLogCut,
-        "has lost its records from offset {first} to {last}";
-    segments_lost(first: i64) => MetadataLogCut,
-        "has lost its last segment, and with it any records from offset {first} on";
-    truncated_at_damage(offset: i64) => MetadataLogCut,
-        "is damaged at offset {offset}. Kafka drops all later records of the log",
-        logs "Corruption found in segment";
-    cut_without_loss(offset: i64) => MetadataLogCut,
-        "is damaged at offset {offset}. Kafka drops all later records of the log. None of the \
-         readable ones makes a lasting change",
-        logs "Corruption found in segment";
-    cut_with_loss(offset: i64, changes: u64) => MetadataLogCut,
-        "is damaged at offset {offset}. Kafka drops all later records of the log. The only voter \
-         loses {changes} changes to topics, settings or users",
-        logs "Corruption found in segment";
+declare_rules! {
+    fn not_read(why: Detail<'_>) {
+        code: FilesNotRead,
+        doctor: Unknown,
+        message: "was not read: {why}",
+    }
+
+    fn election_damaged() {
+        code: QuorumState,
+        doctor: ByState,
+        message: "is damaged, so the node stops",
+    }
+
+    fn transaction_index_damaged() {
+        code: WrongIndex,
+        doctor: Fails,
+        message: "is damaged, so the node stops",
+        logs: "Unexpected aborted transaction version",
+    }
+
+    fn snapshot_missing(begin: i64) {
+        code: SnapshotMissing,
+        doctor: Fails,
+        message: "begins at offset {begin}, and no snapshot has the records before it. The node \
+                  stops",
+        logs: "Inconsistent snapshot state",
+    }
+
+    fn snapshot_corrupt(fault: &str) {
+        code: SnapshotDamaged,
+        doctor: Fails,
+        message: "is the latest snapshot, and is damaged: {fault}. The node stops, or never serves",
+        logs: "Record is corrupt",
+    }
+
+    fn snapshot_unusable(fault: &str) {
+        code: SnapshotDamaged,
+        doctor: Fails,
+        message: "is the latest snapshot, and is damaged: {fault}. The node stops, or never serves",
+    }
+
+    fn snapshot_is_a_directory() {
+        code: SnapshotDamaged,
+        doctor: Fails,
+        message: "is the latest snapshot, and is damaged: it is not a file. The node stops, or \
+                  never serves",
+        logs: "Is a directory",
+    }
+
+    fn snapshot_tolerated(fault: &str) {
+        code: SnapshotDamaged,
+        doctor: Note,
+        message: "is the latest snapshot, and is damaged: {fault}. Kafka loads it anyway",
+    }
+
+    fn batch_before_its_segment(due: i64, found: i64, magic: i8) {
+        code: RecordConflict,
+        doctor: Fails,
+        message: "cannot be loaded: the batch at offset {due} has base offset {found} and magic \
+                  {magic}. The node stops",
+        logs: "Split operation is only permitted",
+    }
+
+    fn batch_header_invalid(due: i64, found: i64, magic: i8) {
+        code: RecordConflict,
+        doctor: Fails,
+        message: "cannot be loaded: the batch at offset {due} has base offset {found} and magic \
+                  {magic}. The node stops",
+    }
+
+    fn controller_cannot_replay(offset: i64, conflict: &str, gap: &str) {
+        code: RecordConflict,
+        doctor: Fails,
+        message: "cannot be replayed: the record at offset {offset} is inconsistent: \
+                  {conflict}{gap}. A controller stops",
+        logs: "Encountered fatal fault",
+    }
+
+    fn broker_cannot_replay(offset: i64, conflict: &str, gap: &str) {
+        code: RecordConflict,
+        doctor: Degraded,
+        message: "cannot be replayed: the record at offset {offset} is inconsistent: \
+                  {conflict}{gap}. The broker's metadata stays wrong",
+        logs: "Encountered metadata loading fault",
+    }
+
+    fn offsets_missing(first: i64, last: i64) {
+        code: MetadataLogGap,
+        doctor: ByState,
+        message: "lacks the records at offsets {first} to {last}",
+    }
+
+    fn gap_at_the_end(end: i64) {
+        code: MetadataLogGap,
+        doctor: Fails,
+        message: "has no records, and the log before it ends at offset {end}. The node hangs, \
+                  without an error",
+        logs: "Reading KRaft snapshot and log as part of the initialization",
+    }
+
+    fn end_hidden_and_fetched(end: i64) {
+        code: SegmentsOverlap,
+        doctor: Note,
+        message: "has no records, but the log before it extends to offset {end}. The node uses the \
+                  file name as the log end offset, and fetches the rest again",
+    }
+
+    fn end_hidden_and_dropped(end: i64) {
+        code: SegmentsOverlap,
+        doctor: Degraded,
+        message: "has no records, but the log before it extends to offset {end}. The node uses the \
+                  file name as the log end offset, and drops the records after the snapshot",
+    }
+
+    fn end_hidden_for_good(end: i64) {
+        code: SegmentsOverlap,
+        doctor: Fails,
+        message: "has no records, but the log before it extends to offset {end}. The node uses the \
+                  file name as the log end offset, and never serves",
+    }
+
+    fn end_lost(first: i64, last: i64) {
+        code: MetadataLogCut,
+        doctor: ByState,
+        message: "has lost its records from offset {first} to {last}",
+    }
+
+    fn segments_lost(first: i64) {
+        code: MetadataLogCut,
+        doctor: ByState,
+        message: "has lost its last segment, and with it any records from offset {first} on",
+    }
+
+    fn truncated_at_damage(offset: i64) {
+        code: MetadataLogCut,
+        doctor: ByState,
+        message: "is damaged at offset {offset}. Kafka drops all later records of the log",
+        logs: "Corruption found in segment",
+    }
+
+    fn cut_without_loss(offset: i64) {
+        code: MetadataLogCut,
+        doctor: ByState,
+        message: "is damaged at offset {offset}. Kafka drops all later records of the log. None of \
+                  the readable ones makes a lasting change",
+        logs: "Corruption found in segment",
+    }
+
+    fn cut_with_loss(offset: i64, changes: u64) {
+        code: MetadataLogCut,
+        doctor: Degraded,
+        message: "is damaged at offset {offset}. Kafka drops all later records of the log. The \
+                  only voter loses {changes} changes to topics, settings or users",
+        logs: "Corruption found in segment",
+    }
 }
 
-pub(super) fn check(startup: &Startup<'_>, log: &LoadedLog) -> Vec<Finding> {
+pub(super) fn check(startup: &Startup<'_>, log: &LoadedLog) -> Vec<Diagnostic> {
     let mut findings = files::check(startup, &LogFolder::for_metadata_log(startup, &log.files));
     findings.extend(check_quorum_state(startup, log));
     findings.extend(voters::check(startup, log));
     findings.extend(log.invalid_txn_indexes.iter().map(|base| {
         let index = startup.metadata_file(&segment_file(*base, "txnindex"));
-        Fails
-            .at(&index.path(), transaction_index_damaged())
+        transaction_index_damaged()
+            .at_path(&index.path())
             .with(remedy::drop_transaction_index(index))
     }));
     findings.extend(directories::check_access(startup, 0, &log.access_problems));
@@ -110,7 +203,7 @@ pub(super) fn check(startup: &Startup<'_>, log: &LoadedLog) -> Vec<Finding> {
     findings
 }
 
-fn check_quorum_state(startup: &Startup<'_>, log: &LoadedLog) -> Option<Finding> {
+fn check_quorum_state(startup: &Startup<'_>, log: &LoadedLog) -> Option<Diagnostic> {
     let Some(Err(refusal)) = log.quorum_state else {
         return None;
     };
@@ -118,10 +211,11 @@ fn check_quorum_state(startup: &Startup<'_>, log: &LoadedLog) -> Option<Finding>
     let path = &file.path();
     let problem = election_damaged().with_parser_exception(refusal);
     if refusal.is_newer {
-        let stops = |problem: Problem| Fails.at(path, problem.stopping_the_node());
+        let stops =
+            |problem: Diagnostic| problem.stopping_the_node().at_path(path).with_effect(Fails);
         return Some(newer_format::file(startup, path, problem, stops));
     }
-    let finding = Fails.at(path, problem);
+    let finding = problem.at_path(path).with_effect(Fails);
     Some(finding.with(if startup.is_sole_voter_or_observer() {
         remedy::drop_quorum_state(file)
     } else {
@@ -137,13 +231,13 @@ struct LogLoadChecker<'a> {
 
 impl LogLoadChecker<'_> {
     /// Returns the first error that the node would hit. Later errors often have the same cause.
-    fn first_error(&self) -> Option<Finding> {
+    fn first_error(&self) -> Option<Diagnostic> {
         let records = &self.log.records;
         if let Err(cause) = records.replay.image() {
-            return Some(Unknown.without_path(Problem::from_error(Code::StateTooLarge, &cause)));
+            return Some(Diagnostic::new(Code::StateTooLarge, &cause).with_effect(Unknown));
         }
         if let Some(file) = &records.unread_file {
-            return Some(Unknown.at(&file.path, not_read(&file.why)));
+            return Some(not_read(&file.why).at_path(&file.path));
         }
         let rules = [
             Self::check_batch_headers,
@@ -164,7 +258,7 @@ impl LogLoadChecker<'_> {
 
     /// Reports a batch with a wrong base offset or magic. A snapshot does not help, because Kafka
     /// reads every segment.
-    fn check_batch_headers(&self) -> Option<Finding> {
+    fn check_batch_headers(&self) -> Option<Diagnostic> {
         let batch = self.log.records.bad_header.as_ref()?;
         let BadBatchHeader {
             expected_offset: due,
@@ -178,31 +272,33 @@ impl LogLoadChecker<'_> {
             batch_header_invalid(due, found, magic)
         };
         Some(
-            Fails
-                .at(&batch.path, problem)
+            problem
+                .at_path(&batch.path)
+                .with_effect(Fails)
                 .with(replace_log_remedy(self.startup)),
         )
     }
 
     /// Reports a log whose first records are in neither a segment nor a snapshot
     /// (`recoverSnapshots`).
-    fn check_beginning(&self) -> Option<Finding> {
+    fn check_beginning(&self) -> Option<Diagnostic> {
         let problem = || snapshot_missing(self.log.start());
         (self.log.lacks_beginning()).then(|| {
-            Fails
-                .at(&self.log.path, problem())
+            problem()
+                .at_path(&self.log.path)
+                .with_effect(Fails)
                 .with(replace_log_remedy(self.startup))
         })
     }
 
     /// Kafka checks neither header nor footer of a snapshot. It stops on a batch that it cannot
     /// read, and never serves without a `metadata.version`.
-    fn check_snapshot(&self) -> Option<Finding> {
+    fn check_snapshot(&self) -> Option<Diagnostic> {
         let file = self.log.snapshot.as_ref()?;
         let latest = self.log.snapshots.last()?;
         let path = &self.path(&latest.name);
         let State::Damaged(found) = &file.state else {
-            let finding = Fails.at(path, snapshot_is_a_directory());
+            let finding = snapshot_is_a_directory().at_path(path);
             return file
                 .is_refused
                 .then(|| finding.with(self.snapshot_remedy()));
@@ -214,10 +310,10 @@ impl LogLoadChecker<'_> {
         let is_empty = latest.end.offset > 0 && !self.log.records.has_metadata_version();
         let finding = match found.code {
             _ if !file.is_refused && !is_torn && !is_empty => {
-                Note.at(path, snapshot_tolerated(&found.text))
+                snapshot_tolerated(&found.text).at_path(path)
             }
-            Code::Checksum => Fails.at(path, snapshot_corrupt(&found.text)),
-            _ => Fails.at(path, snapshot_unusable(&found.text)),
+            Code::Checksum => snapshot_corrupt(&found.text).at_path(path),
+            _ => snapshot_unusable(&found.text).at_path(path),
         };
         Some(finding.with(self.snapshot_remedy()))
     }
@@ -243,7 +339,7 @@ impl LogLoadChecker<'_> {
 
     /// Reports a gap with no batch after it, on which `KRaftControlRecordStateMachine` loops
     /// forever.
-    fn check_trailing_gap(&self) -> Option<Finding> {
+    fn check_trailing_gap(&self) -> Option<Diagnostic> {
         let startup = self.startup;
         let log = self.log;
         let end = self.log.records.end;
@@ -256,10 +352,7 @@ impl LogLoadChecker<'_> {
             last.start,
             |first, gap| if gap.end == first { gap.start } else { first },
         );
-        let finding = Fails.at(
-            &self.path(log.files.segments.get(&end)?),
-            gap_at_the_end(first),
-        );
+        let finding = gap_at_the_end(first).at_path(&self.path(log.files.segments.get(&end)?));
         if !startup.is_sole_voter_or_observer() {
             return Some(finding.with(replace_log_remedy(startup)));
         }
@@ -271,16 +364,16 @@ impl LogLoadChecker<'_> {
 
     /// Reports an empty last segment whose base offset lies inside the previous segment. Kafka
     /// takes that base offset as the log end offset.
-    fn check_hidden_end(&self) -> Option<Finding> {
+    fn check_hidden_end(&self) -> Option<Diagnostic> {
         let end = self.log.records.hidden_end?;
         let (base, name) = self.log.files.segments.last_key_value()?;
         let path = &self.path(name);
         let finding = if !self.startup.is_only_voter() {
-            Note.at(path, end_hidden_and_fetched(end))
+            end_hidden_and_fetched(end).at_path(path)
         } else if self.log.snapshot_end() > *base {
-            Degraded.at(path, end_hidden_and_dropped(end))
+            end_hidden_and_dropped(end).at_path(path)
         } else {
-            Fails.at(path, end_hidden_for_good(end))
+            end_hidden_for_good(end).at_path(path)
         };
         Some(finding.with(remedy::drop_empty_segment(self.startup.metadata_file(name))))
     }
@@ -288,14 +381,17 @@ impl LogLoadChecker<'_> {
     /// Checks the records after the snapshot. Kafka skips a gap, and fails only if a later record
     /// depends on a missing one. A broker then continues with the metadata that it has
     /// (`MetadataLoader`).
-    fn check_replay(&self) -> Option<Finding> {
+    fn check_replay(&self) -> Option<Diagnostic> {
         let from = self.log.snapshot_end();
         let gap = self.log.gap_after(from);
         let gap = gap.map(|gap| offsets_missing(gap.start.max(from), gap.end.saturating_sub(1)));
         // A record may depend on an earlier one of an unknown type.
         let rejected = self.log.records.rejected.as_ref();
         let Some(record) = rejected.filter(|_| self.log.records.newer_file.is_none()) else {
-            let finding = Degraded.at(&self.log.path, gap?.continuing_without_records());
+            let finding = gap?
+                .continuing_without_records()
+                .at_path(&self.log.path)
+                .with_effect(Degraded);
             return Some(finding.with(replace_log_remedy(self.startup)));
         };
         let gap = gap.map_or_default(|gap| format!(". The log {}", gap.text()));
@@ -303,16 +399,16 @@ impl LogLoadChecker<'_> {
         let offset = record.offset;
         let conflict = &record.conflict;
         let finding = if self.startup.is_observer() {
-            Degraded.at(path, broker_cannot_replay(offset, conflict, &gap))
+            broker_cannot_replay(offset, conflict, &gap).at_path(path)
         } else {
-            Fails.at(path, controller_cannot_replay(offset, conflict, &gap))
+            controller_cannot_replay(offset, conflict, &gap).at_path(path)
         };
         Some(finding.with(self.snapshot_remedy()))
     }
 
     /// Reports the first damaged batch. Kafka recovers the metadata log at every start, and
     /// truncates it at that batch.
-    fn check_truncation(&self) -> Option<Finding> {
+    fn check_truncation(&self) -> Option<Diagnostic> {
         let startup = self.startup;
         let segments = &self.log.files.segments;
         let cut = self.log.records.truncation.as_ref()?;
@@ -326,20 +422,20 @@ impl LogLoadChecker<'_> {
             if self.drops_records(cut) {
                 let for_voter = (!startup.is_observer()).then(remedy::keep_the_damaged_log);
                 (
-                    self.loss_consequence().at(path, problem),
+                    problem.at_path(path).with_effect(self.loss_consequence()),
                     self.start_last_remedy().or(for_voter),
                 )
             } else {
-                (Note.at(path, problem), None)
+                (problem.at_path(path).with_effect(Note), None)
             }
         } else if startup.is_only_voter() {
             let log = Target::new(startup.path(0), METADATA_PARTITION);
-            let finding = Degraded.at(path, cut_with_loss(cut.offset, cut.lost_records));
+            let finding = cut_with_loss(cut.offset, cut.lost_records).at_path(path);
             (finding, Some(remedy::save_the_log(log)))
         } else {
             let problem = truncated_at_damage(cut.offset).fetched_from_the_leader();
             (
-                self.loss_consequence().at(path, problem),
+                problem.at_path(path).with_effect(self.loss_consequence()),
                 self.start_last_remedy(),
             )
         };
@@ -357,7 +453,7 @@ impl LogLoadChecker<'_> {
 
     /// Returns the consequence of losing records if their content, or their other copies, cannot be
     /// inspected. An observer only had a copy, and fetches it again.
-    fn loss_consequence(&self) -> Consequence {
+    fn loss_consequence(&self) -> DoctorEffect {
         let startup = self.startup;
         if startup.is_observer() {
             return Note;
@@ -388,7 +484,7 @@ impl LogLoadChecker<'_> {
 
     /// Reports a log that used to be longer: it ends before its producer snapshot, only the indexes
     /// of its last segment are left, or that segment was emptied.
-    fn check_lost_end(&self) -> Option<Finding> {
+    fn check_lost_end(&self) -> Option<Diagnostic> {
         let startup = self.startup;
         let log = self.log;
         let files = &self.log.files;
@@ -403,14 +499,16 @@ impl LogLoadChecker<'_> {
             _ => emptied_metadata::problem(startup, log)?,
         };
         if !startup.is_only_voter() {
-            let finding = self
-                .loss_consequence()
-                .at(&log.path, problem.fetched_from_the_leader());
+            let finding = problem
+                .fetched_from_the_leader()
+                .at_path(&log.path)
+                .with_effect(self.loss_consequence());
             return Some(finding.with(self.start_last_remedy()));
         }
-        let finding = self
-            .loss_consequence()
-            .at(&log.path, problem.continuing_without_records());
+        let finding = problem
+            .continuing_without_records()
+            .at_path(&log.path)
+            .with_effect(self.loss_consequence());
         Some(finding.with(remedy::from_backup()))
     }
 
@@ -428,14 +526,14 @@ mod tests {
     use crate::startup::testing::{ONE_OF_THREE, SOLE_VOTER, node_with, startup};
     use krabka_format_formatter::internal::diagnostics::Action;
 
-    fn only_finding(node: &NodeOnDisk, voters: &[i32]) -> (Code, Consequence, Vec<Action>) {
+    fn only_finding(node: &NodeOnDisk, voters: &[i32]) -> (Code, DoctorEffect, Vec<Action>) {
         let startup = startup(node, voters);
         let findings = check(&startup, startup.log.unwrap());
         let [finding] = &findings[..] else {
             panic!("{findings:?}");
         };
         let actions = finding.remedy().map_or(&[][..], Remedy::actions);
-        (finding.code(), finding.consequence(), actions.into())
+        (finding.code(), finding.doctor_effect(), actions.into())
     }
 
     /// The state `metadata-empty-segment-beyond`: a real node hangs, and starts without the file.

@@ -7,8 +7,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::features::{Feature, MetadataVersion};
-use krabka_format_formatter::internal::diagnostics::Consequence::{self, Fails, Note, Unknown};
-use krabka_format_formatter::internal::diagnostics::{Finding, Remedy, Target, problems};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{Fails, Note, Unknown};
+use krabka_format_formatter::internal::diagnostics::{
+    Diagnostic, DoctorEffect, Remedy, Target, declare_rules,
+};
 use krabka_format_formatter::internal::features::{
     KafkaRelease, KafkaVersion, Support, ZeroCheckpointRecords,
 };
@@ -20,27 +22,61 @@ use crate::node::{LoadedLog, RequiredLevel};
 use crate::remedy::directories::drop_bootstrap_file;
 use crate::remedy::release as remedy;
 
-problems! {
-    not_known(version: &str) => UnknownRelease,
-        "{version} doctor cannot check whether that Kafka accepts the feature levels, records \
-         and settings of this node. Use a newer krabka-format, or pass a known version to \
-         --kafka-version.";
-    level_too_new(level: &str, kafka: &str) => LevelNotSupported,
-        "has {level}, which Kafka {kafka} does not support. The node stops, or never serves";
-    level_too_old(level: &str, kafka: &str) => LevelNotSupported,
-        "has {level}, but Kafka {kafka} needs at least 7 (3.3-IV3). The node stops, or never serves";
-    level_unstable(level: &str, kafka: &str) => LevelNotSupported,
-        "has {level}, which Kafka {kafka} supports only with unstable.feature.versions.enable=true";
-    earlier_level(level: &str, kafka: &str) => RecordNotSupported,
-        "still has a record with {level}. The level has changed since, but Kafka {kafka} replays \
-         that record first, and a controller stops on it";
-    later_record(api_key: i16, version: i16, since: &str, kafka: &str) => RecordNotSupported,
-        "has a record of type {api_key} in version {version}. Kafka reads it from {since} on, so \
-         Kafka {kafka} stops";
-    bootstrap_level(level: &str, kafka: &str) => LevelNotSupported,
-        "has {level}, which Kafka {kafka} does not support. The node stops on this file";
-    bootstrap_level_by_patch(level: &str) => LevelNotSupported,
-        "has {level}. Kafka 4.0.0 stops on this file, and later versions do not";
+declare_rules! {
+    pub fn not_known(version: &str) {
+        code: UnknownRelease,
+        doctor: ByState,
+        message: "{version} doctor cannot check whether that Kafka accepts the feature levels, \
+                  records and settings of this node. Use a newer krabka-format, or pass a known \
+                  version to --kafka-version.",
+    }
+
+    fn level_too_new(level: &str, kafka: &str) {
+        code: LevelNotSupported,
+        doctor: ByState,
+        message: "has {level}, which Kafka {kafka} does not support. The node stops, or never \
+                  serves",
+    }
+
+    fn level_too_old(level: &str, kafka: &str) {
+        code: LevelNotSupported,
+        doctor: ByState,
+        message: "has {level}, but Kafka {kafka} needs at least 7 (3.3-IV3). The node stops, or \
+                  never serves",
+    }
+
+    fn level_unstable(level: &str, kafka: &str) {
+        code: LevelNotSupported,
+        doctor: ByState,
+        message: "has {level}, which Kafka {kafka} supports only with \
+                  unstable.feature.versions.enable=true",
+    }
+
+    fn earlier_level(level: &str, kafka: &str) {
+        code: RecordNotSupported,
+        doctor: ByState,
+        message: "still has a record with {level}. The level has changed since, but Kafka {kafka} \
+                  replays that record first, and a controller stops on it",
+    }
+
+    fn later_record(api_key: i16, version: i16, since: &str, kafka: &str) {
+        code: RecordNotSupported,
+        doctor: Fails,
+        message: "has a record of type {api_key} in version {version}. Kafka reads it from {since} \
+                  on, so Kafka {kafka} stops",
+    }
+
+    fn bootstrap_level(level: &str, kafka: &str) {
+        code: LevelNotSupported,
+        doctor: ByState,
+        message: "has {level}, which Kafka {kafka} does not support. The node stops on this file",
+    }
+
+    fn bootstrap_level_by_patch(level: &str) {
+        code: LevelNotSupported,
+        doctor: Unknown,
+        message: "has {level}. Kafka 4.0.0 stops on this file, and later versions do not",
+    }
 }
 
 /// The checks for one Kafka version.
@@ -51,7 +87,7 @@ struct VersionChecker<'a> {
     name: String,
 }
 
-pub(super) fn check(startup: &Startup<'_>, kafka: KafkaVersion) -> Vec<Finding> {
+pub(super) fn check(startup: &Startup<'_>, kafka: KafkaVersion) -> Vec<Diagnostic> {
     let name = kafka.name();
     let checker = VersionChecker {
         startup,
@@ -79,7 +115,9 @@ pub(crate) fn oldest_reader(startup: &Startup<'_>) -> Option<KafkaRelease> {
     }
     let can_read = |release: &KafkaRelease| {
         let findings = check(startup, KafkaVersion::new(*release, None));
-        findings.iter().all(|finding| finding.consequence() == Note)
+        findings
+            .iter()
+            .all(|finding| finding.doctor_effect() == Note)
     };
     KafkaRelease::all().rev().take_while(can_read).last()
 }
@@ -114,7 +152,7 @@ impl VersionChecker<'_> {
 
     /// Returns the consequence of an unsupported level. An unstable level depends on a setting that
     /// may be unknown.
-    fn consequence(&self, level: &RequiredLevel) -> Consequence {
+    fn consequence(&self, level: &RequiredLevel) -> DoctorEffect {
         if self.support(level) == Support::Unstable && self.kafka.is_unstable.is_none() {
             Unknown
         } else {
@@ -124,7 +162,7 @@ impl VersionChecker<'_> {
 
     /// Reports unsupported finalized levels. A controller stops on them, and a broker cannot
     /// register.
-    fn check_current_levels(&self, log: &LoadedLog) -> Vec<Finding> {
+    fn check_current_levels(&self, log: &LoadedLog) -> Vec<Diagnostic> {
         let Some(image) = log.image() else {
             return Vec::new();
         };
@@ -152,7 +190,10 @@ impl VersionChecker<'_> {
                     self.downgrade_remedy(&unsupported),
                 ),
             };
-            self.consequence(level).at(&log.path, problem).with(remedy)
+            problem
+                .at_path(&log.path)
+                .with_effect(self.consequence(level))
+                .with(remedy)
         };
         // Findings with the same remedy are printed as one, with the first message. So
         // `metadata.version` comes first.
@@ -185,14 +226,14 @@ impl VersionChecker<'_> {
 
     /// Checks every record from the latest snapshot on, because a node replays superseded records
     /// too.
-    fn check_replayed_records(&self, log: &LoadedLog) -> Option<Finding> {
+    fn check_replayed_records(&self, log: &LoadedLog) -> Option<Diagnostic> {
         let demands = &log.records.required_versions;
         let unreadable_record = demands.highest_record_versions().find_map(|record| {
             let since = self.kafka.lacks_record(record.api_key, record.version)?;
             let problem = later_record(record.api_key, record.version, since, &self.name);
             Some(
-                Fails
-                    .at(&log.path, problem)
+                problem
+                    .at_path(&log.path)
                     .with(remedy::keep_kafka_version()),
             )
         });
@@ -206,13 +247,13 @@ impl VersionChecker<'_> {
                 _ => Unknown,
             };
             let problem = earlier_level(&describe_level(level), &self.name);
-            Some((consequence.at(path, problem)).with(remedy::wait_for_snapshot()))
+            Some((problem.at_path(path).with_effect(consequence)).with(remedy::wait_for_snapshot()))
         })
     }
 
     /// Checks `bootstrap.checkpoint`, which keeps its original levels even after the cluster has
     /// changed them.
-    fn check_bootstrap_file(&self) -> Option<Finding> {
+    fn check_bootstrap_file(&self) -> Option<Diagnostic> {
         let startup = self.startup;
         let levels = startup.bootstrap_checkpoint?.levels.iter();
         let mut unsupported = levels.filter(|level| self.support(level) != Support::Supported);
@@ -222,7 +263,7 @@ impl VersionChecker<'_> {
         if !is_superseded && !startup.is_observer() {
             let level = unsupported.next()?;
             let problem = bootstrap_level(&describe_level(level), &self.name);
-            return Some(self.consequence(level).at(path, problem));
+            return Some(problem.at_path(path).with_effect(self.consequence(level)));
         }
         // Kafka now at most parses the file's `metadata.version`, and the parser accepts unstable
         // versions.
@@ -230,8 +271,10 @@ impl VersionChecker<'_> {
             .find(|level| is_metadata_version(level) && self.support(level) != Support::Unstable)?;
         let finding = match self.kafka.checks_bootstrap_version() {
             Some(false) => return None,
-            Some(true) => Fails.at(path, bootstrap_level(&describe_level(level), &self.name)),
-            None => Unknown.at(path, bootstrap_level_by_patch(&describe_level(level))),
+            Some(true) => bootstrap_level(&describe_level(level), &self.name)
+                .at_path(path)
+                .with_effect(Fails),
+            None => bootstrap_level_by_patch(&describe_level(level)).at_path(path),
         };
         Some(finding.with(drop_bootstrap_file(file)))
     }

@@ -11,8 +11,8 @@ use alloc::vec::Vec;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{EntryKind, Identity};
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Fails, Note, Unknown};
-use krabka_format_formatter::internal::diagnostics::{Finding, Target, problems};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{Degraded, Note, Unknown};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Target, declare_rules};
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::log_directories::State;
 use krabka_format_formatter::internal::partition_name::{PartitionName, PartitionState};
@@ -30,32 +30,77 @@ use crate::node::search::{FoundDirectory, Search};
 use crate::node::{CheckpointedOffsets, PartitionFacts, partition_key};
 use crate::remedy::partitions as remedy;
 
-problems! {
-    duplicate(end: i64, other: Shown<'_>, other_end: i64) => DuplicatePartition,
-        "ends at offset {end}, and {other} is the same partition and ends at {other_end}. A broker \
-         stops",
-        logs "Duplicate log directories";
-    future_beside_live() => DuplicatePartition,
-        "is a future log beside its live log. Kafka cannot rename it, and takes the log directory \
-         offline or stops",
-        logs "DirectoryNotEmptyException";
-    future_behind(end: i64, live: Shown<'_>, live_end: i64) => DuplicatePartition,
-        "ends at offset {end}, and {live} at {live_end}. Kafka puts this future log into service, and \
-         deletes the longer log";
-    future_short(end: i64, source: Shown<'_>, source_end: i64) => PartitionShort,
-        "ends at offset {end}, but {source}, which is missing, reached offset {source_end}. Kafka puts \
-         this future log into service";
-    on_another_disk(directory_id: Uuid) => DiskMissing,
-        "is on the disk with directory id {directory_id}, which is not one of these directories. \
-         The node does not serve its records";
-    missing() => PartitionMissing, "is missing. The node recreates it, without records";
-    missing_after(end: i64) => PartitionMissing,
-        "is missing, although it reached offset {end}. The node recreates it, without records";
-    no_directory() => NotADirectory, "is not a directory", logs "FileAlreadyExistsException";
-    dangling_link() => NotADirectory, "is a dangling symlink",
-        logs "FileAlreadyExistsException";
-    shared_segment(other: Shown<'_>) => SharedSegment,
-        "is a hard link to {other}. The two partitions would overwrite each other's new records";
+declare_rules! {
+    fn duplicate(end: i64, other: Shown<'_>, other_end: i64) {
+        code: DuplicatePartition,
+        doctor: Fails,
+        message: "ends at offset {end}, and {other} is the same partition and ends at {other_end}. \
+                  A broker stops",
+        logs: "Duplicate log directories",
+    }
+
+    fn future_beside_live() {
+        code: DuplicatePartition,
+        doctor: Fails,
+        message: "is a future log beside its live log. Kafka cannot rename it, and takes the log \
+                  directory offline or stops",
+        logs: "DirectoryNotEmptyException",
+    }
+
+    fn future_behind(end: i64, live: Shown<'_>, live_end: i64) {
+        code: DuplicatePartition,
+        doctor: ByState,
+        message: "ends at offset {end}, and {live} at {live_end}. Kafka puts this future log into \
+                  service, and deletes the longer log",
+    }
+
+    fn future_short(end: i64, source: Shown<'_>, source_end: i64) {
+        code: PartitionShort,
+        doctor: ByState,
+        message: "ends at offset {end}, but {source}, which is missing, reached offset \
+                  {source_end}. Kafka puts this future log into service",
+    }
+
+    fn on_another_disk(directory_id: Uuid) {
+        code: DiskMissing,
+        doctor: ByState,
+        message: "is on the disk with directory id {directory_id}, which is not one of these \
+                  directories. The node does not serve its records",
+    }
+
+    pub(crate) fn missing() {
+        code: PartitionMissing,
+        doctor: ByState,
+        message: "is missing. The node recreates it, without records",
+    }
+
+    fn missing_after(end: i64) {
+        code: PartitionMissing,
+        doctor: ByState,
+        message: "is missing, although it reached offset {end}. The node recreates it, without \
+                  records",
+    }
+
+    fn no_directory() {
+        code: NotADirectory,
+        doctor: ByState,
+        message: "is not a directory",
+        logs: "FileAlreadyExistsException",
+    }
+
+    fn dangling_link() {
+        code: NotADirectory,
+        doctor: ByState,
+        message: "is a dangling symlink",
+        logs: "FileAlreadyExistsException",
+    }
+
+    fn shared_segment(other: Shown<'_>) {
+        code: SharedSegment,
+        doctor: Degraded,
+        message: "is a hard link to {other}. The two partitions would overwrite each other's new \
+                  records",
+    }
 }
 
 /// A broker loads at most one live and one future log for each partition.
@@ -182,7 +227,7 @@ impl<'a> ReplicaInventory<'a> {
         directory: PartitionDirectory<'a>,
         folder: &LogFolder<'_>,
         end: i64,
-    ) -> Option<Finding> {
+    ) -> Option<Diagnostic> {
         let log = LogKey::from(directory.parsed);
         let id = folder.files.stored_topic_id();
         let has_expected_id = folder.own_replica().is_some();
@@ -237,7 +282,7 @@ impl<'a> ReplicaInventory<'a> {
         folder: &LogFolder<'_>,
         end: i64,
         is_loaded: bool,
-    ) -> Option<Finding> {
+    ) -> Option<Diagnostic> {
         // A stray without records matters only if retention emptied it, because Kafka would restart
         // the log at offset 0.
         let is_emptied = folder.files.stored_topic_id().is_none()
@@ -263,7 +308,7 @@ impl<'a> ReplicaInventory<'a> {
         &mut self,
         folder: &LogFolder<'_>,
         facts: &PartitionFacts,
-    ) -> Option<Finding> {
+    ) -> Option<Diagnostic> {
         let last = facts.segments.last()?;
         let identity = last.hard_link?;
         let segment = folder.file(&last.name);
@@ -274,7 +319,7 @@ impl<'a> ReplicaInventory<'a> {
         if first.first_component() == segment.first_component() {
             return None;
         }
-        let finding = Degraded.at(&segment.path(), shared_segment(Shown(&first.path())));
+        let finding = shared_segment(Shown(&first.path())).at_path(&segment.path());
         Some(finding.with(remedy::unlink_segment(segment)))
     }
 
@@ -328,7 +373,7 @@ impl<'a> ReplicaInventory<'a> {
         log: LogKey<'a>,
         [other, current]: [LogLocation<'a>; 2],
         directory_id: Option<Uuid>,
-    ) -> Option<Finding> {
+    ) -> Option<Diagnostic> {
         let other_rank = self.preference(startup, other, current, directory_id);
         let current_rank = self.preference(startup, current, other, directory_id);
         let is_cloned = startup.directory_id(other.disk) == startup.directory_id(current.disk);
@@ -357,7 +402,7 @@ impl<'a> ReplicaInventory<'a> {
                 && leftover_entry.cleaned_to.is_some(),
         };
         let problem = duplicate(moved.end?, Shown(&kept_path), kept.end?);
-        let finding = Fails.at(&copy.path(), problem);
+        let finding = problem.at_path(&copy.path());
         Some(finding.with(remedy::drop_copy(copy, dropped)))
     }
 
@@ -379,7 +424,7 @@ impl<'a> ReplicaInventory<'a> {
                 if let Some(replica) = replica
                     && let Some(finding) = self.check_replica(startup, topic_partition, replica)
                 {
-                    if replica.is_follower_only && finding.consequence() == Note {
+                    if replica.is_follower_only && finding.doctor_effect() == Note {
                         pending.add(partition);
                     } else {
                         emit(finding);
@@ -397,7 +442,7 @@ impl<'a> ReplicaInventory<'a> {
         startup: &Startup<'_>,
         topic_partition: TopicPartition<'a>,
         replica: AssignedReplica<'_>,
-    ) -> Option<Finding> {
+    ) -> Option<Diagnostic> {
         let [live, future] = [false, true].map(|is_future| {
             self.found.get(&LogKey {
                 topic_partition,
@@ -412,7 +457,7 @@ impl<'a> ReplicaInventory<'a> {
         match (live, future) {
             (Some(live), Some(future)) if live.disk == future.disk && future.end.is_some() => {
                 let future = Target::new(startup.path(future.disk), future.name);
-                let finding = Fails.at(&future.path(), future_beside_live());
+                let finding = future_beside_live().at_path(&future.path());
                 Some(finding.with(remedy::drop_future(future)))
             }
             (None, future) if !future.is_some_and(is_promoted) => {
@@ -438,7 +483,7 @@ impl<'a> ReplicaInventory<'a> {
         topic_partition: TopicPartition<'a>,
         replica: AssignedReplica<'_>,
         future: &LogLocation<'_>,
-    ) -> Option<Finding> {
+    ) -> Option<Diagnostic> {
         let sources = startup
             .data_dirs()
             .filter(|log_dir| log_dir.number != future.disk);
@@ -475,7 +520,7 @@ impl<'a> ReplicaInventory<'a> {
         topic_partition: TopicPartition<'a>,
         replica: AssignedReplica<'_>,
         future: Option<&LogLocation<'_>>,
-    ) -> Option<Finding> {
+    ) -> Option<Diagnostic> {
         let name = partition_key(topic_partition.topic, topic_partition.partition);
         let assigned = replica.directory.and_then(|id| startup.disk_with_id(id));
         if let Some(finding) =
@@ -555,7 +600,7 @@ fn check_promoted(
     replica: AssignedReplica<'_>,
     live: &LogLocation<'_>,
     future: &LogLocation<'_>,
-) -> Option<Finding> {
+) -> Option<Diagnostic> {
     let (end, live_end) = future
         .end
         .zip(live.end)
@@ -564,15 +609,25 @@ fn check_promoted(
     let future = Target::new(startup.path(future.disk), future.name);
     let problem = future_behind(end, Shown(&live), live_end);
     let finding = if replica.peers.any_in_sync() {
-        Unknown.at(&future.path(), problem.with_replicas_in_sync())
+        problem
+            .with_replicas_in_sync()
+            .at_path(&future.path())
+            .with_effect(Unknown)
     } else {
-        Degraded.at(&future.path(), problem.without_replicas_in_sync())
+        problem
+            .without_replicas_in_sync()
+            .at_path(&future.path())
+            .with_effect(Degraded)
     };
     Some(finding.with(remedy::drop_future(future)))
 }
 
 /// Reports a file or dangling symlink that keeps Kafka from creating a missing partition.
-fn check_blocking_entry(startup: &Startup<'_>, log_dir: LogDir<'_>, name: &str) -> Option<Finding> {
+fn check_blocking_entry(
+    startup: &Startup<'_>,
+    log_dir: LogDir<'_>,
+    name: &str,
+) -> Option<Diagnostic> {
     let is_link = log_dir.disk.listing.dangles(name);
     let problem = match log_dir.disk.listing.kind(name) {
         _ if is_link => dangling_link(),
@@ -585,11 +640,13 @@ fn check_blocking_entry(startup: &Startup<'_>, log_dir: LogDir<'_>, name: &str) 
 
 /// Drops the findings inside duplicate directories that will be moved aside, because their repair
 /// commands would no longer find the files.
-pub(super) fn without_moved_duplicates(findings: Vec<Finding>) -> impl Iterator<Item = Finding> {
-    let is_duplicate = |finding: &Finding| finding.code() == Code::DuplicatePartition;
+pub(super) fn without_moved_duplicates(
+    findings: Vec<Diagnostic>,
+) -> impl Iterator<Item = Diagnostic> {
+    let is_duplicate = |finding: &Diagnostic| finding.code() == Code::DuplicatePartition;
     let duplicates = findings.iter().filter(|finding| is_duplicate(finding));
     let moved: BTreeSet<String> = duplicates
-        .filter_map(Finding::path)
+        .filter_map(Diagnostic::path)
         .map(Into::into)
         .collect();
     findings.into_iter().filter(move |finding| {

@@ -1,21 +1,27 @@
 //! Notes on a restored node: replicas that are missing on purpose before its first start, and
 //! retention that is still suspended.
 
-use krabka_format_formatter::internal::diagnostics::Consequence::Note;
-use krabka_format_formatter::internal::diagnostics::{Detail, Finding, problems};
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 use krabka_format_formatter::internal::shown::{Shown, counted};
 
 use super::{CheckScope, Startup};
 use crate::metadata_log::image::{ConfigResourceType, Partition, PartitionList};
 use crate::remedy::restore::release_cleanup;
 
-problems! {
-    restored_empty(replicas: Detail<'_>, leaderless: usize) => RestoredEmpty,
-        "was restored, and the node has not started since. It lacks {replicas}, and cannot lead them. \
-         It fetches each from its leader; {leaderless} have no leader";
-    cleanup_suspended(topics: Detail<'_>, example: Detail<'_>) => CleanupHeld,
-        "has metadata in which a restore has suspended retention or compaction of {topics}, such as \
-         {example}. Disks fill until the topics are released";
+declare_rules! {
+    fn restored_empty(replicas: Detail<'_>, leaderless: usize) {
+        code: RestoredEmpty,
+        doctor: Note,
+        message: "was restored, and the node has not started since. It lacks {replicas}, and \
+                  cannot lead them. It fetches each from its leader; {leaderless} have no leader",
+    }
+
+    fn cleanup_suspended(topics: Detail<'_>, example: Detail<'_>) {
+        code: CleanupHeld,
+        doctor: Note,
+        message: "has metadata in which a restore has suspended retention or compaction of \
+                  {topics}, such as {example}. Disks fill until the topics are released",
+    }
 }
 
 /// The settings that stop cleanup while they are suspended.
@@ -38,7 +44,7 @@ fn is_suspended(value: &str) -> bool {
 }
 
 /// Notes the topics that `finish.sh` has not released yet.
-pub(super) fn suspended_cleanup(startup: &Startup<'_>) -> Option<Finding> {
+pub(super) fn suspended_cleanup(startup: &Startup<'_>) -> Option<Diagnostic> {
     if !matches!(startup.scope, CheckScope::OneNode) {
         return None;
     }
@@ -51,7 +57,8 @@ pub(super) fn suspended_cleanup(startup: &Startup<'_>) -> Option<Finding> {
     let example = Shown(topics.next()?);
     let count = counted(topics.count().saturating_add(1), "topic", "topics");
     Some(
-        Note.at(startup.path(0), cleanup_suspended(&count, &example))
+        cleanup_suspended(&count, &example)
+            .at_path(startup.path(0))
             .with(release_cleanup()),
     )
 }
@@ -91,9 +98,9 @@ impl PendingReplicas {
         self.leaderless = (self.leaderless).saturating_add(usize::from(partition.leader < 0));
     }
 
-    pub(super) fn note(self, startup: &Startup<'_>) -> Option<Finding> {
+    pub(super) fn note(self, startup: &Startup<'_>) -> Option<Diagnostic> {
         let replicas = &counted(self.replicas, "replica", "replicas");
         let problem = restored_empty(replicas, self.leaderless);
-        (self.replicas > 0).then(|| Note.at(startup.path(0), problem))
+        (self.replicas > 0).then(|| problem.at_path(startup.path(0)))
     }
 }

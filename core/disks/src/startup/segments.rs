@@ -7,8 +7,10 @@
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Fails, Note};
-use krabka_format_formatter::internal::diagnostics::{Detail, Finding, Remedy, Target, problems};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{Degraded, Fails, Note};
+use krabka_format_formatter::internal::diagnostics::{
+    Detail, Diagnostic, Remedy, Target, declare_rules,
+};
 use krabka_format_formatter::internal::records::kafka::log::LogDamage;
 
 use super::files::LogFolder;
@@ -17,42 +19,96 @@ use crate::node::{CheckpointedOffsets, Segment, TxnIndexCheck, WalkSummary, segm
 use crate::remedy::partitions::{self as remedy, IndexRebuild};
 use crate::remedy::peers;
 
-problems! {
-    batch_not_split(offset: i64, fault: Detail<'_>) => DamagedBatch,
-        "is damaged at offset {offset}: {fault}. Kafka fails to split the segment there, and stops",
-        logs "Split operation is only permitted";
-    batch_repeats(offset: i64, fault: Detail<'_>) => DamagedBatch,
-        "is damaged at offset {offset}: {fault}. Consumers skip the repeated offsets";
-    batch_hides_producers(offset: i64, fault: Detail<'_>) => DamagedBatch,
-        "is damaged at offset {offset}: {fault}. A broker stops when it rebuilds producer state \
-         there",
-        logs "smaller than minimum record overhead";
-    batch_blocks_consumers(offset: i64, fault: Detail<'_>) => DamagedBatch,
-        "is damaged at offset {offset}: {fault}. The node starts, but consumers cannot read past \
-         that offset";
-    cut_beyond_checkpoints(offset: i64, fault: Detail<'_>) => CutAtStart,
-        "is damaged at offset {offset}: {fault}. Kafka truncates the log there. No checkpoint is \
-         beyond that offset";
-    cut_at_torn_end(offset: i64, fault: Detail<'_>) => CutAtStart,
-        "is damaged at offset {offset}: {fault}. Kafka truncates the log there";
-    cut_at_damage(offset: i64, fault: Detail<'_>) => CutAtStart,
-        "is damaged at offset {offset}: {fault}. Kafka truncates the log there",
-        logs "Found invalid messages in log segment";
-    torn_after_shutdown() => TornAfterCleanShutdown,
-        "ends inside a batch. After a clean shutdown, Kafka does not truncate that batch: it \
-         acknowledges writes after the batch, and loses them";
-    unreadable_after_shutdown(offset: i64, fault: Detail<'_>) => TornAfterCleanShutdown,
-        "is damaged at offset {offset}: {fault}. After a clean shutdown, this stops a broker",
-        logs "smaller than minimum record overhead";
-    index_stops_the_broker() => WrongIndex, "does not match its segment. A broker stops";
-    index_hides_records() => WrongIndex,
-        "does not match its segment. Kafka treats the segment as empty, and reuses its offsets \
-         for new records";
-    index_misleads_consumers() => WrongIndex,
-        "does not match its segment. Consumers that begin at some offsets get wrong records or \
-         errors";
-    index_misleads_searches() => WrongIndex,
-        "does not match its segment. Timestamp lookups and retention may go wrong";
+declare_rules! {
+    fn batch_not_split(offset: i64, fault: Detail<'_>) {
+        code: DamagedBatch,
+        doctor: Fails,
+        message: "is damaged at offset {offset}: {fault}. Kafka fails to split the segment there, \
+                  and stops",
+        logs: "Split operation is only permitted",
+    }
+
+    fn batch_repeats(offset: i64, fault: Detail<'_>) {
+        code: DamagedBatch,
+        doctor: Note,
+        message: "is damaged at offset {offset}: {fault}. Consumers skip the repeated offsets",
+    }
+
+    fn batch_hides_producers(offset: i64, fault: Detail<'_>) {
+        code: DamagedBatch,
+        doctor: Fails,
+        message: "is damaged at offset {offset}: {fault}. A broker stops when it rebuilds producer \
+                  state there",
+        logs: "smaller than minimum record overhead",
+    }
+
+    fn batch_blocks_consumers(offset: i64, fault: Detail<'_>) {
+        code: DamagedBatch,
+        doctor: Degraded,
+        message: "is damaged at offset {offset}: {fault}. The node starts, but consumers cannot \
+                  read past that offset",
+    }
+
+    fn cut_beyond_checkpoints(offset: i64, fault: Detail<'_>) {
+        code: CutAtStart,
+        doctor: Note,
+        message: "is damaged at offset {offset}: {fault}. Kafka truncates the log there. No \
+                  checkpoint is beyond that offset",
+    }
+
+    fn cut_at_torn_end(offset: i64, fault: Detail<'_>) {
+        code: CutAtStart,
+        doctor: ByState,
+        message: "is damaged at offset {offset}: {fault}. Kafka truncates the log there",
+    }
+
+    fn cut_at_damage(offset: i64, fault: Detail<'_>) {
+        code: CutAtStart,
+        doctor: ByState,
+        message: "is damaged at offset {offset}: {fault}. Kafka truncates the log there",
+        logs: "Found invalid messages in log segment",
+    }
+
+    fn torn_after_shutdown() {
+        code: TornAfterCleanShutdown,
+        doctor: Degraded,
+        message: "ends inside a batch. After a clean shutdown, Kafka does not truncate that batch: \
+                  it acknowledges writes after the batch, and loses them",
+    }
+
+    fn unreadable_after_shutdown(offset: i64, fault: Detail<'_>) {
+        code: TornAfterCleanShutdown,
+        doctor: Fails,
+        message: "is damaged at offset {offset}: {fault}. After a clean shutdown, this stops a \
+                  broker",
+        logs: "smaller than minimum record overhead",
+    }
+
+    fn index_stops_the_broker() {
+        code: WrongIndex,
+        doctor: ByState,
+        message: "does not match its segment. A broker stops",
+    }
+
+    fn index_hides_records() {
+        code: WrongIndex,
+        doctor: ByState,
+        message: "does not match its segment. Kafka treats the segment as empty, and reuses its \
+                  offsets for new records",
+    }
+
+    fn index_misleads_consumers() {
+        code: WrongIndex,
+        doctor: ByState,
+        message: "does not match its segment. Consumers that begin at some offsets get wrong \
+                  records or errors",
+    }
+
+    fn index_misleads_searches() {
+        code: WrongIndex,
+        doctor: ByState,
+        message: "does not match its segment. Timestamp lookups and retention may go wrong",
+    }
 }
 
 /// The segments of a partition, with its checkpointed offsets.
@@ -78,7 +134,7 @@ struct SegmentDamage<'a> {
 
 impl PartitionLog<'_> {
     /// Returns the findings, the worst first. They often have the same cause.
-    pub(super) fn check(&self) -> Vec<Finding> {
+    pub(super) fn check(&self) -> Vec<Diagnostic> {
         let compacted_to = self.compacted_to();
         let per_segment = self.segments_with_next().flat_map(|(segment, next)| {
             [
@@ -87,11 +143,11 @@ impl PartitionLog<'_> {
                 self.check_gap(segment, next, compacted_to),
             ]
         });
-        let mut findings: Vec<Finding> = per_segment
+        let mut findings: Vec<Diagnostic> = per_segment
             .chain([self.check_bounds(), self.check_transaction_indexes()])
             .flatten()
             .collect();
-        findings.sort_by_key(|finding| Reverse(finding.consequence()));
+        findings.sort_by_key(|finding| Reverse(finding.doctor_effect()));
         findings
     }
 
@@ -118,7 +174,7 @@ impl PartitionLog<'_> {
         is_rebuilt || !self.is_clean && next.is_none_or(|next| next.base > from)
     }
 
-    fn check_batches(&self, segment: &Segment, next: Option<&Segment>) -> Option<Finding> {
+    fn check_batches(&self, segment: &Segment, next: Option<&Segment>) -> Option<Diagnostic> {
         let (offset, fault) = match &segment.batches {
             WalkSummary {
                 damage: Some((offset, fault)),
@@ -149,7 +205,7 @@ impl PartitionLog<'_> {
     }
 
     /// Reports damage in a segment that Kafka recovers (`LogSegment.recover`).
-    fn check_recovered(&self, damage: SegmentDamage<'_>) -> Finding {
+    fn check_recovered(&self, damage: SegmentDamage<'_>) -> Diagnostic {
         let SegmentDamage {
             segment,
             next,
@@ -161,15 +217,15 @@ impl PartitionLog<'_> {
             && !segment.can_hold(*found)
             && segment.can_hold(segment.end())
         {
-            return Fails
-                .at(path, batch_not_split(offset, fault))
+            return batch_not_split(offset, fault)
+                .at_path(path)
                 .with(self.refetch_or(remedy::segments_from_backup()));
         }
         let drops_segments = next.is_some_and(|next| !self.is_clean || next.base > offset);
         let drops_batches =
             segment.end() > offset.saturating_add(1) && self.checkpointed_end() == 0;
         if !drops_segments && !drops_batches && offset >= self.checkpointed_end() {
-            return Note.at(path, cut_beyond_checkpoints(offset, fault));
+            return cut_beyond_checkpoints(offset, fault).at_path(path);
         }
         let problem = match fault {
             // To Kafka, the file merely ends there.
@@ -181,7 +237,7 @@ impl PartitionLog<'_> {
     }
 
     /// Reports damage in a segment that Kafka trusts.
-    fn check_trusted(&self, damage: SegmentDamage<'_>) -> Option<Finding> {
+    fn check_trusted(&self, damage: SegmentDamage<'_>) -> Option<Diagnostic> {
         let SegmentDamage {
             segment,
             next,
@@ -192,7 +248,7 @@ impl PartitionLog<'_> {
         let is_repeat =
             matches!(fault, LogDamage::Offset { found, .. } if segment.can_hold(*found));
         if is_repeat && segment.end() == offset {
-            return Some(Note.at(path, batch_repeats(offset, fault)));
+            return Some(batch_repeats(offset, fault).at_path(path));
         }
         let file = self.folder.file(&segment.name);
         // After a kill, Kafka rebuilds producer state by reading the log from its latest producer
@@ -202,7 +258,7 @@ impl PartitionLog<'_> {
             && segment.batches.makes_kafka_throw()
             && next.is_some_and(|next| next.base > from)
         {
-            let finding = Fails.at(path, batch_hides_producers(offset, fault));
+            let finding = batch_hides_producers(offset, fault).at_path(path);
             return Some(finding.with(remedy::truncate_segment(file, self.file(segment, "index"))));
         }
         // Kafka finds the log end offset by reading from the last index entry (`readNextOffset`).
@@ -211,8 +267,8 @@ impl PartitionLog<'_> {
             tail.filter(|tail| tail.tail_damage.is_some() && segment.batches.tail_damage.is_some())
         {
             return Some(if tail.makes_kafka_throw() {
-                Fails
-                    .at(path, unreadable_after_shutdown(offset, fault))
+                unreadable_after_shutdown(offset, fault)
+                    .at_path(path)
                     .with(remedy::recover_the_logs(file))
             } else {
                 torn_tail(file)
@@ -236,9 +292,9 @@ impl PartitionLog<'_> {
             fault,
             ..
         }: SegmentDamage<'_>,
-    ) -> Finding {
-        Degraded
-            .at(path, batch_blocks_consumers(offset, fault))
+    ) -> Diagnostic {
+        batch_blocks_consumers(offset, fault)
+            .at_path(path)
             .with(self.refetch_or(remedy::skip_the_batch()))
     }
 
@@ -253,7 +309,7 @@ impl PartitionLog<'_> {
 
     /// Checks the indexes of a segment. Kafka checks only their sizes, unless it recovers the
     /// segment.
-    fn check_indexes(&self, segment: &Segment, next: Option<&Segment>) -> Option<Finding> {
+    fn check_indexes(&self, segment: &Segment, next: Option<&Segment>) -> Option<Diagnostic> {
         if self.startup.is_running {
             return None;
         }
@@ -277,7 +333,9 @@ impl PartitionLog<'_> {
             Some(suffix) if is_trusted => (suffix, Note, index_misleads_searches()),
             _ => return None,
         };
-        let finding = consequence.at(&self.file(segment, suffix).path(), problem);
+        let finding = problem
+            .at_path(&self.file(segment, suffix).path())
+            .with_effect(consequence);
         Some(finding.with(self.rebuild_remedy(&[segment], suffix)))
     }
 
@@ -298,9 +356,9 @@ impl PartitionLog<'_> {
 
 /// Reports a partition's torn last segment in a log directory with `.kafka_cleanshutdown`. Kafka
 /// then trusts the segment (`LogLoader.recoverLog`).
-pub(crate) fn torn_tail(segment: Target) -> Finding {
-    Degraded
-        .at(&segment.path(), torn_after_shutdown())
+pub(crate) fn torn_tail(segment: Target) -> Diagnostic {
+    torn_after_shutdown()
+        .at_path(&segment.path())
         .with(remedy::recover_the_logs(segment))
 }
 
@@ -316,7 +374,7 @@ mod tests {
         checkpoint: i64,
     ) -> (
         Code,
-        krabka_format_formatter::internal::diagnostics::Consequence,
+        krabka_format_formatter::internal::diagnostics::DoctorEffect,
     ) {
         let node = node_with(&[], |_| ());
         let startup = &startup(&node, SOLE_VOTER);
@@ -342,7 +400,7 @@ mod tests {
             is_clean,
         };
         let worst = log.check().into_iter().next().unwrap();
-        (worst.code(), worst.consequence())
+        (worst.code(), worst.doctor_effect())
     }
 
     /// The states `topic-torn-tail-clean` and `topic-torn-tail-unclean`.

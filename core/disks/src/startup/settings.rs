@@ -7,8 +7,8 @@
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::diagnostics::Consequence::{Fails, Note};
-use krabka_format_formatter::internal::diagnostics::{Detail, Finding, Remedy, problems};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::Note;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, Remedy, declare_rules};
 use krabka_format_formatter::internal::features::{KafkaRelease, KafkaVersion};
 use krabka_format_formatter::internal::records::kafka::schema::REDACTED;
 use krabka_format_formatter::internal::shown::Shown;
@@ -18,16 +18,28 @@ use crate::metadata_log::image::{ConfigResourceType, Topic};
 use crate::remedy::release as remedy;
 use krabka_format_config::definitions::{Definitions, InvalidValue, Scope};
 
-problems! {
-    topic_setting_stops(topic: Detail<'_>, kafka: &str, why: Detail<'_>) => SettingRefused,
-        "The topic {topic} has a setting that Kafka {kafka} refuses: {why}. The node stops",
-        logs "Invalid value";
-    topic_setting_elsewhere(topic: Detail<'_>, kafka: &str, why: Detail<'_>) => SettingRefused,
-        "The topic {topic} has a setting that Kafka {kafka} refuses: {why}. Each broker with a \
-         replica of the topic stops";
-    broker_setting_ignored(kafka: &str, why: Detail<'_>) => SettingRefused,
-        "The cluster has stored a setting for this broker that Kafka {kafka} refuses: {why}. The \
-         broker starts, and ignores it";
+declare_rules! {
+    fn topic_setting_stops(topic: Detail<'_>, kafka: &str, why: Detail<'_>) {
+        code: SettingRefused,
+        doctor: Fails,
+        message: "The topic {topic} has a setting that Kafka {kafka} refuses: {why}. The node \
+                  stops",
+        logs: "Invalid value",
+    }
+
+    fn topic_setting_elsewhere(topic: Detail<'_>, kafka: &str, why: Detail<'_>) {
+        code: SettingRefused,
+        doctor: Note,
+        message: "The topic {topic} has a setting that Kafka {kafka} refuses: {why}. Each broker \
+                  with a replica of the topic stops",
+    }
+
+    fn broker_setting_ignored(kafka: &str, why: Detail<'_>) {
+        code: SettingRefused,
+        doctor: Note,
+        message: "The cluster has stored a setting for this broker that Kafka {kafka} refuses: \
+                  {why}. The broker starts, and ignores it",
+    }
 }
 
 const SEGMENT_BYTES: &str = "segment.bytes";
@@ -42,7 +54,7 @@ struct InvalidSetting<'a> {
     why: InvalidValue,
 }
 
-pub(super) fn check(startup: &Startup<'_>, kafka: KafkaVersion) -> Vec<Finding> {
+pub(super) fn check(startup: &Startup<'_>, kafka: KafkaVersion) -> Vec<Diagnostic> {
     let (Some(image), Some(definitions)) = (startup.image(), Definitions::of(kafka.release)) else {
         return Vec::new();
     };
@@ -73,9 +85,7 @@ pub(super) fn check(startup: &Startup<'_>, kafka: KafkaVersion) -> Vec<Finding> 
                 Some(topic) => {
                     topic_finding(startup, topic, &InvalidSetting { key, value, why }, version)
                 }
-                None => Note
-                    .without_path(broker_setting_ignored(version, &why))
-                    .with(remedy::change_broker_setting()),
+                None => broker_setting_ignored(version, &why).with(remedy::change_broker_setting()),
             });
         }
     }
@@ -83,7 +93,7 @@ pub(super) fn check(startup: &Startup<'_>, kafka: KafkaVersion) -> Vec<Finding> 
 }
 
 /// Without a version: reports the settings with which no Kafka that can read the disks starts.
-pub(super) fn check_for_readers(startup: &Startup<'_>) -> Vec<Finding> {
+pub(super) fn check_for_readers(startup: &Startup<'_>) -> Vec<Diagnostic> {
     match newest_acceptor(startup) {
         Acceptors::Latest | Acceptors::UpTo(_) => Vec::new(),
         Acceptors::None { oldest_reader } => check(startup, KafkaVersion::new(oldest_reader, None)),
@@ -100,7 +110,9 @@ pub(crate) enum Acceptors {
 pub(crate) fn newest_acceptor(startup: &Startup<'_>) -> Acceptors {
     let accepts = |release: &KafkaRelease| {
         let findings = check(startup, KafkaVersion::new(*release, None));
-        findings.iter().all(|finding| finding.consequence() == Note)
+        findings
+            .iter()
+            .all(|finding| finding.doctor_effect() == Note)
     };
     let mut releases = KafkaRelease::all().rev();
     if releases.next().as_ref().is_none_or(accepts) {
@@ -120,16 +132,16 @@ fn topic_finding(
     topic: &Topic,
     setting: &InvalidSetting<'_>,
     kafka: &str,
-) -> Finding {
+) -> Diagnostic {
     let mut partitions = topic.partitions.values();
     let has_replica = partitions.any(|partition| startup.replica_of(topic, partition).is_some());
     let name = &Shown(&topic.name);
     let why = &setting.why;
     let finding = if has_replica && startup.is_broker {
-        Fails.about(&topic.name, topic_setting_stops(name, kafka, why))
+        topic_setting_stops(name, kafka, why).about(&topic.name)
     } else {
         let problem = topic_setting_elsewhere(name, kafka, why);
-        Note.about(&topic.name, problem)
+        problem.about(&topic.name)
     };
     finding.with(remedy_for(topic, setting))
 }

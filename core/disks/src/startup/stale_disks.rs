@@ -14,8 +14,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Unknown};
-use krabka_format_formatter::internal::diagnostics::{Finding, Remedy, problems};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Remedy, declare_rules};
 use krabka_format_formatter::internal::layout::ASIDE;
 use krabka_format_formatter::internal::shown::Shown;
 
@@ -31,20 +30,36 @@ use crate::wording::first_names;
 
 const MAX_NAMED_PARTITIONS: usize = 5;
 
-problems! {
-    stale_partitions(evidence: &str) => PartitionShort,
-        "is from an earlier run of the broker: {evidence}. Any records written to it since are \
-         missing, and deleted ones are back";
-    stale_metadata(evidence: &str) => MetadataLogCut,
-        "is from an earlier run of the broker: {evidence}. It has the only voter's metadata log, so \
-         any later topics, settings and records on it are missing";
-    returned(partitions: Shown<'_>) => PartitionShort,
-        "was replaced by another directory while the node led {partitions}. Either no client wrote \
-         to them then, and nothing is lost. Or that directory has records which this one lacks";
-    missed_shutdown(other: Shown<'_>) => PartitionShort,
-        "was not shut down cleanly, but {other} was, and both were online. Either the node was killed \
-         during its shutdown or its start, and nothing is lost. Or this is a copy of the running node, \
-         and the later records are missing";
+declare_rules! {
+    fn stale_partitions(evidence: &str) {
+        code: PartitionShort,
+        doctor: ByState,
+        message: "is from an earlier run of the broker: {evidence}. Any records written to it \
+                  since are missing, and deleted ones are back",
+    }
+
+    fn stale_metadata(evidence: &str) {
+        code: MetadataLogCut,
+        doctor: Degraded,
+        message: "is from an earlier run of the broker: {evidence}. It has the only voter's \
+                  metadata log, so any later topics, settings and records on it are missing",
+    }
+
+    fn returned(partitions: Shown<'_>) {
+        code: PartitionShort,
+        doctor: Unknown,
+        message: "was replaced by another directory while the node led {partitions}. Either no \
+                  client wrote to them then, and nothing is lost. Or that directory has records \
+                  which this one lacks",
+    }
+
+    fn missed_shutdown(other: Shown<'_>) {
+        code: PartitionShort,
+        doctor: Unknown,
+        message: "was not shut down cleanly, but {other} was, and both were online. Either the \
+                  node was killed during its shutdown or its start, and nothing is lost. Or this \
+                  is a copy of the running node, and the later records are missing",
+    }
 }
 
 /// Collects what the partitions show about the age of their log directories.
@@ -80,7 +95,7 @@ impl StaleDisks {
         }
     }
 
-    pub(super) fn findings(&self, startup: &Startup<'_>) -> Vec<Finding> {
+    pub(super) fn findings(&self, startup: &Startup<'_>) -> Vec<Diagnostic> {
         if startup.is_running
             || !matches!(startup.scope, CheckScope::OneNode)
             || restored::is_freshly_restored(startup)
@@ -158,7 +173,7 @@ fn check_broker_epoch(
     startup: &Startup<'_>,
     log_dir: LogDir<'_>,
     newest: LogDir<'_>,
-) -> Option<Finding> {
+) -> Option<Diagnostic> {
     let epoch = log_dir.disk.broker_epoch?;
     let newest_epoch = newest.disk.broker_epoch.filter(|newest| *newest != epoch)?;
     let assigned = DiskReplicas::collect(startup, log_dir, false);
@@ -172,11 +187,7 @@ fn check_broker_epoch(
          is left, the node starts with the older state. {DELETE_AGAIN}"
     ));
     if log_dir.number == 0 && startup.is_only_voter() {
-        return Some(
-            Degraded
-                .at(log_dir.path, stale_metadata(evidence))
-                .with(remedy),
-        );
+        return Some(stale_metadata(evidence).at_path(log_dir.path).with(remedy));
     }
     // Without a replica, the directory has nothing to lose.
     let replica = assigned.least_protected?;
@@ -193,7 +204,7 @@ fn check_missed_shutdown(
     startup: &Startup<'_>,
     log_dir: LogDir<'_>,
     clean: LogDir<'_>,
-) -> Option<Finding> {
+) -> Option<Diagnostic> {
     // One of the repairs moves that file aside.
     if log_dir.disk.listing.has(ASIDE) || !log_dir.disk.has_partitions() {
         return None;
@@ -203,18 +214,18 @@ fn check_missed_shutdown(
         "If this disk is a copy, stop here: copy it again from the original, now that the node is \
          stopped. Otherwise, start the node.",
     );
-    let finding = Unknown.at(log_dir.path, missed_shutdown(Shown(clean.path)));
+    let finding = missed_shutdown(Shown(clean.path)).at_path(log_dir.path);
     (!replica.peers.any_in_sync()).then(|| finding.with(remedy))
 }
 
 /// Reports the replicas of a returned disk that have led from its replacement. Only that directory
 /// shows whether clients have written to a sole replica. It began empty, so it is no later version
 /// of this disk.
-fn check_returned(startup: &Startup<'_>, log_dir: LogDir<'_>) -> impl Iterator<Item = Finding> {
+fn check_returned(startup: &Startup<'_>, log_dir: LogDir<'_>) -> impl Iterator<Item = Diagnostic> {
     let assigned = DiskReplicas::collect(startup, log_dir, true);
     let sole = (!assigned.sole.is_empty()).then(|| {
         let partitions = first_names(&assigned.sole, MAX_NAMED_PARTITIONS);
-        let finding = Unknown.at(log_dir.path, returned(Shown(&partitions)));
+        let finding = returned(Shown(&partitions)).at_path(log_dir.path);
         finding.with(look_in_replacement())
     });
     // A replica with peers needs the advice for a cluster.

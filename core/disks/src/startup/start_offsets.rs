@@ -9,8 +9,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Unknown};
-use krabka_format_formatter::internal::diagnostics::{Action, Finding, Remedy, Target, problems};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::Degraded;
+use krabka_format_formatter::internal::diagnostics::{
+    Action, Diagnostic, Remedy, Target, declare_rules,
+};
 use krabka_format_formatter::internal::layout::LOG_START_OFFSETS;
 use krabka_format_formatter::internal::partition_name::PartitionState;
 use krabka_format_formatter::internal::shown::{Shown, counted};
@@ -22,17 +24,29 @@ use crate::node::search::{Content, NotRead, Search, SearchDepth};
 use crate::node::{PartitionFacts, partition_key};
 use crate::remedy::partitions::DELETE_AGAIN;
 
-problems! {
-    left_behind(partition: Shown<'_>, offset: i64, origin: Shown<'_>, more: &str) => OffsetCheckpoint,
-        "lacks the log start offset of {partition}, {offset}, which is in the checkpoint of \
-         {origin}{more}. Kafka would serve deleted records again";
-    lost(partition: Shown<'_>, offset: i64) => OffsetCheckpoint,
-        "has lost the log start offset of {partition}, whose first leader epoch begins at offset \
-         {offset}, inside its first segment. If the records before that offset were deleted, Kafka \
-         would serve them again";
-    not_checkpointed(offset: i64, start: i64) => DeletedRecordsReturn,
-        "is served from offset {start}, but its first leader epoch begins at offset {offset}. If the \
-         records in between were deleted, as just before a kill, Kafka serves them again";
+declare_rules! {
+    fn left_behind(partition: Shown<'_>, offset: i64, origin: Shown<'_>, more: &str) {
+        code: OffsetCheckpoint,
+        doctor: ByState,
+        message: "lacks the log start offset of {partition}, {offset}, which is in the checkpoint \
+                  of {origin}{more}. Kafka would serve deleted records again",
+    }
+
+    fn lost(partition: Shown<'_>, offset: i64) {
+        code: OffsetCheckpoint,
+        doctor: ByState,
+        message: "has lost the log start offset of {partition}, whose first leader epoch begins at \
+                  offset {offset}, inside its first segment. If the records before that offset \
+                  were deleted, Kafka would serve them again",
+    }
+
+    fn not_checkpointed(offset: i64, start: i64) {
+        code: DeletedRecordsReturn,
+        doctor: Unknown,
+        message: "is served from offset {start}, but its first leader epoch begins at offset \
+                  {offset}. If the records in between were deleted, as just before a kill, Kafka \
+                  serves them again",
+    }
 }
 
 struct MovedPartition<'a> {
@@ -131,7 +145,7 @@ impl<'a> StartOffsets<'a> {
     }
 
     /// Returns one finding for each checkpoint, because its remedy writes the whole file.
-    pub(super) fn findings(&self, startup: &Startup<'_>) -> impl Iterator<Item = Finding> {
+    pub(super) fn findings(&self, startup: &Startup<'_>) -> impl Iterator<Item = Diagnostic> {
         let lost = self.lost.iter().filter_map(|(disk, offsets)| {
             Some(lost_findings(startup, startup.disk(*disk)?, offsets))
         });
@@ -150,7 +164,7 @@ pub(super) fn check_trimmed_epochs(
     directory: PartitionDirectory<'_>,
     folder: &LogFolder<'_>,
     facts: &PartitionFacts,
-) -> Option<Finding> {
+) -> Option<Diagnostic> {
     folder.own_replica()?;
     let entry = directory.log_dir.disk.offsets.get(directory.name)?;
     let start = facts
@@ -171,8 +185,8 @@ pub(super) fn check_trimmed_epochs(
          pass --ignore deleted-records-return.",
     );
     Some(
-        Unknown
-            .at(&folder.path(), not_checkpointed(offset, start))
+        not_checkpointed(offset, start)
+            .at_path(&folder.path())
             .with(remedy),
     )
 }
@@ -182,7 +196,7 @@ fn lost_findings(
     startup: &Startup<'_>,
     log_dir: LogDir<'_>,
     offsets: &BTreeMap<&str, i64>,
-) -> Vec<Finding> {
+) -> Vec<Diagnostic> {
     // The next run of `doctor` lists the rest.
     const MAX_LINES: usize = 50;
     let advice = if log_dir.disk.listing.has(LOG_START_OFFSETS) {
@@ -213,8 +227,9 @@ fn lost_findings(
         .map(|(name, offset)| lost(Shown(name), *offset));
     problems
         .map(|problem| {
-            consequence
-                .at(&checkpoint, problem)
+            problem
+                .at_path(&checkpoint)
+                .with_effect(consequence)
                 .with(Remedy::new(advice.clone()))
         })
         .collect()
@@ -224,7 +239,7 @@ fn checkpoint_finding(
     startup: &Startup<'_>,
     log_dir: LogDir<'_>,
     moved: &[MovedPartition<'_>],
-) -> Option<Finding> {
+) -> Option<Diagnostic> {
     let (first, others) = moved.split_first()?;
     let more = match others.len() {
         0 => String::new(),
@@ -237,9 +252,9 @@ fn checkpoint_finding(
         &more,
     );
     let checkpoint = log_dir.target(LOG_START_OFFSETS);
-    let finding = startup
-        .unless_comparing_nodes(Degraded)
-        .at(&checkpoint.path(), problem);
+    let finding = problem
+        .at_path(&checkpoint.path())
+        .with_effect(startup.unless_comparing_nodes(Degraded));
     if !can_rewrite(log_dir) {
         return Some(finding.with(Remedy::new(
             "Resolve the other findings of this log directory, and run doctor again.",

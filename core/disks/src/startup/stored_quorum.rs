@@ -4,8 +4,7 @@
 use alloc::collections::BTreeSet;
 
 use krabka_format_config::node::ConfiguredQuorum;
-use krabka_format_formatter::internal::diagnostics::Consequence::{Fails, Note, Unknown};
-use krabka_format_formatter::internal::diagnostics::{Detail, Finding, problems};
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 use krabka_format_formatter::internal::records::{VoterEndpoint, VoterRecord};
 use krabka_format_formatter::internal::voters::reachability::Destination;
 
@@ -14,32 +13,58 @@ use super::voters::last_voters;
 use crate::node::LoadedLog;
 use crate::remedy::metadata_log::{format_with_voters, list_the_voters, restore_the_addresses};
 
-problems! {
-    no_initial_voters() => NoFirstVoter,
-        "has no voters: it was formatted without voters, or has lost its metadata log. \
-         controller.quorum.bootstrap.servers lists only this node. No leader is elected, so the node \
-         never serves";
-    only_joins() => NoFirstVoter,
-        "was formatted without voters, or has lost its metadata log, so this controller can only join \
-         a quorum. It starts only if controller.quorum.bootstrap.servers points to another node that \
-         was formatted with --standalone or --initial-controllers, which was not checked";
-    static_without_log() => MetadataLogMissing,
-        "has no metadata log, as is normal before the first start. If this controller has run before, \
-         the log is lost: compare the disks of all nodes with krabka-format quorum before starting it";
-    sole_voter_not_configured() => VotersNotConfigured,
-        "is the log of a static quorum, but controller.quorum.voters is not set. This node is \
-         then not a voter, and the quorum has no other voter",
-        logs "unable to register with the controller quorum";
-    voters_not_configured() => VotersNotConfigured,
-        "is the log of a static quorum, but controller.quorum.voters is not set. This node is \
-         then not a voter, and starts only if a majority of the voters still has that setting";
-    voters_moved(stored: Detail<'_>, configured: Detail<'_>) => VoterAddressesChanged,
-        "has this voter at {stored}, but the configuration has {configured}, and none of its \
-         bootstrap servers is in the log. The voters elect a leader only if a majority is \
-         reachable at the addresses in the log";
+declare_rules! {
+    fn no_initial_voters() {
+        code: NoFirstVoter,
+        doctor: Fails,
+        message: "has no voters: it was formatted without voters, or has lost its metadata log. \
+                  controller.quorum.bootstrap.servers lists only this node. No leader is elected, \
+                  so the node never serves",
+    }
+
+    fn only_joins() {
+        code: NoFirstVoter,
+        doctor: Note,
+        message: "was formatted without voters, or has lost its metadata log, so this controller \
+                  can only join a quorum. It starts only if controller.quorum.bootstrap.servers \
+                  points to another node that was formatted with --standalone or \
+                  --initial-controllers, which was not checked",
+    }
+
+    fn static_without_log() {
+        code: MetadataLogMissing,
+        doctor: Note,
+        message: "has no metadata log, as is normal before the first start. If this controller has \
+                  run before, the log is lost: compare the disks of all nodes with krabka-format \
+                  quorum before starting it",
+    }
+
+    fn sole_voter_not_configured() {
+        code: VotersNotConfigured,
+        doctor: Fails,
+        message: "is the log of a static quorum, but controller.quorum.voters is not set. This \
+                  node is then not a voter, and the quorum has no other voter",
+        logs: "unable to register with the controller quorum",
+    }
+
+    fn voters_not_configured() {
+        code: VotersNotConfigured,
+        doctor: Unknown,
+        message: "is the log of a static quorum, but controller.quorum.voters is not set. This \
+                  node is then not a voter, and starts only if a majority of the voters still has \
+                  that setting",
+    }
+
+    fn voters_moved(stored: Detail<'_>, configured: Detail<'_>) {
+        code: VoterAddressesChanged,
+        doctor: Unknown,
+        message: "has this voter at {stored}, but the configuration has {configured}, and none of \
+                  its bootstrap servers is in the log. The voters elect a leader only if a \
+                  majority is reachable at the addresses in the log",
+    }
 }
 
-pub(crate) fn check(quorum: &ConfiguredQuorum, startup: &Startup<'_>) -> Option<Finding> {
+pub(crate) fn check(quorum: &ConfiguredQuorum, startup: &Startup<'_>) -> Option<Diagnostic> {
     let id = startup.node_id.filter(|_| !startup.is_observer())?;
     let Some(log) = startup.log else {
         return check_initial_voters(quorum, startup);
@@ -57,7 +82,7 @@ pub(crate) fn check(quorum: &ConfiguredQuorum, startup: &Startup<'_>) -> Option<
 
 /// A controller that was formatted without voters only observes, until it finds a leader among
 /// its bootstrap servers. If it has no other server to ask, it stops after a minute.
-fn check_initial_voters(quorum: &ConfiguredQuorum, startup: &Startup<'_>) -> Option<Finding> {
+fn check_initial_voters(quorum: &ConfiguredQuorum, startup: &Startup<'_>) -> Option<Diagnostic> {
     let metadata = startup.node.directories.first()?;
     // Other rules report a node that has lost its metadata log, or cannot read it.
     let is_new = metadata.bootstrap.lacks_voters()
@@ -67,13 +92,13 @@ fn check_initial_voters(quorum: &ConfiguredQuorum, startup: &Startup<'_>) -> Opt
         return None;
     }
     Some(if quorum.is_static {
-        Note.at(&metadata.path, static_without_log())
+        static_without_log().at_path(&metadata.path)
     } else if quorum.lists_only_own_address() {
-        Fails
-            .at(&metadata.path, no_initial_voters())
+        no_initial_voters()
+            .at_path(&metadata.path)
             .with(format_with_voters())
     } else {
-        Note.at(&metadata.path, only_joins())
+        only_joins().at_path(&metadata.path)
     })
 }
 
@@ -88,7 +113,7 @@ fn check_addresses(
     log: &LoadedLog,
     id: i32,
     recorded: &[VoterRecord],
-) -> Option<Finding> {
+) -> Option<Diagnostic> {
     let own = quorum.own.as_ref().filter(|_| recorded.len() > 1)?;
     let destination = |endpoint: &VoterEndpoint| Destination::new(&endpoint.host, endpoint.port);
     let voter = recorded.iter().find(|voter| voter.voter_id == id)?;
@@ -103,17 +128,17 @@ fn check_addresses(
         return None;
     }
     let problem = voters_moved(&destination(voter.endpoints.first()?), own);
-    Some(Unknown.at(&log.path, problem).with(restore_the_addresses()))
+    Some(problem.at_path(&log.path).with(restore_the_addresses()))
 }
 
 /// Reports a voter of a static quorum that no longer sets `controller.quorum.voters`. Its log has
 /// no voter set, so the node starts as an observer (`KRaftControlRecordStateMachine`).
-fn check_unconfigured_voters(log: &LoadedLog, id: i32) -> Option<Finding> {
+fn check_unconfigured_voters(log: &LoadedLog, id: i32) -> Option<Diagnostic> {
     let stored = last_voters(log);
     let finding = if stored.iter().eq([&id]) {
-        Fails.at(&log.path, sole_voter_not_configured())
+        sole_voter_not_configured().at_path(&log.path)
     } else if stored.contains(&id) {
-        Unknown.at(&log.path, voters_not_configured())
+        voters_not_configured().at_path(&log.path)
     } else {
         return None;
     };

@@ -8,8 +8,8 @@ use alloc::format;
 
 use krabka_format_formatter::filesystem::EntryKind;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Note};
-use krabka_format_formatter::internal::diagnostics::{Finding, problems};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{Degraded, Note};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::layout::PARTITION_METADATA;
 use krabka_format_formatter::internal::partition_name::PartitionName;
@@ -20,30 +20,58 @@ use super::{AssignedReplica, PartitionDirectory, Startup, loss_finding};
 use crate::node::{CheckpointedOffsets, LoadedLog, partition_key};
 use crate::remedy::{partitions as remedy, peers};
 
-problems! {
-    copy_without_topic_id(other: Shown<'_>) => StrayPartition,
-        "lacks its topic id, and the partition also has {other}. Kafka renames this directory to \
-         -stray";
-    topic_deleted() => StrayPartition,
-        "belongs to a deleted topic. Kafka renames the directory to -stray, and does not serve its \
-         records",
-        logs "marked stray and renamed";
-    topic_id_missing() => StrayPartition,
-        "is missing. Kafka renames the directory to -stray, and does not serve its records",
-        logs "marked stray and renamed";
-    other_topic_id(found: Uuid, expected: Uuid) => StrayPartition,
-        "has the topic id {found} instead of {expected}. Kafka renames the directory to -stray, and \
-         does not serve its records";
-    perhaps_no_replica() => StrayPartition,
-        "is not a replica of this node in its copy of the metadata. If the controllers agree, \
-         Kafka renames the directory to -stray, and does not serve its records";
-    no_replica() => StrayPartition,
-        "is not a replica of this node in the metadata. Kafka renames the directory to -stray, \
-         and does not serve its records",
-        logs "marked stray and renamed";
-    renamed_to_stray(content: &str, topic: Shown<'_>, reason: &str) => StrayDirectory,
-        "has {content} of the topic {topic}. Kafka has marked the directory as stray, and \
-         neither serves nor deletes it. {reason}";
+declare_rules! {
+    fn copy_without_topic_id(other: Shown<'_>) {
+        code: StrayPartition,
+        doctor: Note,
+        message: "lacks its topic id, and the partition also has {other}. Kafka renames this \
+                  directory to -stray",
+    }
+
+    fn topic_deleted() {
+        code: StrayPartition,
+        doctor: Note,
+        message: "belongs to a deleted topic. Kafka renames the directory to -stray, and does not \
+                  serve its records",
+        logs: "marked stray and renamed",
+    }
+
+    fn topic_id_missing() {
+        code: StrayPartition,
+        doctor: ByState,
+        message: "is missing. Kafka renames the directory to -stray, and does not serve its \
+                  records",
+        logs: "marked stray and renamed",
+    }
+
+    fn other_topic_id(found: Uuid, expected: Uuid) {
+        code: StrayPartition,
+        doctor: ByState,
+        message: "has the topic id {found} instead of {expected}. Kafka renames the directory to \
+                  -stray, and does not serve its records",
+    }
+
+    fn perhaps_no_replica() {
+        code: StrayPartition,
+        doctor: Note,
+        message: "is not a replica of this node in its copy of the metadata. If the controllers \
+                  agree, Kafka renames the directory to -stray, and does not serve its records",
+    }
+
+    fn no_replica() {
+        code: StrayPartition,
+        doctor: ByState,
+        message: "is not a replica of this node in the metadata. Kafka renames the directory to \
+                  -stray, and does not serve its records",
+        logs: "marked stray and renamed",
+    }
+
+    fn renamed_to_stray(content: &str, topic: Shown<'_>, reason: &str) {
+        code: StrayDirectory,
+        doctor: ByState,
+        message: "has {content} of the topic {topic}. Kafka has marked the directory as stray, and \
+                  neither serves nor deletes it. {reason}",
+    }
 }
 
 /// Reports a directory with records that the next start will rename. `checkpointed` is `Some` if
@@ -52,7 +80,7 @@ pub(super) fn check(
     startup: &Startup<'_>,
     folder: &LogFolder<'_>,
     checkpointed: Option<CheckpointedOffsets>,
-) -> Option<Finding> {
+) -> Option<Diagnostic> {
     // Another rule reports a damaged `partition.metadata`.
     let id = folder.files.topic_id.transpose().ok()?;
     let log = startup.log.filter(|log| log.records.has_metadata_version());
@@ -61,7 +89,7 @@ pub(super) fn check(
         .zip(log)
         .is_some_and(|(id, log)| log.records.topics.is_deleted(id));
     if is_deleted && !has_served_successor(startup, folder, checkpointed) {
-        return Some(Note.at(path, topic_deleted()));
+        return Some(topic_deleted().at_path(path));
     }
     if let Some(replica) = folder.replica {
         // The current topic was empty at the clean shutdown, so the records are another topic's.
@@ -71,15 +99,20 @@ pub(super) fn check(
                 .is_some_and(|log_dir| log_dir.disk.was_shut_down_cleanly);
         if let Some(found) = id.filter(|_| was_empty && !has_topic(startup, id)) {
             let file = folder.file(PARTITION_METADATA).path();
-            return Some(Note.at(&file, other_topic_id(found, replica.topic.id)));
+            return Some(
+                other_topic_id(found, replica.topic.id)
+                    .at_path(&file)
+                    .with_effect(Note),
+            );
         }
         return Some(wrong_topic_id(startup, folder, replica, id));
     }
     if id.is_none() && log.is_none() {
         let file = folder.file(PARTITION_METADATA).path();
         return Some(
-            Degraded
-                .at(&file, topic_id_missing())
+            topic_id_missing()
+                .at_path(&file)
+                .with_effect(Degraded)
                 .with(peers::copy_topic_id()),
         );
     }
@@ -87,17 +120,18 @@ pub(super) fn check(
     startup.node_id?;
     // Only a sole voter's metadata is certain to be current.
     if !startup.is_only_voter() {
-        return log.map(|_| Note.at(path, perhaps_no_replica()));
+        return log.map(|_| perhaps_no_replica().at_path(path));
     }
     let has_lost_records = log.is_none_or(|log| log.records.truncation.is_some());
     // The broker has served the partition, and the metadata has neither its topic nor a deletion.
     let is_unexplained = checkpointed.is_some() && !has_topic(startup, id);
     Some(if has_lost_records || is_unexplained {
-        Degraded
-            .at(path, no_replica())
+        no_replica()
+            .at_path(path)
+            .with_effect(Degraded)
             .with(remedy::wait_for_the_latest_log())
     } else {
-        Note.at(path, no_replica())
+        no_replica().at_path(path).with_effect(Note)
     })
 }
 
@@ -142,7 +176,7 @@ fn wrong_topic_id(
     folder: &LogFolder<'_>,
     replica: AssignedReplica<'_>,
     id: Option<Uuid>,
-) -> Finding {
+) -> Diagnostic {
     let problem = id.map_or_else(topic_id_missing, |id| other_topic_id(id, replica.topic.id));
     let keep_records = if has_topic(startup, id) {
         remedy::find_the_topic()
@@ -164,7 +198,7 @@ pub(super) fn check_second_copy(
     startup: &Startup<'_>,
     directory: PartitionDirectory<'_>,
     folder: &LogFolder<'_>,
-) -> Option<Finding> {
+) -> Option<Diagnostic> {
     let name = partition_key(directory.parsed.topic, directory.parsed.partition);
     let other = startup.data_dirs().find(|log_dir| {
         let is_itself = log_dir.number == folder.disk && name == directory.name;
@@ -172,7 +206,7 @@ pub(super) fn check_second_copy(
     })?;
     let problem = copy_without_topic_id(Shown(&join(other.path, &name)));
     let is_readable = !matches!(folder.files.topic_id, Some(Err(_)));
-    is_readable.then(|| Note.at(&folder.path(), problem))
+    is_readable.then(|| problem.at_path(&folder.path()))
 }
 
 /// Describes a directory that an earlier start has renamed to `-stray`. `end` is its end offset.
@@ -181,7 +215,7 @@ pub(super) fn describe_renamed(
     folder: &LogFolder<'_>,
     topic: &str,
     end: i64,
-) -> Finding {
+) -> Diagnostic {
     let id = folder.files.stored_topic_id();
     let log = startup.log.filter(|log| log.records.has_metadata_version());
     let is_deleted = id
@@ -205,10 +239,8 @@ pub(super) fn describe_renamed(
         0 => "no records".into(),
         end => format!("records up to offset {}", end.saturating_sub(1)),
     };
-    consequence
-        .at(
-            &folder.path(),
-            renamed_to_stray(&content, Shown(topic), reason),
-        )
+    renamed_to_stray(&content, Shown(topic), reason)
+        .at_path(&folder.path())
+        .with_effect(consequence)
         .with(remedy::keep_the_stray())
 }

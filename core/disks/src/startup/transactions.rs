@@ -3,25 +3,31 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Note};
-use krabka_format_formatter::internal::diagnostics::{Finding, problems};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::segments::PartitionLog;
 use crate::node::Segment;
 
-problems! {
-    aborts_torn() => WrongIndex,
-        "ends inside an entry. It lacks no transaction, but Kafka could not read entries that it \
-         appends";
-    abort_unlisted(first: i64, last: i64) => AbortedRecordsServed,
-        "is missing or lacks the aborted transaction at offsets {first} to {last}. Consumers with \
-         read_committed get aborted records";
+declare_rules! {
+    pub(crate) fn aborts_torn() {
+        code: WrongIndex,
+        doctor: Note,
+        message: "ends inside an entry. It lacks no transaction, but Kafka could not read entries \
+                  that it appends",
+    }
+
+    pub(crate) fn abort_unlisted(first: i64, last: i64) {
+        code: AbortedRecordsServed,
+        doctor: Degraded,
+        message: "is missing or lacks the aborted transaction at offsets {first} to {last}. \
+                  Consumers with read_committed get aborted records",
+    }
 }
 
 impl PartitionLog<'_> {
     /// Checks the indexes that Kafka does not rebuild at start-up. Kafka reads a missing file as
     /// "no aborted transactions", and ignores a partial last entry.
-    pub(super) fn check_transaction_indexes(&self) -> Option<Finding> {
+    pub(super) fn check_transaction_indexes(&self) -> Option<Diagnostic> {
         let trusted = || {
             let trusted = self
                 .segments_with_next()
@@ -43,12 +49,9 @@ impl PartitionLog<'_> {
             .iter()
             .find_map(|segment| Some((segment, visible_abort(segment)?)));
         let finding = if let Some((segment, offsets)) = harmful {
-            Degraded.at(
-                &path(segment),
-                abort_unlisted(*offsets.start(), *offsets.end()),
-            )
+            abort_unlisted(*offsets.start(), *offsets.end()).at_path(&path(segment))
         } else {
-            Note.at(&path(with_bad_index.first()?), aborts_torn())
+            aborts_torn().at_path(&path(with_bad_index.first()?))
         };
         Some(finding.with(self.rebuild_remedy(&with_bad_index, "index")))
     }

@@ -1,19 +1,22 @@
 //! Notes an unclean shutdown of a broker with replicated partitions. A power cut loses unsynced
 //! records, and only a comparison with the other replicas may reveal that.
 
-use krabka_format_formatter::internal::diagnostics::Consequence::Note;
-use krabka_format_formatter::internal::diagnostics::{Finding, problems};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::{CheckScope, Startup, restored};
 use crate::metadata_log::image::PartitionList;
 use crate::remedy::restore::compare_the_replicas;
 
-problems! {
-    unclean_stop() => UncleanStop,
-        "was not shut down cleanly. Only the other replicas show whether it has lost its last records";
+declare_rules! {
+    fn unclean_stop() {
+        code: UncleanStop,
+        doctor: Note,
+        message: "was not shut down cleanly. Only the other replicas show whether it has lost its \
+                  last records",
+    }
 }
 
-pub(super) fn check(startup: &Startup<'_>) -> Option<Finding> {
+pub(super) fn check(startup: &Startup<'_>) -> Option<Diagnostic> {
     if startup.is_running
         || !matches!(startup.scope, CheckScope::OneNode)
         || restored::is_freshly_restored(startup)
@@ -29,7 +32,8 @@ pub(super) fn check(startup: &Startup<'_>) -> Option<Finding> {
     let mut replicas = partitions.map(|partition| partition.list(PartitionList::Replicas));
     replicas.find(|all| all.len() > 1 && all.contains(&node_id))?;
     Some(
-        Note.at(unclean.path, unclean_stop())
+        unclean_stop()
+            .at_path(unclean.path)
             .with(compare_the_replicas()),
     )
 }

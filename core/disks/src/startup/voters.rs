@@ -4,23 +4,26 @@ use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Unknown};
-use krabka_format_formatter::internal::diagnostics::{Finding, problems};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{Degraded, Unknown};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::Startup;
 use crate::node::{LoadedLog, QuorumState};
 use crate::remedy::peers::undo_voter_change;
 
-problems! {
-    voters_changed(configured: &str, stored: &str) => VotersChanged,
-        "the configuration has the voters {configured}, but this node last ran with {stored}. Voters \
-         without this log can elect a leader among themselves. They then start another cluster, and \
-         the topics of this one are lost";
+declare_rules! {
+    fn voters_changed(configured: &str, stored: &str) {
+        code: VotersChanged,
+        doctor: ByState,
+        message: "the configuration has the voters {configured}, but this node last ran with \
+                  {stored}. Voters without this log can elect a leader among themselves. They then \
+                  start another cluster, and the topics of this one are lost",
+    }
 }
 
 /// Reports a changed `controller.quorum.voters`, which Kafka accepts without a check
 /// (`QuorumState`).
-pub(super) fn check(startup: &Startup<'_>, log: &LoadedLog) -> Option<Finding> {
+pub(super) fn check(startup: &Startup<'_>, log: &LoadedLog) -> Option<Diagnostic> {
     let stored = last_voters(log);
     let configured: BTreeSet<i32> = startup.voters.iter().copied().collect();
     let is_dynamic = startup.image().is_none_or(|image| !image.voters.is_empty());
@@ -35,9 +38,9 @@ pub(super) fn check(startup: &Startup<'_>, log: &LoadedLog) -> Option<Finding> {
         Unknown
     };
     Some(
-        startup
-            .unless_comparing_nodes(consequence)
-            .about(&log.path, problem)
+        problem
+            .about(&log.path)
+            .with_effect(startup.unless_comparing_nodes(consequence))
             .with(undo_voter_change()),
     )
 }

@@ -6,11 +6,13 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::Consequence::{self, Degraded, MayNotStart, Note};
-use super::{Finding, other_product};
+use super::DoctorEffect::{Degraded, MayNotStart, Note};
+use super::diagnostic::Diagnostic;
+use super::effect::DoctorEffect;
+use super::other_product;
+use super::rule::{Detail, declare_rules};
 use crate::diagnostics::bootstrap_files::{BootstrapFiles, MetadataLogState, UnreadReason};
 use crate::diagnostics::facts::DirectoryFacts;
-use crate::diagnostics::problem::{Detail, Problem, problems};
 use crate::diagnostics::remedy::Remedy;
 use crate::filesystem::join;
 use crate::ids::Uuid;
@@ -19,30 +21,66 @@ use crate::layout::{
     ZERO_CHECKPOINT,
 };
 
-problems! {
-    not_a_first_voter(found: Detail<'_>, checkpoint: &str, expected: Uuid, node_id: i32) => NotAVoter,
-        "meta.properties has {found}, but {checkpoint} has {expected} for voter {node_id}: this node \
-         cannot vote";
-    bootstrap_too_large() => TooLarge,
-        "is too large to check: krabka-format dump shows its records";
-    bootstrap_unusual() => BootstrapRecords,
-        "was not written by a formatter: krabka-format dump shows its records.";
-    bootstrap_damaged() => BootstrapRecords, "is corrupt: krabka-format dump shows where";
-    voters_record_missing() => VotersRecordMissing,
-        "has no VotersRecord, so a krabka controller cannot start from it. A broker-only node is \
-         fine";
-    zero_checkpoint_missing(log: &str, checkpoint: &str) => FilesDisagree,
-        "{log} has neither a log nor {checkpoint}, so the node does not know its voters";
-    log_emptied(log: &str) => MetadataLogMissing,
-        "{log} is empty, although a node has used the directory";
-    only_the_manifest(records: &str, manifest: &str) => FilesDisagree,
-        "{records} is missing, and no node reads the copy in {manifest}";
-    first_records_missing(file: &str) => FilesDisagree,
-        "{file} is missing, so the cluster would start with no users and default features";
+declare_rules! {
+    fn not_a_first_voter(found: Detail<'_>, checkpoint: &str, expected: Uuid, node_id: i32) {
+        code: NotAVoter,
+        doctor: Degraded,
+        message: "meta.properties has {found}, but {checkpoint} has {expected} for voter \
+                  {node_id}: this node cannot vote",
+    }
+
+    fn bootstrap_too_large() {
+        code: TooLarge,
+        doctor: Note,
+        message: "is too large to check: krabka-format dump shows its records",
+    }
+
+    fn bootstrap_unusual() {
+        code: BootstrapRecords,
+        doctor: MayNotStart,
+        message: "was not written by a formatter: krabka-format dump shows its records.",
+    }
+
+    pub fn bootstrap_damaged() {
+        code: BootstrapRecords,
+        doctor: ByState,
+        message: "is corrupt: krabka-format dump shows where",
+    }
+
+    fn voters_record_missing() {
+        code: VotersRecordMissing,
+        doctor: ByState,
+        message: "has no VotersRecord, so a krabka controller cannot start from it. A broker-only \
+                  node is fine",
+    }
+
+    fn zero_checkpoint_missing(log: &str, checkpoint: &str) {
+        code: FilesDisagree,
+        doctor: ByState,
+        message: "{log} has neither a log nor {checkpoint}, so the node does not know its voters",
+    }
+
+    fn log_emptied(log: &str) {
+        code: MetadataLogMissing,
+        doctor: Degraded,
+        message: "{log} is empty, although a node has used the directory",
+    }
+
+    fn only_the_manifest(records: &str, manifest: &str) {
+        code: FilesDisagree,
+        doctor: ByState,
+        message: "{records} is missing, and no node reads the copy in {manifest}",
+    }
+
+    fn first_records_missing(file: &str) {
+        code: FilesDisagree,
+        doctor: ByState,
+        message: "{file} is missing, so the cluster would start with no users and default features",
+    }
 }
 
 /// Checks the bootstrap files that were read, for a node whose `process.roles` are unknown.
-pub fn check(directory: &DirectoryFacts) -> Vec<Finding> {
+pub fn check(directory: &DirectoryFacts) -> Vec<Diagnostic> {
     let records = directory.bootstrap.records().unwrap_or_default();
     if records.iter().any(other_product::sets_its_feature) {
         return Vec::from([other_product::finding(Note, &directory.path)]);
@@ -53,7 +91,7 @@ pub fn check(directory: &DirectoryFacts) -> Vec<Finding> {
 }
 
 /// Runs the checks that do not depend on the node's roles.
-pub fn check_files(directory: &DirectoryFacts) -> Vec<Finding> {
+pub fn check_files(directory: &DirectoryFacts) -> Vec<Diagnostic> {
     let path = &directory.path;
     let files = &directory.bootstrap;
     let checkpoint = join(METADATA_PARTITION, ZERO_CHECKPOINT);
@@ -72,24 +110,24 @@ pub fn check_files(directory: &DirectoryFacts) -> Vec<Finding> {
     ] {
         findings.extend(reason.and_then(|reason| unread_file_finding(&join(path, name), reason)));
     }
-    let missing_file_finding = |problem| {
-        Degraded
-            .within(path, problem)
+    let missing_file_finding = |problem: Diagnostic| {
+        problem
+            .in_directory(path)
+            .with_effect(Degraded)
             .with(replace_bootstrap_files())
     };
     if files.log == Ok(MetadataLogState::Empty) && directory.broker_data.is_some() {
         // Do not advise new bootstrap files: they would start an empty cluster beside the
         // partitions.
         findings.push(
-            Degraded
-                .within(path, log_emptied(METADATA_PARTITION))
+            log_emptied(METADATA_PARTITION)
+                .in_directory(path)
                 .with(run_doctor_remedy()),
         );
     } else {
         findings.extend(missing_file_problem(files).map(missing_file_finding));
     }
-    findings
-        .extend(check_voter_directory_id(directory).map(|problem| Degraded.within(path, problem)));
+    findings.extend(check_voter_directory_id(directory).map(|problem| problem.in_directory(path)));
     findings
 }
 
@@ -97,32 +135,34 @@ pub fn check_files(directory: &DirectoryFacts) -> Vec<Finding> {
 /// `--no-initial-controllers`. The caller passes the consequence, since only a controller fails.
 pub fn check_voters_record(
     directory: &DirectoryFacts,
-    consequence: Consequence,
-) -> Option<Finding> {
+    consequence: DoctorEffect,
+) -> Option<Diagnostic> {
     let file = directory.bootstrap.zero_checkpoint.as_ref().ok()?;
     let is_incomplete = file.kraft_version.is_some() && file.voters.is_none();
     (is_incomplete && directory.layout == Some(Layout::Krabka)).then(|| {
         let path = join(&directory.path, &join(METADATA_PARTITION, ZERO_CHECKPOINT));
-        consequence
-            .at(&path, voters_record_missing())
+        voters_record_missing()
+            .at_path(&path)
+            .with_effect(consequence)
             .with(replace_bootstrap_files())
     })
 }
 
-fn unread_file_finding(path: &str, reason: &UnreadReason) -> Option<Finding> {
+fn unread_file_finding(path: &str, reason: &UnreadReason) -> Option<Diagnostic> {
     Some(match reason {
         UnreadReason::NotRead | UnreadReason::Missing => return None,
-        UnreadReason::TooLarge => Note.at(path, bootstrap_too_large()),
-        UnreadReason::Unreadable(fault) => Finding::unread(&fault.clone().at(path)),
-        UnreadReason::NotFromFormatter => MayNotStart.at(path, bootstrap_unusual()),
-        UnreadReason::Damaged => MayNotStart
-            .at(path, bootstrap_damaged())
+        UnreadReason::TooLarge => bootstrap_too_large().at_path(path),
+        UnreadReason::Unreadable(fault) => Diagnostic::unread(&fault.clone().at(path)),
+        UnreadReason::NotFromFormatter => bootstrap_unusual().at_path(path),
+        UnreadReason::Damaged => bootstrap_damaged()
+            .at_path(path)
+            .with_effect(MayNotStart)
             .with(replace_bootstrap_files()),
     })
 }
 
 /// Reports a missing file that the first start needs, if the other files show that it was written.
-pub fn missing_file_problem(files: &BootstrapFiles) -> Option<Problem> {
+pub fn missing_file_problem(files: &BootstrapFiles) -> Option<Diagnostic> {
     let has_manifest = files.has_unread_manifest || files.manifest.is_ok();
     Some(match (&files.log, &files.krabka_records) {
         (Ok(MetadataLogState::Written), _) => return None,
@@ -143,7 +183,7 @@ pub fn missing_file_problem(files: &BootstrapFiles) -> Option<Problem> {
 
 /// Compares the directory id with this node's entry in the initial voters. The check applies only
 /// before the first start, since the voters may change afterwards.
-fn check_voter_directory_id(directory: &DirectoryFacts) -> Option<Problem> {
+fn check_voter_directory_id(directory: &DirectoryFacts) -> Option<Diagnostic> {
     let properties = directory.properties()?;
     let node_id = properties.node_id();
     let stored = directory.directory_id();

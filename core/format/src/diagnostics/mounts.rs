@@ -5,31 +5,33 @@
 
 use alloc::format;
 
-use super::Consequence::{Note, Unknown};
-use super::Finding;
-use super::problem::problems;
+use super::diagnostic::Diagnostic;
+use super::effect::DoctorEffect::{Note, Unknown};
 use super::remedy::Remedy;
+use super::rule::declare_rules;
 use crate::filesystem::UnmountedVolume;
 use crate::log_directories::Survey;
 use crate::shown::Shown;
 
-problems! {
-    not_mounted(mount_point: Shown<'_>, file: Shown<'_>) => VolumeNotMounted,
-        "belongs on the volume that {file} declares at {mount_point}, but nothing is mounted there";
+declare_rules! {
+    fn not_mounted(mount_point: Shown<'_>, file: Shown<'_>) {
+        code: VolumeNotMounted,
+        doctor: ByState,
+        message: "belongs on the volume that {file} declares at {mount_point}, but nothing is \
+                  mounted there",
+    }
 }
 
 /// Describes an unmounted volume. The node's data may be on it, so no verdict is possible.
-pub fn check(volume: &UnmountedVolume) -> Finding {
+pub fn check(volume: &UnmountedVolume) -> Diagnostic {
     let file = Shown(&volume.declared_in);
     let consequence = if volume.is_manual { Note } else { Unknown };
     let remedy = format!(
         "Mount the volume before the node starts. If it is no longer used, remove its entry from {file}."
     );
-    consequence
-        .at(
-            &volume.log_directory,
-            not_mounted(Shown(&volume.mount_point), file),
-        )
+    not_mounted(Shown(&volume.mount_point), file)
+        .at_path(&volume.log_directory)
+        .with_effect(consequence)
         .with(Remedy::new(remedy))
 }
 

@@ -1,14 +1,18 @@
 //! Recognises the metadata of Confluent Server, whose features and record types are not public.
 //! Apache Kafka's rules do not apply to that metadata, and no remedy may change it.
 
-use super::problem::problems;
+use super::diagnostic::Diagnostic;
+use super::effect::DoctorEffect;
 use super::remedy::Remedy;
-use super::{Consequence, Finding};
+use super::rule::declare_rules;
 use crate::records::MetadataRecord;
 
-problems! {
-    confluent_server() => UnknownProduct,
-        "was written by Confluent Server, a product that krabka-format does not know";
+declare_rules! {
+    fn confluent_server() {
+        code: UnknownProduct,
+        doctor: ByState,
+        message: "was written by Confluent Server, a product that krabka-format does not know",
+    }
 }
 
 /// Returns whether only Confluent Server has this feature. Confluent's community build has none.
@@ -21,8 +25,11 @@ pub(crate) fn sets_its_feature(record: &MetadataRecord) -> bool {
 }
 
 /// Reports the metadata log directory at `path`.
-pub fn finding(consequence: Consequence, path: &str) -> Finding {
-    consequence.at(path, confluent_server()).with(Remedy::new(
-        "Keep its metadata as it is, and use Confluent's own tools.",
-    ))
+pub fn finding(consequence: DoctorEffect, path: &str) -> Diagnostic {
+    confluent_server()
+        .at_path(path)
+        .with_effect(consequence)
+        .with(Remedy::new(
+            "Keep its metadata as it is, and use Confluent's own tools.",
+        ))
 }

@@ -3,28 +3,45 @@
 
 use alloc::format;
 
-use super::Consequence::{self, Degraded, Note};
-use super::Finding;
+use super::DoctorEffect::{Degraded, Note};
+use super::diagnostic::Diagnostic;
+use super::effect::DoctorEffect;
+use super::rule::{Detail, declare_rules};
 use crate::diagnostics::bootstrap_files::UnreadReason;
 use crate::diagnostics::facts::{DirectoryFacts, NodeFacts};
-use crate::diagnostics::problem::{Detail, Problem, problems};
 use crate::diagnostics::rejoin;
 use crate::diagnostics::remedy::Remedy;
 use crate::layout::Layout;
 use crate::records::MetadataRecord;
 use crate::shown::Shown;
 
-problems! {
-    holds_data() => HoldsData, "these log directories may hold the only copy of a node's data";
-    new_cluster(partitions: Detail<'_>, metadata: Shown<'_>, effect: &str) => NewClusterBesidePartitions,
-        "is {partitions}, but {metadata} starts an empty cluster with this node as its only voter. The \
-         node will not serve these partitions{effect}";
-    not_migrated(partitions: Detail<'_>) => NotMigrated,
-        "is {partitions}, but it has the meta.properties of a ZooKeeper broker, and none of \
-         these directories holds a metadata log. Unless the metadata was migrated from \
-         ZooKeeper, a KRaft node renames every partition to -stray";
-    log_missing(partitions: Detail<'_>, metadata: Shown<'_>) => MetadataLogMissing,
-        "is {partitions}, but {metadata} has no metadata log that lists them";
+declare_rules! {
+    fn holds_data() {
+        code: HoldsData,
+        doctor: Note,
+        message: "these log directories may hold the only copy of a node's data",
+    }
+
+    fn new_cluster(partitions: Detail<'_>, metadata: Shown<'_>, effect: &str) {
+        code: NewClusterBesidePartitions,
+        doctor: ByState,
+        message: "is {partitions}, but {metadata} starts an empty cluster with this node as its \
+                  only voter. The node will not serve these partitions{effect}",
+    }
+
+    fn not_migrated(partitions: Detail<'_>) {
+        code: NotMigrated,
+        doctor: ByState,
+        message: "is {partitions}, but it has the meta.properties of a ZooKeeper broker, and none \
+                  of these directories holds a metadata log. Unless the metadata was migrated from \
+                  ZooKeeper, a KRaft node renames every partition to -stray",
+    }
+
+    fn log_missing(partitions: Detail<'_>, metadata: Shown<'_>) {
+        code: MetadataLogMissing,
+        doctor: ByState,
+        message: "is {partitions}, but {metadata} has no metadata log that lists them",
+    }
 }
 
 /// The source from which a new metadata log will learn the cluster's topics.
@@ -56,7 +73,7 @@ pub struct Orphans<'a> {
     pub cause: OrphanCause,
     /// The first log directory with partitions.
     pub log_directory: &'a str,
-    pub problem: Problem,
+    pub problem: Diagnostic,
 }
 
 /// The reason why no metadata log knows the partitions.
@@ -120,7 +137,7 @@ impl<'a> Orphans<'a> {
 
 /// Reports orphans on a node whose roles and voters are unknown. Most are only notes, since the
 /// node may have become a broker, or may be about to join a quorum.
-pub fn check(node: &NodeFacts, planned: Option<TopicSource>) -> Option<Finding> {
+pub fn check(node: &NodeFacts, planned: Option<TopicSource>) -> Option<Diagnostic> {
     check_orphans(node, planned, Note)
 }
 
@@ -128,15 +145,15 @@ pub fn check(node: &NodeFacts, planned: Option<TopicSource>) -> Option<Finding> 
 pub(crate) fn check_before_format(
     node: &NodeFacts,
     planned: Option<TopicSource>,
-) -> Option<Finding> {
+) -> Option<Diagnostic> {
     check_orphans(node, planned, Degraded)
 }
 
 fn check_orphans(
     node: &NodeFacts,
     planned: Option<TopicSource>,
-    consequence_without_log: Consequence,
-) -> Option<Finding> {
+    consequence_without_log: DoctorEffect,
+) -> Option<Diagnostic> {
     let orphans = Orphans::find(node, planned)?;
     let consequence = match orphans.cause {
         OrphanCause::NotMigrated => Degraded,
@@ -144,8 +161,10 @@ fn check_orphans(
     };
     let remedy = orphans.remedy(node, false);
     Some(
-        consequence
-            .at(orphans.log_directory, orphans.problem)
+        orphans
+            .problem
+            .at_path(orphans.log_directory)
+            .with_effect(consequence)
             .with(remedy),
     )
 }
@@ -165,8 +184,8 @@ fn new_log_on_disk(broker: Layout, metadata: &DirectoryFacts) -> Option<TopicSou
 }
 
 /// Warns against removing the content of log directories that a node may have used.
-pub(crate) fn warn_against_removal(node: &NodeFacts) -> Option<Finding> {
-    (!node.is_unused()).then(|| Note.without_path(holds_data()).with(keep_the_directories()))
+pub(crate) fn warn_against_removal(node: &NodeFacts) -> Option<Diagnostic> {
+    (!node.is_unused()).then(|| holds_data().with(keep_the_directories()))
 }
 
 fn keep_the_directories() -> Remedy {

@@ -2,28 +2,53 @@
 //!
 //! Also reports unusual directories that a run accepts: symlinked or non-empty ones.
 
-use super::Consequence::{Degraded, Fails, Note};
-use super::Finding;
+use super::diagnostic::Diagnostic;
+use super::rule::{Detail, declare_rules};
 use crate::diagnostics::bootstrap_files::MetadataLogState;
 use crate::diagnostics::facts::{DirectoryFacts, NodeFacts};
-use crate::diagnostics::problem::{Detail, problems};
 use crate::layout::Layout;
 use crate::log_directories::{KeptContent, LogRemedy, MisplacedLog, Survey};
 use crate::shown::Shown;
 
-problems! {
-    marker_not_read() => NotLookedAt,
-        "has a meta.properties that is a symlink, so its ids are not checked.";
-    log_elsewhere(misplaced: Detail<'_>) => MetadataLogElsewhere, "{misplaced}",
-        logs "Found unexpected metadata location";
-    records_elsewhere(data: Shown<'_>, advice: &str) => DataDirectory,
-        "was formatted as a data directory, but {data} has the bootstrap records: {advice}.";
-    like_a_data_directory() => DataDirectory,
-        "was formatted as a data directory, so a controller would bootstrap the cluster with \
-         defaults and no users.";
-    entries_kept() => ForeignKept, "has other entries, which are kept.";
-    log_kept() => ForeignKept,
-        "has a metadata log, which is kept. No features, voters or users are added.";
+declare_rules! {
+    fn marker_not_read() {
+        code: NotLookedAt,
+        doctor: Note,
+        message: "has a meta.properties that is a symlink, so its ids are not checked.",
+    }
+
+    fn log_elsewhere(misplaced: Detail<'_>) {
+        code: MetadataLogElsewhere,
+        doctor: Fails,
+        message: "{misplaced}",
+        logs: "Found unexpected metadata location",
+    }
+
+    fn records_elsewhere(data: Shown<'_>, advice: &str) {
+        code: DataDirectory,
+        doctor: Degraded,
+        message: "was formatted as a data directory, but {data} has the bootstrap records: \
+                  {advice}.",
+    }
+
+    fn like_a_data_directory() {
+        code: DataDirectory,
+        doctor: Note,
+        message: "was formatted as a data directory, so a controller would bootstrap the cluster \
+                  with defaults and no users.",
+    }
+
+    fn entries_kept() {
+        code: ForeignKept,
+        doctor: Note,
+        message: "has other entries, which are kept.",
+    }
+
+    fn log_kept() {
+        code: ForeignKept,
+        doctor: Note,
+        message: "has a metadata log, which is kept. No features, voters or users are added.",
+    }
 }
 
 /// Returns the first data directory that holds a metadata log, with the remedy.
@@ -53,14 +78,14 @@ pub fn misplaced_log(node: &NodeFacts) -> Option<MisplacedLog> {
 }
 
 /// Checks that the right directory was given as the metadata log directory.
-pub fn check(node: &NodeFacts) -> Option<Finding> {
+pub fn check(node: &NodeFacts) -> Option<Diagnostic> {
     // A metadata log in a data directory stops every node (`KafkaRaftServer.initializeLogDirs`).
     if let Some(misplaced) = misplaced_log(node) {
         let problem = log_elsewhere(&misplaced);
-        return Some(Fails.without_path(match node.broker {
+        return Some(match node.broker {
             Layout::Kafka => problem,
             Layout::Krabka => problem.not_logged(),
-        }));
+        });
     }
     let metadata = node
         .directories
@@ -73,30 +98,27 @@ pub fn check(node: &NodeFacts) -> Option<Finding> {
     Some(match with_records {
         Some(with_records) => {
             let advice = node.path_source.metadata_log_dir_advice(&with_records.path);
-            Degraded.at(
-                &metadata.path,
-                records_elsewhere(Shown(&with_records.path), &advice),
-            )
+            records_elsewhere(Shown(&with_records.path), &advice).at_path(&metadata.path)
         }
         // Kafka 4.4 formats a broker like this.
-        None => Note.at(&metadata.path, like_a_data_directory()),
+        None => like_a_data_directory().at_path(&metadata.path),
     })
 }
 
 /// Reports the directories that a run formats although they have foreign entries.
-pub(crate) fn check_kept_content(survey: &Survey) -> impl Iterator<Item = Finding> {
+pub(crate) fn check_kept_content(survey: &Survey) -> impl Iterator<Item = Diagnostic> {
     survey.directories.iter().filter_map(|directory| {
         let problem = match directory.kept? {
             KeptContent::Entries => entries_kept(),
             KeptContent::MetadataLog => log_kept(),
         };
-        Some(Note.at(&directory.path, problem))
+        Some(problem.at_path(&directory.path))
     })
 }
 
 /// Reports the directories that a run skips because their `meta.properties` is a symbolic link.
-pub(crate) fn check_symlinks(survey: &Survey) -> impl Iterator<Item = Finding> {
+pub(crate) fn check_symlinks(survey: &Survey) -> impl Iterator<Item = Diagnostic> {
     let directories = survey.directories.iter();
     let linked = directories.filter(|directory| directory.has_symlinked_meta_properties());
-    linked.map(|directory| Note.at(&directory.path, marker_not_read()))
+    linked.map(|directory| marker_not_read().at_path(&directory.path))
 }

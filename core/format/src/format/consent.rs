@@ -8,10 +8,11 @@ use core::fmt;
 
 use super::options::RunOptions;
 use super::platform::Platform;
+use crate::Code;
 use crate::date_time::IsoTime;
+use crate::diagnostics::{Diagnostic, FormatEffect};
 use crate::ids::NodeId;
 use crate::shown::Refused;
-use crate::{Code, Note, Severity};
 
 /// The environment variable that the programs read as a value of `--ignore`.
 pub const IGNORE_VARIABLE: &str = "KRABKA_FORMAT_IGNORE";
@@ -71,9 +72,13 @@ pub(super) const fn guards_disks(code: Code) -> bool {
 }
 
 /// Returns whether `--replaced-nodes` is the cure for a note, or a part of it.
-pub(super) const fn asks_for_consent(note: &Note) -> bool {
-    is_about_disk(note.code)
-        || note.refusal && matches!(note.code, Code::MetadataLogElsewhere | Code::ReplacedVoter)
+pub(super) const fn asks_for_consent(note: &Diagnostic) -> bool {
+    is_about_disk(note.code())
+        || matches!(note.format_effect(), FormatEffect::Refuse)
+            && matches!(
+                note.code(),
+                Code::MetadataLogElsewhere | Code::ReplacedVoter
+            )
 }
 
 /// The entry of `--replaced-nodes` that a refusal offers: one node, for a short time.
@@ -119,13 +124,13 @@ impl fmt::Display for Consent {
 
 impl RunOptions {
     /// Returns whether a note refuses a run that would write. `--replaced-nodes` is not considered.
-    pub fn refuses(&self, code: Code, severity: Severity) -> bool {
-        let needs_consent = match severity {
-            Severity::Note => false,
-            Severity::Warning => self.strict,
-            Severity::Refusal => true,
+    pub fn refuses(&self, note: &Diagnostic) -> bool {
+        let needs_consent = match note.format_effect() {
+            FormatEffect::Silent | FormatEffect::Note => false,
+            FormatEffect::Warn => self.strict,
+            FormatEffect::Refuse => true,
         };
-        needs_consent && !self.ignored.contains(&code)
+        needs_consent && !self.ignored.contains(&note.code())
     }
 
     /// Returns whether `--replaced-nodes` lists this node without a deadline.
@@ -152,14 +157,14 @@ impl RunOptions {
     pub(super) fn unaccepted<'a>(
         &self,
         is_replaced: bool,
-        notes: impl IntoIterator<Item = &'a Note>,
+        notes: impl IntoIterator<Item = &'a Diagnostic>,
     ) -> Vec<Code> {
         let mut codes = Vec::new();
         for note in notes {
-            let is_accepted = is_about_disk(note.code) && is_replaced;
-            let refuses = self.refuses(note.code, note.severity()) && !is_accepted;
-            if refuses && !codes.contains(&note.code) {
-                codes.push(note.code);
+            let is_accepted = is_about_disk(note.code()) && is_replaced;
+            let refuses = self.refuses(note) && !is_accepted;
+            if refuses && !codes.contains(&note.code()) {
+                codes.push(note.code());
             }
         }
         codes

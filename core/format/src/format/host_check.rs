@@ -40,7 +40,7 @@ pub fn check_outside(
     emit: &mut dyn FnMut(Event<'_>),
 ) -> Result<(), Box<FailedRun>> {
     for note in &options.notes {
-        emit(Event::Note(note));
+        emit(Event::Note(&note.into()));
     }
     if guest_can_decide(request, options, access, platform) {
         return Ok(());

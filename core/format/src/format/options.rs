@@ -3,8 +3,9 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::Code;
+use crate::diagnostics::Diagnostic;
 use crate::ids::NodeId;
-use crate::{Code, Note};
 
 /// The options of a run that do not depend on what it formats. The defaults are those of the command
 /// line.
@@ -20,7 +21,7 @@ pub struct RunOptions {
     pub fail_after: Option<String>,
     /// The notes on the input of the request, such as a file of credentials. These notes are
     /// reported first.
-    pub notes: Vec<Note>,
+    pub notes: Vec<Diagnostic>,
     /// The deadline for bootstrapping the cluster, in milliseconds since the epoch. After it, by
     /// the platform's clock, only a replaced node is formatted. In a dynamic quorum, it then joins
     /// the existing voters.
@@ -31,7 +32,7 @@ pub struct RunOptions {
     /// Further such nodes, each with a deadline in milliseconds since the epoch. After it, by the
     /// platform's clock, the entry counts as absent.
     pub replaced_nodes_until_ms: Vec<(NodeId, i64)>,
-    /// True if every [warning](Note::warning) refuses the run before anything is written. Otherwise,
+    /// True if every [warning](crate::Note::warning) refuses the run before anything is written. Otherwise,
     /// only those about a silently wrong result do. This refuses no run that has nothing to format.
     pub strict: bool,
     /// The warnings that do not refuse the run. They are still reported.
@@ -40,7 +41,7 @@ pub struct RunOptions {
     /// directory, so that the node's user can use it. This is the default.
     pub inherit_owner: bool,
     /// The notes on the typed arguments. Only a run that formats a directory reports them.
-    pub argument_notes: Vec<Note>,
+    pub argument_notes: Vec<Diagnostic>,
     /// True if a person reads the notes on a terminal.
     pub is_interactive: bool,
 }

@@ -1,7 +1,7 @@
 //! Compares our JAAS parser with Kafka's `JaasConfig` on random lines.
 
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_formatter::Code;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_kafka_tests::cluster::Client;
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::random::Random;
@@ -86,7 +86,7 @@ fn assert_agreement(release: Release) {
     let mut differing = Vec::new();
     for (line, refusal) in lines.iter().zip(refusals) {
         let found = review_login(release.version(), line).findings;
-        let mut codes = found.iter().map(ConfigFinding::code);
+        let mut codes = found.iter().map(Diagnostic::code);
         if codes.any(|code| code == Code::LoginMalformed) != refusal.is_some() {
             differing.push(format!("{line:?}: {refusal:?}"));
         }

@@ -11,14 +11,15 @@ mod prepare;
 mod secret;
 mod values;
 
+use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::format::{Event, FailedRun, QuorumSettings, Report};
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::features::FeatureError;
 use krabka_format_formatter::internal::format::{
     ConfiguredRole, FormatError, note_on_later_krabka, note_on_refusal, note_on_refused_text,
     note_on_syntax, run_checked,
 };
 use krabka_format_formatter::records::MetadataRecord;
-use krabka_format_formatter::{ExitCode, Note};
 
 use crate::console::{Console, Stdout, Styled};
 use crate::exit::{Ended, finish, finish_with_format_error, print_usage};
@@ -191,17 +192,17 @@ pub fn report_invalid_arguments(
     }
     let value_note = note_on_refusal(&parsed.settings, error).into_iter();
     for note in value_note.chain(hint(parsed, error)) {
-        console.print(&render::note(&note));
+        console.print(&render::line_of(&note));
     }
     let exit_code = finish_with_format_error(error, console);
     if let Some(note) = note_on_later_krabka(&parsed.settings, error) {
-        console.print(&render::note(&note));
+        console.print(&render::line_of(&note));
     }
     exit_code
 }
 
 /// Returns a note on what is wrong with a refused value, if the error does not show it.
-pub fn hint(parsed: &ParsedFormat, error: &FormatError) -> Option<Note> {
+pub fn hint(parsed: &ParsedFormat, error: &FormatError) -> Option<Diagnostic> {
     let index = |number: &usize| number.saturating_sub(1);
     let settings = &parsed.settings;
     let refused_text = match (error, &settings.quorum) {

@@ -15,6 +15,7 @@ use std::fmt::Display;
 
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_formatter::format::{Event, Failure, Report};
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::format::RefusedRun;
 use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode, Note};
@@ -42,6 +43,11 @@ pub fn note(note: &Note) -> Line {
         Code::LogDirectoryUnreadable => Line::with_code(*code, message),
         _ => Line::labelled(Label::new(note.warning), *code, message),
     }
+}
+
+/// Returns the line for a note or a warning that is in no report.
+pub fn line_of(diagnostic: &Diagnostic) -> Line {
+    note(&diagnostic.into())
 }
 
 /// Returns the line for an event of a run, if the event has one.

@@ -7,13 +7,13 @@ use krabka_format_command::format::{self, ParsedFormat, Prepared};
 use krabka_format_command::names;
 use krabka_format_command::system::Inputs;
 use krabka_format_command::usage::tips::Program;
-use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::properties::{
     Dialect, Entry, FormatCommand, FormatFlags, Kafka, NoSources, NodeEnvironment, QuorumFlag,
-    Refusal, ServerProperties,
+    ServerProperties,
 };
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::Event;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place};
 use krabka_format_formatter::internal::features::KafkaRelease;
 use krabka_format_formatter::internal::flags::Flag;
 use krabka_format_formatter::internal::format::{FormatError, Run, ScramUse, plan_and_review};
@@ -27,7 +27,7 @@ use crate::kafka_arguments::parser::{self, Parsed};
 use crate::kafka_arguments::{Arguments, Command, required_message};
 
 /// Runs a command. `kafka` is the version of the check. No message has a secret.
-pub(super) fn run(format: &FirstFormat<'_>, kafka: &Kafka) -> Result<Option<FirstRun>, Refusal> {
+pub(super) fn run(format: &FirstFormat<'_>, kafka: &Kafka) -> Result<Option<FirstRun>, Diagnostic> {
     if format.is_drop_in {
         return with_inputs(names::KAFKA_STORAGE, format, |inputs| {
             run_drop_in(format, inputs, kafka).map_err(on_one_line)
@@ -43,20 +43,22 @@ pub(super) fn run(format: &FirstFormat<'_>, kafka: &Kafka) -> Result<Option<Firs
         })
     };
     let mut run = run_with(format.arguments).map_err(|mut refusal| {
-        refusal.text = usage_errors::message(&refusal, format.arguments, &|it| run_with(it).err());
+        refusal.set_text(usage_errors::message(&refusal, format.arguments, &|it| {
+            run_with(it).err()
+        }));
         refusal
     })?;
     let mut hidden = HiddenWords::default();
     hidden.add(format.arguments);
     for note in run.iter_mut().flat_map(|run| &mut run.notes) {
-        note.message = hidden.mask(&note.message);
+        note.set_text(hidden.mask(note.text()));
     }
     Ok(run)
 }
 
 /// The drop-in prints its notes below Kafka's message, but the message of a finding is one line.
-fn on_one_line(mut refusal: Refusal) -> Refusal {
-    refusal.text = refusal.text.replace('\n', " ");
+fn on_one_line(mut refusal: Diagnostic) -> Diagnostic {
+    refusal.set_text(refusal.text().replace('\n', " "));
     refusal
 }
 
@@ -75,11 +77,16 @@ fn with_inputs<T>(program: &str, format: &FirstFormat<'_>, run: impl FnOnce(&Inp
     result
 }
 
-fn run_with_flags(format: &FirstFormat<'_>, inputs: &Inputs) -> Result<Option<FirstRun>, Refusal> {
+fn run_with_flags(
+    format: &FirstFormat<'_>,
+    inputs: &Inputs,
+) -> Result<Option<FirstRun>, Diagnostic> {
     let parsed = format::parse_as(Program::Full, inputs);
     let mut parsed = match parsed {
         Ok(Some(parsed)) => parsed,
-        Err(usage) if usage.is_error() => return Err(Refusal::new(Code::Usage, usage.summary())),
+        Err(usage) if usage.is_error() => {
+            return Err(Diagnostic::new(Code::Usage, usage.summary()));
+        }
         Ok(None) | Err(_) => return Ok(None),
     };
     let (mut disks, has_unknown_credentials) = assume_first_start(&mut parsed, format);
@@ -95,21 +102,21 @@ fn run_drop_in(
     format: &FirstFormat<'_>,
     inputs: &Inputs,
     kafka: &Kafka,
-) -> Result<Option<FirstRun>, Refusal> {
+) -> Result<Option<FirstRun>, Diagnostic> {
     let arguments = match parser::parse(&inputs.arguments, &EmptyDisks::default()) {
         Parsed::Command(arguments) if arguments.command == Command::Format => arguments,
         Parsed::Incomplete(_, text) | Parsed::Refused(_, text) => {
-            return Err(Refusal::new(Code::Usage, text));
+            return Err(Diagnostic::new(Code::Usage, text));
         }
         Parsed::Command(_) | Parsed::Help(_) | Parsed::Version => return Ok(None),
     };
     let hide_secrets = arguments.secret_hider();
     let mut run = run_configured(format, &arguments, inputs, kafka).map_err(|mut refusal| {
-        refusal.text = hide_secrets(&refusal.text);
+        refusal.set_text(hide_secrets(refusal.text()));
         refusal
     })?;
     for note in &mut run.notes {
-        note.message = hide_secrets(&note.message);
+        note.set_text(hide_secrets(note.text()));
     }
     Ok(Some(run))
 }
@@ -119,7 +126,7 @@ fn run_configured(
     arguments: &Arguments,
     inputs: &Inputs,
     kafka: &Kafka,
-) -> Result<FirstRun, Refusal> {
+) -> Result<FirstRun, Diagnostic> {
     let mut kafka = kafka_of(format, arguments, kafka)?;
     let cluster_id = arguments.get(Flag::ClusterId);
     let flags = drop_in_options::flags(arguments, cluster_id);
@@ -133,7 +140,11 @@ fn run_configured(
     let config = configuration.parsed.config.clone().map_err(|mut refusal| {
         // A byte order mark, for example, may explain the refusal.
         for note in &notes {
-            refusal.text = format!("{}. {}", refusal.text.trim_end_matches('.'), note.message);
+            refusal.set_text(format!(
+                "{}. {}",
+                refusal.text().trim_end_matches('.'),
+                note
+            ));
         }
         refusal
     })?;
@@ -148,7 +159,10 @@ fn run_configured(
         && !lacks_config
         && !drop_in_options::may_omit_cluster_id(arguments, &command, Some(&config))
     {
-        return Err(Refusal::new(Code::Usage, required_message(Flag::ClusterId)));
+        return Err(Diagnostic::new(
+            Code::Usage,
+            required_message(Flag::ClusterId),
+        ));
     }
     let settings = command.choose(&config)?.settings;
     let mut parsed = drop_in_options::invocation(settings, arguments, inputs)?;
@@ -179,14 +193,14 @@ fn run_configured(
     let is_about_config = |code| {
         config_findings
             .iter()
-            .map(ConfigFinding::code)
+            .map(Diagnostic::code)
             .any(|it| it == code)
     };
     // `doctor` predicts the failure that an error of the configuration already names.
-    let has_error = config_findings.iter().any(|it| !it.severity().is_note());
+    let has_error = config_findings.iter().any(|it| it.is_fatal());
     let is_own = |code: Code| code.is_note() || !has_error || run.refused_for.contains(&code);
     run.notes
-        .retain(|note| !is_about_config(note.code) && is_own(note.code));
+        .retain(|note| !is_about_config(note.code()) && is_own(note.code()));
     Ok(FirstRun {
         config_findings,
         lacks_config,
@@ -200,11 +214,13 @@ fn kafka_of(
     format: &FirstFormat<'_>,
     arguments: &Arguments,
     kafka: &Kafka,
-) -> Result<Kafka, Refusal> {
+) -> Result<Kafka, Diagnostic> {
     Ok(match (arguments.get(Flag::KafkaVersion), format.kafka) {
-        (Some(version), _) => kafka_version::parse(version).map_err(Refusal::only_ours)?,
+        (Some(version), _) => {
+            kafka_version::parse(version).map_err(Diagnostic::stricter_than_kafka)?
+        }
         (None, Some(dialect)) if dialect.is_known => Kafka::new(Ok(dialect)),
-        (None, Some(_)) => Kafka::new(Err(Refusal::new(Code::ReleaseRequired, ""))),
+        (None, Some(_)) => Kafka::new(Err(Diagnostic::new(Code::ReleaseRequired, "").into())),
         (None, None) => kafka.clone(),
     })
 }
@@ -214,7 +230,7 @@ fn configuration<'a>(
     format: &FirstFormat<'a>,
     arguments: &Arguments,
     dialect: Dialect,
-) -> Result<Option<ServerProperties<'a>>, Refusal> {
+) -> Result<Option<ServerProperties<'a>>, Diagnostic> {
     let mut file = format.files.config(arguments.get(Flag::Config), dialect)?;
     for pair in arguments.all(Flag::Override) {
         let entry = Entry::of_override(pair)?;
@@ -316,20 +332,19 @@ fn conclude(
     prepared: &Prepared,
     disks: &mut EmptyDisks<'_>,
     plan: impl FnOnce(&mut Run<'_>, &mut EmptyDisks<'_>) -> Result<(), FormatError>,
-) -> Result<FirstRun, Refusal> {
+) -> Result<FirstRun, Diagnostic> {
     let emit = &mut |_: Event<'_>| ();
     let mut run = Run::start(&prepared.request, &prepared.options, disks, emit);
     let result = plan(&mut run, disks);
-    let (report, refused_for) = match run.finish(result) {
-        Ok(report) => (report, Vec::new()),
-        Err(failed) => match failed.error {
-            FormatError::Warnings { codes, .. } => (failed.report, codes),
-            error => return Err(refusal(&error)),
-        },
+    let notes = run.diagnostics().to_vec();
+    let refused_for = match result {
+        Ok(()) => Vec::new(),
+        Err(FormatError::Warnings { codes, .. }) => codes,
+        Err(error) => return Err(refusal(&error)),
     };
     Ok(FirstRun {
         node,
-        notes: report.notes,
+        notes,
         config_findings: Vec::new(),
         refused_for,
         lacks_config: false,
@@ -337,11 +352,11 @@ fn conclude(
     })
 }
 
-fn refusal(error: &FormatError) -> Refusal {
-    let refusal = Refusal::new(error.code(), error);
+fn refusal(error: &FormatError) -> Diagnostic {
+    let refusal = Diagnostic::new(error.code(), error);
     if error.is_also_refused_by_krabka() {
         refusal
     } else {
-        refusal.only_ours()
+        refusal.stricter_than_kafka()
     }
 }

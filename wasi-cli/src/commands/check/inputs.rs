@@ -8,9 +8,10 @@ use krabka_format_check::format_command::{FirstFormat, FirstRun, Formatter};
 use krabka_format_check::report::Checked;
 use krabka_format_command::argument_mistakes::KnownFlags;
 use krabka_format_command::system::MAX_INPUT_BYTES;
-use krabka_format_config::properties::{Kafka, Refusal, Sources};
+use krabka_format_config::properties::{Kafka, Sources};
 use krabka_format_disks::doctor::is_server_log;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem};
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::flags::Command;
 use krabka_format_os::HOST_WINDOWS_PATHS;
 
@@ -129,7 +130,7 @@ impl Sources for CheckInputs<'_, '_> {
 }
 
 impl Formatter for CheckInputs<'_, '_> {
-    fn first_format(&self, format: &FirstFormat<'_>) -> Result<Option<FirstRun>, Refusal> {
+    fn first_format(&self, format: &FirstFormat<'_>) -> Result<Option<FirstRun>, Diagnostic> {
         first_format::run(format, self.kafka)
     }
 

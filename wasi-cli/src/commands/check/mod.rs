@@ -17,10 +17,10 @@ use krabka_format_command::format::GlobalFlags;
 use krabka_format_command::names;
 use krabka_format_command::system::{Inputs, System};
 use krabka_format_command::usage::Usage;
-use krabka_format_config::properties::Refusal;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, FsError};
 use krabka_format_formatter::format::Failure;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::format::RefusedRun;
 use krabka_format_formatter::internal::shown::Shown;
 
@@ -231,7 +231,7 @@ pub fn check_silently(
     request: &Request,
     kafka_version: Option<String>,
     system: &mut dyn System,
-) -> Result<Checked, Refusal> {
+) -> Result<Checked, Diagnostic> {
     let environment = system.variables();
     let context = &CommandContext {
         inputs: &Inputs::default(),
@@ -250,7 +250,7 @@ pub fn check_silently(
     let kafka = kafka_version::detect(context)?;
     let answer = krabka_format_check::run(request, &kafka, &CheckInputs::new(context, &kafka));
     let first_path = request.paths.first().map_or("-", String::as_str);
-    let refusal = |fault: Fault| Refusal::new(fault.code(), fault.at(first_path));
+    let refusal = |fault: Fault| Diagnostic::new(fault.code(), fault.at(first_path));
     answer.map(|answer| answer.checked).map_err(refusal)
 }
 
@@ -269,7 +269,7 @@ pub(crate) fn check_and_print(
     request: &Request,
     output: OutputFlags,
     context: &mut CommandContext<'_>,
-) -> Result<ExitCode, Refusal> {
+) -> Result<ExitCode, Diagnostic> {
     let kafka = kafka_version::detect(context)?;
     let first_path = request.paths.first().map_or("-", String::as_str);
     let inputs = CheckInputs::new(context, &kafka);

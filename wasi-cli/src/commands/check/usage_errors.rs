@@ -5,14 +5,14 @@
 use krabka_format_check::source_mask::{HiddenWords, masked_arguments};
 use krabka_format_command::argument_mistakes::KnownFlags;
 use krabka_format_command::secret_arguments::check_split_credential;
-use krabka_format_config::properties::Refusal;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::pasted::{Artifact, invisible_character, stray_character};
 use zeroize::Zeroizing;
 
 /// Runs the command with other words, and returns its error.
-type Rerun<'a> = &'a dyn Fn(&[String]) -> Option<Refusal>;
+type Rerun<'a> = &'a dyn Fn(&[String]) -> Option<Diagnostic>;
 
-pub(super) fn message(refusal: &Refusal, words: &[String], rerun: Rerun<'_>) -> String {
+pub(super) fn message(refusal: &Diagnostic, words: &[String], rerun: Rerun<'_>) -> String {
     mistake_message(words)
         .or_else(|| invisible_character_message(words, rerun))
         .unwrap_or_else(|| masked_message(refusal, words, rerun))
@@ -62,13 +62,13 @@ fn is_long_flag(word: &str) -> bool {
 ///
 /// If the masked arguments fail with the same code, their message is used, because it also hides a
 /// secret's punctuation. Otherwise, the secret words are masked in the original message.
-fn masked_message(refusal: &Refusal, words: &[String], rerun: Rerun<'_>) -> String {
+fn masked_message(refusal: &Diagnostic, words: &[String], rerun: Rerun<'_>) -> String {
     match rerun(&masked_with_stray_characters(words)) {
-        Some(masked) if masked.code == refusal.code => masked.text,
+        Some(masked) if masked.code() == refusal.code() => masked.text().into(),
         _ => {
             let mut hidden = HiddenWords::default();
             hidden.add(words);
-            hidden.mask(&refusal.text)
+            hidden.mask(refusal.text())
         }
     }
 }

@@ -4,9 +4,10 @@ use std::ffi::OsString;
 
 use krabka_format_command::console::Console;
 use krabka_format_command::system::{Inputs, MAX_INPUT_BYTES, System};
-use krabka_format_config::properties::{Refusal, Sources};
+use krabka_format_config::properties::Sources;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_formatter::format::Failure;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::format::RefusedRun;
 use krabka_format_formatter::internal::json::with_exit_code;
 use krabka_format_formatter::{Code, ExitCode};
@@ -72,7 +73,7 @@ impl CommandContext<'_> {
         is_json: bool,
         system: &mut dyn System,
         console: &mut dyn Console,
-        command: impl FnOnce(&mut CommandContext<'_>) -> Result<ExitCode, Refusal>,
+        command: impl FnOnce(&mut CommandContext<'_>) -> Result<ExitCode, Diagnostic>,
     ) -> ExitCode {
         let environment = system.variables();
         let context = CommandContext {
@@ -92,9 +93,10 @@ impl CommandContext<'_> {
     /// Runs a command, prints its error if it fails, and returns the exit code.
     pub(crate) fn run(
         mut self,
-        command: impl FnOnce(&mut CommandContext<'_>) -> Result<ExitCode, Refusal>,
+        command: impl FnOnce(&mut CommandContext<'_>) -> Result<ExitCode, Diagnostic>,
     ) -> ExitCode {
-        let exit_code = command(&mut self).unwrap_or_else(|Refusal { code, text, .. }| {
+        let exit_code = command(&mut self).unwrap_or_else(|error| {
+            let (code, text) = (error.code(), error.text().to_owned());
             // That code is a note's, which would end the process with 0.
             let code = match code {
                 Code::NotChecked => Code::NotPreopened,

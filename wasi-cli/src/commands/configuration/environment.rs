@@ -5,21 +5,22 @@
 
 use std::ffi::OsString;
 
-use krabka_format_config::finding::Place;
 use krabka_format_config::image_table::Image;
 use krabka_format_config::images::{Container, Translation, Variable, run_script};
-use krabka_format_config::properties::{Dialect, Refusal};
+use krabka_format_config::mask::input_name;
+use krabka_format_config::properties::Dialect;
 use krabka_format_formatter::Code;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place};
 use krabka_format_formatter::internal::shown::Refused;
 use zeroize::Zeroizing;
 
 use super::context::CommandContext;
 
-fn usage_error(text: impl std::fmt::Display) -> Refusal {
-    Refusal::new(Code::Usage, text).only_ours()
+fn usage_error(text: impl std::fmt::Display) -> Diagnostic {
+    Diagnostic::new(Code::Usage, text).stricter_than_kafka()
 }
 
-fn image(context: &CommandContext<'_>) -> Result<Image, Refusal> {
+fn image(context: &CommandContext<'_>) -> Result<Image, Diagnostic> {
     let Some(name) = context.node.image.as_deref() else {
         return Ok(Image::Apache);
     };
@@ -37,7 +38,7 @@ fn variables(environment: &[(OsString, OsString)]) -> Vec<Variable> {
         let value = value.to_str();
         let place = Place::Variable {
             position,
-            name: name.as_ref().into(),
+            name: input_name(name.as_ref().into()),
         };
         Variable::at(
             place,
@@ -52,7 +53,7 @@ fn variables(environment: &[(OsString, OsString)]) -> Vec<Variable> {
 pub(crate) fn translation(
     context: &CommandContext<'_>,
     dialect: Dialect,
-) -> Result<Translation, Refusal> {
+) -> Result<Translation, Diagnostic> {
     let no_environment =
         || usage_error("--from-environment: this program was given no list of variables");
     let variables = variables(context.environment.ok_or_else(no_environment)?);
@@ -60,7 +61,7 @@ pub(crate) fn translation(
     container.files = Some(context);
     container.omits_default_passwords = context.node.is_written;
     let translation = run_script(image(context)?, dialect, &container)
-        .map_err(|refused| Refusal::from(refused).only_ours())?;
+        .map_err(|refused| refused.stricter_than_kafka())?;
     if !translation.is_complete {
         return Err(usage_error(
             "--from-environment: cannot tell how the image's startup script uses these \
@@ -82,7 +83,7 @@ pub(crate) struct ClusterId {
 pub(crate) fn cluster_id(
     context: &CommandContext<'_>,
     dialect: Dialect,
-) -> Result<Option<ClusterId>, Refusal> {
+) -> Result<Option<ClusterId>, Diagnostic> {
     let given = context.node.cluster_id.as_deref();
     if given.is_some() || !context.node.is_from_environment {
         return Ok(given.map(|text| ClusterId {
@@ -101,7 +102,7 @@ pub(crate) fn cluster_id(
 }
 
 /// Returns the error for a format that needs a cluster id, but finds none in the environment.
-pub(crate) fn cluster_id_not_set(context: &CommandContext<'_>) -> Refusal {
+pub(crate) fn cluster_id_not_set(context: &CommandContext<'_>) -> Diagnostic {
     let name = match image(context) {
         Ok(Image::Bitnami) => "KAFKA_CLUSTER_ID",
         _ => "CLUSTER_ID",

@@ -6,9 +6,10 @@
 use std::collections::BTreeSet;
 
 use krabka_format_command::system::{Inputs, System};
-use krabka_format_config::properties::{Dialect, Kafka, Refusal, parse_version};
+use krabka_format_config::properties::{Dialect, Kafka, UnknownVersion, parse_version};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::features::TargetKafka;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::features::InvalidKafkaVersion;
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::shown::Shown;
@@ -27,7 +28,7 @@ const UNKNOWN_VERSION: &str = "Cannot tell which Kafka this is for, so the defau
                          directory, next to libs/kafka-metadata-*.jar.";
 
 /// Detects the version. Fails only if `--kafka-version` names a version that does not exist.
-pub(crate) fn detect(context: &CommandContext<'_>) -> Result<Kafka, Refusal> {
+pub(crate) fn detect(context: &CommandContext<'_>) -> Result<Kafka, Diagnostic> {
     match context.node.kafka_version.as_deref() {
         Some(given) => parse(given),
         None => Ok(installed(context.inputs, context.variables, context.system)),
@@ -35,9 +36,9 @@ pub(crate) fn detect(context: &CommandContext<'_>) -> Result<Kafka, Refusal> {
 }
 
 /// Parses the value of `--kafka-version`. Accepts versions that are newer than the known ones.
-pub(crate) fn parse(version: &str) -> Result<Kafka, Refusal> {
+pub(crate) fn parse(version: &str) -> Result<Kafka, Diagnostic> {
     match parse_version(version, "--kafka-version") {
-        Err(refusal) if !refusal.is_about_newer_kafka() => Err(refusal),
+        Err(UnknownVersion { error, newer: None }) => Err(error),
         found => Ok(Kafka::new(found)),
     }
 }
@@ -47,7 +48,7 @@ pub(crate) fn parse_flag(version: &str) -> Result<Kafka, String> {
     version
         .parse::<TargetKafka>()
         .map_err(InvalidKafkaVersion::requirement)?;
-    parse(version).map_err(|refusal| refusal.text)
+    parse(version).map_err(|refusal| refusal.text().into())
 }
 
 /// Returns the dialect of the installed jars, if they all belong to one known Kafka version.
@@ -74,7 +75,7 @@ fn from_installation(
     inputs: &Inputs,
     variables: Variables<'_>,
     system: &dyn System,
-) -> Result<Dialect, Refusal> {
+) -> Result<Dialect, UnknownVersion> {
     if let Some(version) = from_host(variables) {
         return parse_version(&version, "the installed Kafka");
     }
@@ -83,7 +84,7 @@ fn from_installation(
     }
     match variables("KAFKA_VERSION").filter(|text| !text.is_empty()) {
         Some(version) => parse_version(&version, "KAFKA_VERSION"),
-        None => Err(Refusal::new(Code::ReleaseRequired, UNKNOWN_VERSION)),
+        None => Err(Diagnostic::new(Code::ReleaseRequired, UNKNOWN_VERSION).into()),
     }
 }
 
@@ -121,7 +122,7 @@ impl Jars {
         })
     }
 
-    fn dialect(&self) -> Result<Dialect, Refusal> {
+    fn dialect(&self) -> Result<Dialect, UnknownVersion> {
         let versions = self.versions.iter();
         let dialects = versions.map(|version| parse_version(version, &self.folder));
         match &*dialects.collect::<Result<Vec<Dialect>, _>>()? {
@@ -133,7 +134,7 @@ impl Jars {
                 let folder = Shown(&self.folder);
                 let text =
                     format!("{folder} has the jars of several Kafka versions. {UNKNOWN_VERSION}");
-                Err(Refusal::new(Code::ReleaseRequired, text))
+                Err(Diagnostic::new(Code::ReleaseRequired, text).into())
             }
         }
     }

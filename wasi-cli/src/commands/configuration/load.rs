@@ -1,14 +1,14 @@
 //! Loads a node's configuration from `server.properties` or the environment.
 
 use krabka_format_command::system::MAX_INPUT_BYTES;
-use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::mask::Masked;
 use krabka_format_config::properties::{
-    Dialect, Entry, JAVA_OPTIONS, NodeConfig, NodeEnvironment, ParsedConfig, Refusal, Review,
+    Dialect, Entry, JAVA_OPTIONS, NodeConfig, NodeEnvironment, ParsedConfig, Review,
     ServerProperties, Sources as _, Storage,
 };
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place};
 use krabka_format_formatter::internal::shown::Shown;
 use zeroize::Zeroizing;
 
@@ -20,14 +20,14 @@ fn read_file<'a>(
     context: &'a CommandContext<'_>,
     path: &str,
     dialect: Dialect,
-) -> Result<ServerProperties<'a>, ConfigFinding> {
+) -> Result<ServerProperties<'a>, Diagnostic> {
     let bytes = context
         .file(path)
         .map_err(|fault| unreadable(context, path, fault))?;
     ServerProperties::of_file(path, bytes, dialect, context)
 }
 
-fn unreadable(context: &CommandContext<'_>, path: &str, fault: Fault) -> ConfigFinding {
+fn unreadable(context: &CommandContext<'_>, path: &str, fault: Fault) -> Diagnostic {
     // An oversized file is a mistaken argument, as for `check`, and says nothing about a disk.
     let code = match fault.kind {
         ErrorKind::FileTooLarge => Code::Usage,
@@ -41,14 +41,14 @@ fn unreadable(context: &CommandContext<'_>, path: &str, fault: Fault) -> ConfigF
         ErrorKind::FileTooLarge => format!("{shown} is longer than {} MiB", MAX_INPUT_BYTES >> 20),
         _ => fault.at(path).to_string(),
     };
-    ConfigFinding::unreadable(path, code, &text)
+    Diagnostic::unreadable(path, code, &text)
 }
 
 /// A node's properties, with the overrides applied.
 pub(crate) struct LoadedProperties<'a> {
     pub(crate) file: ServerProperties<'a>,
     /// The notes from translating environment variables.
-    pub(crate) notes: Vec<ConfigFinding>,
+    pub(crate) notes: Vec<Diagnostic>,
 }
 
 impl LoadedProperties<'_> {
@@ -62,7 +62,7 @@ impl LoadedProperties<'_> {
     }
 }
 
-fn note_line(finding: &ConfigFinding) -> Line {
+fn note_line(finding: &Diagnostic) -> Line {
     render::finding_at(&finding.place().to_string(), finding.code(), finding.text())
 }
 
@@ -70,7 +70,7 @@ fn note_line(finding: &ConfigFinding) -> Line {
 pub(crate) fn properties<'a>(
     context: &'a CommandContext<'_>,
     dialect: Dialect,
-) -> Result<LoadedProperties<'a>, Refusal> {
+) -> Result<LoadedProperties<'a>, Diagnostic> {
     let (mut file, notes) = if let Some(path) = &context.node.config {
         (read_file(context, path, dialect)?, Vec::new())
     } else {
@@ -79,7 +79,7 @@ pub(crate) fn properties<'a>(
             ServerProperties::of_keys(Place::Defaults, translation.entries, dialect, context);
         (file, translation.script_notes)
     };
-    let usage = |text: String| Refusal::new(Code::Usage, text).only_ours();
+    let usage = |text: String| Diagnostic::new(Code::Usage, text).stricter_than_kafka();
     for pair in &context.node.overrides {
         file.set(Entry::of_override(pair)?);
     }
@@ -97,7 +97,7 @@ pub(crate) fn properties<'a>(
 pub(crate) fn parsed_config(
     context: &mut CommandContext<'_>,
     dialect: Dialect,
-) -> Result<ParsedConfig, Refusal> {
+) -> Result<ParsedConfig, Diagnostic> {
     let loaded = properties(context, dialect)?;
     let parsed = ParsedConfig::of(&loaded.file);
     let notes = loaded.into_note_lines();
@@ -110,7 +110,7 @@ pub(crate) fn parsed_config(
 pub(crate) fn reviewed_config(
     context: &mut CommandContext<'_>,
     dialect: Dialect,
-) -> Result<(NodeConfig, Review), Refusal> {
+) -> Result<(NodeConfig, Review), Diagnostic> {
     let mut loaded = properties(context, dialect)?;
     match ParsedConfig::of(&loaded.file).config {
         Ok(config) => {
@@ -140,11 +140,11 @@ pub(crate) fn node_environment(context: &CommandContext<'_>) -> NodeEnvironment 
 }
 
 /// Returns the directories of the configuration, unless Kafka's tool is known to refuse it.
-pub(crate) fn storage(context: &mut CommandContext<'_>) -> Result<Storage, Refusal> {
+pub(crate) fn storage(context: &mut CommandContext<'_>) -> Result<Storage, Diagnostic> {
     let dialect = kafka_version::detect(context)?.dialect;
     let directories = parsed_config(context, dialect)?.into_directories()?;
     if let Some(note) = &directories.waived {
-        context.console.print(&render::note(note));
+        context.console.print(&render::line_of(note));
     }
     Ok(directories.storage)
 }

@@ -6,9 +6,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_config::rule::declare_rules;
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Place, declare_rules};
 use krabka_format_formatter::internal::shown::Shown;
 
 use super::project::{CheckedProject, Checker, add_finding};
@@ -20,7 +18,7 @@ declare_rules! {
     fn base_ambiguous(arguments: Detail<'_>) {
         name: "compose/base-ambiguous",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: Compose does not accept this file alone, and it has several \
                   possible base files.",
         help: "Run check with {arguments}.",
@@ -145,8 +143,7 @@ fn report_ambiguous_base<'a>(
         .map(|combination| file_flags(&combination.layers))
         .collect();
     let problem = base_ambiguous(&choices.join(" or "));
-    let mut checked =
-        single_finding_result(&ConfigFinding::new(&Place::file(overlay.path()), problem));
+    let mut checked = single_finding_result(&problem.at(&Place::file(overlay.path())));
     let mut project = combinations.pop()?;
     let mut errors = project.checked.findings;
     errors.retain(|finding| {

@@ -6,11 +6,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
-use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::properties::providers::Sources;
-use krabka_format_config::rule::declare_rules;
 use krabka_format_config::text::TextFile;
 use krabka_format_formatter::filesystem::Fault;
+use krabka_format_formatter::internal::diagnostics::{Place, declare_rules};
 use krabka_format_formatter::internal::filesystem::clean;
 
 use crate::compose::{ComposeOptions, Layer, Outline, Selection, check_compose, is_default_name};
@@ -25,7 +24,7 @@ declare_rules! {
     fn variable_withheld(name: &str) {
         name: "compose/variable-withheld",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: {name} is set in the environment, but the sandbox hides its value.",
         help: "Unset the variable and put its value into .env, or leave out --sandbox.",
     }
@@ -78,9 +77,8 @@ impl Checker<'_> {
         };
         if !project.checked.is_without_node() {
             for name in recorder.withheld.into_inner() {
-                let note =
-                    ConfigFinding::new(&Place::file(project.path()), variable_withheld(&name));
-                add_finding(&mut project.checked, Finding::from_config_finding(&note));
+                let note = variable_withheld(&name).at(&Place::file(project.path()));
+                add_finding(&mut project.checked, Finding::from_diagnostic(&note));
             }
         }
         project

@@ -4,8 +4,8 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_formatter::filesystem::Fault;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::filesystem::clean;
 use zeroize::Zeroizing;
 
@@ -77,14 +77,10 @@ pub(crate) fn check(
     output
 }
 
-fn read_all(
-    paths: &[String],
-    inputs: &dyn Inputs,
-) -> Result<Vec<Zeroizing<Vec<u8>>>, ConfigFinding> {
+fn read_all(paths: &[String], inputs: &dyn Inputs) -> Result<Vec<Zeroizing<Vec<u8>>>, Diagnostic> {
     let read = |path: &String| {
-        let unreadable = |fault: Fault| {
-            ConfigFinding::unreadable(path, fault.code(), &fault.at(path).to_string())
-        };
+        let unreadable =
+            |fault: Fault| Diagnostic::unreadable(path, fault.code(), &fault.at(path).to_string());
         inputs
             .named_file(path)
             .map(Zeroizing::new)

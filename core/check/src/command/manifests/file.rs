@@ -4,8 +4,8 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::text::TextFile;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 
 use super::stream;
 use crate::container::yaml::Yaml;
@@ -30,7 +30,7 @@ pub(super) struct ManifestFile {
     pub(super) relevance: Relevance,
     pub(super) has_node_keywords: bool,
     /// The objects, with `List` wrappers flattened, or the parse error.
-    pub(super) documents: Result<Vec<Yaml>, ConfigFinding>,
+    pub(super) documents: Result<Vec<Yaml>, Diagnostic>,
     /// If the file does not parse, the hashes of its possible object names.
     pub(super) unparsed_names: BTreeSet<ShortHash>,
 }

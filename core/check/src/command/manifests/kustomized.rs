@@ -5,8 +5,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Place, declare_rules};
 
 use super::file::ManifestFile;
 use super::object::{ManifestObject, ObjectKind};
@@ -20,7 +19,7 @@ declare_rules! {
     fn not_in_kustomization() {
         name: "kubernetes/not-in-kustomization",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether this file is applied. It belongs to a Kafka cluster whose \
             kustomization does not list it.",
         help: "Add it to resources, or run: kubectl kustomize DIR | krabka-format check -",
@@ -123,10 +122,7 @@ impl<'a> KustomizedFiles<'a> {
     /// Records in `manifests` which of a set's `objects` are unlisted or patched.
     pub(super) fn apply_to(&self, objects: &[ManifestObject<'_>], manifests: &mut Manifests) {
         for path in self.unlisted_files(objects) {
-            manifests.add_note_if_node_found(ConfigFinding::new(
-                &Place::file(path),
-                not_in_kustomization(),
-            ));
+            manifests.add_note_if_node_found(not_in_kustomization().at(&Place::file(path)));
         }
         for object in objects {
             if object.kind == ObjectKind::Kustomization

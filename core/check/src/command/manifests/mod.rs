@@ -15,9 +15,8 @@ mod stream;
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::properties::dialect::Dialect;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Place, declare_rules};
 
 use crate::cluster::outside::OutsideNames;
 use crate::discovery::index::NameIndex;
@@ -37,7 +36,7 @@ declare_rules! {
     fn keys_without_node() {
         name: "inputs/keys-without-node",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the file has Kafka node settings, but no known workload in these \
                   files uses it.",
         advice: "Pass the workload that uses this file. If the file is input to a template, check the \
@@ -134,7 +133,7 @@ impl ManifestFiles {
                 }
                 results.push(checked);
             } else if let Some(file) = node_file {
-                let note = ConfigFinding::new(&Place::file(&*file.path), keys_without_node());
+                let note = keys_without_node().at(&Place::file(&*file.path));
                 results.push(single_finding_result(&note.omitting_node()));
             } else if set.is_explicit {
                 without_node.get_or_insert(checked);

@@ -8,10 +8,10 @@ pub(crate) mod settings;
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
 use krabka_format_config::properties::address::Address;
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::rule::StaticText;
 use krabka_format_formatter::ids::GivenClusterId;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::format::Quorum;
 use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::internal::voters::reachability::is_loopback;
@@ -25,7 +25,7 @@ declare_rules! {
     fn krabka_doubt(cause: StaticText) {
         name: "formatter/krabka-doubt",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether this krabka broker is reachable, since {cause}.",
         advice: "Compare the broker's advertised address with its listener and its service.",
     }
@@ -33,7 +33,7 @@ declare_rules! {
     fn voter_port_closed(listed: u16, port: u16) {
         name: "formatter/krabka-voter-port",
         code: ListenerMismatch,
-        severity: Error,
+        check: Error,
         message: "the format records port {listed} for the voters, but krabka's controller listens \
                   on port {port}, so the node does not start.",
         help: "Use the same port in the format command and in --controller-listen-addr.",
@@ -42,7 +42,7 @@ declare_rules! {
     fn layout_of_kafka() {
         name: "formatter/layout-of-kafka",
         code: FormatMismatch,
-        severity: Error,
+        check: Error,
         message: "the init container formats for Apache Kafka, but the node is krabka.",
         help: "Remove --kafka-version.",
     }
@@ -60,7 +60,7 @@ pub(crate) fn check(
     format: &FormatContainer,
     broker: &Broker<'_>,
     files: &mut FileCache<'_>,
-) -> Vec<ConfigFinding> {
+) -> Vec<Diagnostic> {
     let request = format.request();
     if request.layout() != Layout::Krabka {
         return format.findings([layout_of_kafka()]);
@@ -92,7 +92,7 @@ pub(crate) fn check(
     let doubts =
         client_doubts(&settings).chain(quorum_doubts(request.quorum(), &voters, &settings));
     of_broker.extend(doubts.map(|cause| krabka_doubt(StaticText(cause))));
-    let at_broker = |problem| ConfigFinding::new(&broker.process.place, problem);
+    let at_broker = |problem: Diagnostic| problem.at(&broker.process.place);
     let mut findings = format.findings(problems);
     findings.extend(of_broker.into_iter().map(at_broker));
     findings
@@ -113,7 +113,7 @@ fn check_own_voter(
     voters: &BTreeMap<i32, Address>,
     settings: &BrokerSettings,
     broker: &Broker<'_>,
-) -> Option<ConfigProblem> {
+) -> Option<Diagnostic> {
     let doubt = |cause| Some(krabka_doubt(StaticText(cause)));
     if has_role(settings, "controller") == Some(false) {
         return doubt("it is an initial controller without the controller role");

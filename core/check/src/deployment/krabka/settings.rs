@@ -6,10 +6,9 @@ use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigProblem;
 use krabka_format_config::properties::address::Address;
-use krabka_format_config::rule::{StaticText, declare_rules};
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 
 use super::config_file::ConfigFile;
 use crate::container::files::FileCache;
@@ -22,7 +21,7 @@ declare_rules! {
     fn krabka_flag(name: &str) {
         name: "formatter/krabka-flag",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the effect of {name} on krabka.",
         advice: "Compare the option with krabka's documentation, then accept the note.",
     }
@@ -30,7 +29,7 @@ declare_rules! {
     pub(super) fn krabka_value(name: &str) {
         name: "formatter/krabka-value",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the value of {name} for krabka.",
         advice: "Write the value literally, or verify it by starting the broker.",
     }
@@ -38,7 +37,7 @@ declare_rules! {
     fn krabka_word() {
         name: "formatter/krabka-word",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the krabka command, which has arguments other than flags.",
         advice: "Pass only flags to krabka, or verify the command by starting the broker.",
     }
@@ -46,7 +45,7 @@ declare_rules! {
     fn config_not_given() {
         name: "formatter/krabka-config-not-given",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: krabka's --config-file, which is a template or is not among these \
                   files.",
         advice: "Pass its ConfigMap too, or mount the file from the repository.",
@@ -55,7 +54,7 @@ declare_rules! {
     fn config_missing(path: &str) {
         name: "formatter/krabka-config-missing",
         code: CommandFails,
-        severity: Error,
+        check: Error,
         message: "krabka cannot read {path}: the mounted object has no key with that file name.",
         help: "Make the file name match a key.",
     }
@@ -63,7 +62,7 @@ declare_rules! {
     fn config_refused(path: &str, line: usize, reason: Detail<'_>) {
         name: "formatter/krabka-config-refused",
         code: CommandFails,
-        severity: Error,
+        check: Error,
         message: "krabka cannot parse line {line} of {path}: {reason}.",
         advice: "Correct that line of the TOML file.",
     }
@@ -71,7 +70,7 @@ declare_rules! {
     fn flag_beside_config(flag: StaticText) {
         name: "formatter/krabka-flag-beside-config",
         code: CommandFails,
-        severity: Error,
+        check: Error,
         message: "krabka refuses {flag} together with --config-file.",
         help: "Remove it, and set the address under [[listeners]] in the file.",
     }
@@ -159,7 +158,7 @@ pub(super) struct BrokerSettings {
     /// True if the file has the listeners for clients.
     pub(super) has_file_listeners: bool,
     /// The errors, and the notes about what cannot be checked.
-    pub(super) problems: Vec<ConfigProblem>,
+    pub(super) problems: Vec<Diagnostic>,
 }
 
 impl BrokerSettings {
@@ -322,7 +321,7 @@ fn read_file(
     path: &PartialText,
     broker: &ContainerProcess,
     files: &mut FileCache<'_>,
-) -> Result<ConfigFile, ConfigProblem> {
+) -> Result<ConfigFile, Diagnostic> {
     let path = path.known().ok_or_else(config_not_given)?;
     let Some(file) = mounted::read_script(&broker.mounts, path, &broker.place, files) else {
         let source = broker.mounts.find(path).map(|found| &found.mount.source);

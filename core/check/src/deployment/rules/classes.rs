@@ -2,10 +2,9 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::image_table::Image;
 use krabka_format_config::properties::node_environment::JAVA_OPTIONS;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::filesystem::components;
 
 use super::java_option::may_add_classes;
@@ -16,7 +15,7 @@ declare_rules! {
     fn class_not_in_image(key: &str) {
         name: "container/class-not-in-image",
         code: FileNotMounted,
-        severity: Error,
+        check: Error,
         message: "{key} names a class that is not part of Kafka, and the image has only Kafka's \
                   jars.",
         help: "Remove the class, or mount the plugin's jar.",
@@ -30,7 +29,7 @@ const PLUGIN_KEYS: [&str; 3] = [
     "metric.reporters",
 ];
 
-pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFinding>) {
+pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<Diagnostic>) {
     for key in PLUGIN_KEYS {
         let Some(entry) = container.entry(key) else {
             continue;
@@ -47,7 +46,7 @@ pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFind
                 && !name.starts_with("org.apache.kafka.")
         };
         if value.split(',').map(str::trim).any(is_third_party) && has_only_kafka_jars(container) {
-            findings.push(ConfigFinding::new(&entry.place, class_not_in_image(key)));
+            findings.push(class_not_in_image(key).at(&entry.place));
         }
     }
 }

@@ -1,10 +1,9 @@
 //! Checks that the image's start script and Kafka version accept the configured cluster id.
 
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::image_table::image::Image;
 use krabka_format_config::properties::storage::Storage;
-use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::node_container::{ConfigSource, NodeContainer};
 use super::variables::value_needs;
@@ -14,7 +13,7 @@ declare_rules! {
     fn cluster_id_no_uuid(name: &str) {
         name: "container/cluster-id-no-uuid",
         code: StartScript,
-        severity: Error,
+        check: Error,
         message: "the image's start script fails: before Kafka 3.7, {name} must be a \
                   22-character base64 UUID.",
         help: "Generate one with krabka-format random-uuid.",
@@ -23,7 +22,7 @@ declare_rules! {
     fn cluster_id_with_blank(name: &str) {
         name: "container/cluster-id-with-blank",
         code: StartScript,
-        severity: Error,
+        check: Error,
         message: "the image's start script fails: {name} contains whitespace.",
         help: "Generate an id with krabka-format random-uuid.",
     }
@@ -31,13 +30,13 @@ declare_rules! {
     fn cluster_id_not_known(name: &str) {
         name: "container/cluster-id-not-known",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether this image accepts this form of id in {name}.",
         help: "For a new cluster, generate an id with krabka-format random-uuid.",
     }
 }
 
-pub(super) fn check(container: &NodeContainer<'_>) -> Option<ConfigFinding> {
+pub(super) fn check(container: &NodeContainer<'_>) -> Option<Diagnostic> {
     let variable = container.cluster_id?;
     let image = container.reference?.image;
     let Some(id) = &variable.value else {
@@ -45,14 +44,11 @@ pub(super) fn check(container: &NodeContainer<'_>) -> Option<ConfigFinding> {
         let assignment = container.variables.get(&variable.name)?;
         // Some builds of Bitnami's script take the id from the volume.
         if assignment.value.is_random() && image != Image::Bitnami && refuses_new_id(container) {
-            return Some(ConfigFinding::new(
-                &variable.place,
-                cluster_id_at_each_start(),
-            ));
+            return Some(cluster_id_at_each_start().at(&variable.place));
         }
         let needed = assignment.value.missing_variable(&variable.name)?;
         let problem = value_needs(&variable.name, &needed);
-        return Some(ConfigFinding::new(&variable.place, problem));
+        return Some(problem.at(&variable.place));
     };
     if container.config_source != ConfigSource::Script {
         return None;
@@ -73,7 +69,7 @@ pub(super) fn check(container: &NodeContainer<'_>) -> Option<ConfigFinding> {
     } else {
         return None;
     };
-    Some(ConfigFinding::new(&variable.place, problem))
+    Some(problem.at(&variable.place))
 }
 
 /// Returns whether the start script compares its cluster id with that of an earlier start.

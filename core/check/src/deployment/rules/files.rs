@@ -4,10 +4,10 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_config::image_table::image::Image;
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::rule::StaticText;
 use krabka_format_formatter::filesystem::ErrorKind;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 use krabka_format_formatter::internal::filesystem::components;
 use zeroize::Zeroizing;
 
@@ -21,7 +21,7 @@ declare_rules! {
     fn file_not_mounted(what: StaticText) {
         name: "container/file-not-mounted",
         code: FileNotMounted,
-        severity: Error,
+        check: Error,
         message: "{what} in this line is neither in the image nor on a mount.",
         help: "Correct the path, or mount the file.",
     }
@@ -29,7 +29,7 @@ declare_rules! {
     fn file_not_among_keys(what: StaticText) {
         name: "container/file-not-among-keys",
         code: FileNotMounted,
-        severity: Error,
+        check: Error,
         message: "{what} in this line is not one of the keys that are mounted there.",
         help: "Correct the path, or add the key.",
     }
@@ -37,7 +37,7 @@ declare_rules! {
     fn no_server_section() {
         name: "container/no-server-section",
         code: FileNotMounted,
-        severity: Error,
+        check: Error,
         message: "the JAAS file in this line has no KafkaServer section.",
         help: "Add that section.",
     }
@@ -45,7 +45,7 @@ declare_rules! {
     fn file_not_beside(what: StaticText) {
         name: "container/file-not-beside",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: {what} in this line cannot be read in the mounted directory. \
                   Without it, the node does not start.",
         advice: "Correct the path. If the file is generated, create it before the check.",
@@ -54,7 +54,7 @@ declare_rules! {
     fn file_not_known(what: StaticText) {
         name: "container/file-not-known",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether {what} in this line exists in the container.",
         advice: "Verify that the image or a mount provides the file, then accept the note.",
     }
@@ -62,7 +62,7 @@ declare_rules! {
     fn certificates_not_mounted() {
         name: "container/certificates-not-mounted",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: where the TLS keystore and truststore come from. Nothing is \
                   mounted at /opt/bitnami/kafka/config/certs.",
         advice: "Mount the keystore and the truststore in that directory.",
@@ -92,11 +92,11 @@ enum Presence {
 pub(super) fn check(
     container: &NodeContainer<'_>,
     jvm: &JvmOptions<'_>,
-    findings: &mut Vec<ConfigFinding>,
+    findings: &mut Vec<Diagnostic>,
 ) {
     let mut require = |what: &'static str, path: &str, place: &Place| {
         let finding = check_file(StaticText(what), path, container)
-            .map(|problem| ConfigFinding::new(place, problem));
+            .map(|problem: Diagnostic| problem.at(place));
         if let Some(finding) = finding.filter(|finding| !findings.contains(finding)) {
             findings.push(finding);
         }
@@ -122,7 +122,7 @@ pub(super) fn check(
                 .iter()
                 .any(|path| is_bitnami_certificate_path(path))
         {
-            findings.push(ConfigFinding::new(&store.place, certificates_not_mounted()));
+            findings.push(certificates_not_mounted().at(&store.place));
         }
         return;
     }
@@ -159,11 +159,7 @@ fn has_tls_name(listeners: &str) -> bool {
 const JAAS_FILE: &str = "the JAAS file";
 
 /// Checks one file. Messages omit the path, since a user may have written a secret in its place.
-fn check_file(
-    what: StaticText,
-    path: &str,
-    container: &NodeContainer<'_>,
-) -> Option<ConfigProblem> {
+fn check_file(what: StaticText, path: &str, container: &NodeContainer<'_>) -> Option<Diagnostic> {
     match presence(path, container) {
         Presence::Present {
             may_have_server_section: false,

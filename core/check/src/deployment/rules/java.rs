@@ -5,10 +5,10 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_config::image_table::image::Image;
 use krabka_format_config::properties::node_environment::JAVA_OPTIONS;
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 
 use super::java_option::{JavaOption, is_jmx_exporter};
 use super::node_container::{ConfigSource, NodeContainer};
@@ -19,7 +19,7 @@ declare_rules! {
     fn option_in_quotes(name: StaticText) {
         name: "container/option-in-quotes",
         code: JavaOptions,
-        severity: Error,
+        check: Error,
         message: "{name} contains quotation marks, so Java reads the quoted word as the main \
                   class.",
         help: "Remove the quotation marks.",
@@ -28,7 +28,7 @@ declare_rules! {
     fn word_without_dash(name: StaticText, number: usize) {
         name: "container/word-without-dash",
         code: JavaOptions,
-        severity: Error,
+        check: Error,
         message: "word {number} of {name} does not begin with a dash, so Java reads it as the \
                   main class.",
         help: "Write each option without a space in it.",
@@ -37,7 +37,7 @@ declare_rules! {
     fn option_malformed(name: StaticText, flag: StaticText) {
         name: "container/option-malformed",
         code: JavaOptions,
-        severity: Error,
+        check: Error,
         message: "Java refuses the syntax of {flag} in {name}.",
         help: "Write options like -Xmx512m, -XX:+UseG1GC or -XX:MaxRAMPercentage=75, separated \
                by spaces.",
@@ -46,7 +46,7 @@ declare_rules! {
     fn option_gone(name: StaticText, flag: StaticText) {
         name: "container/option-gone",
         code: JavaOptions,
-        severity: Error,
+        check: Error,
         message: "the image's Java refuses {flag} in {name}, which is an option of an older Java.",
         help: "Remove the option.",
     }
@@ -54,7 +54,7 @@ declare_rules! {
     fn option_not_known(name: StaticText, number: usize) {
         name: "container/option-not-known",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether Java accepts word {number} of {name}.",
         advice: "Try the option with java -version in the image, then accept the note.",
     }
@@ -62,7 +62,7 @@ declare_rules! {
     fn two_collectors(first: StaticText, second: StaticText) {
         name: "container/two-collectors",
         code: JavaOptions,
-        severity: Error,
+        check: Error,
         message: "Java refuses {second} together with {first}.",
         help: "Choose one garbage collector.",
     }
@@ -70,7 +70,7 @@ declare_rules! {
     fn collector_beside_default(name: StaticText) {
         name: "container/collector-beside-default",
         code: JavaOptions,
-        severity: Error,
+        check: Error,
         message: "Java refuses {name} together with UseG1GC, which Kafka's script adds.",
         help: "Choose the collector in KAFKA_JVM_PERFORMANCE_OPTS.",
     }
@@ -78,7 +78,7 @@ declare_rules! {
     fn heap_inverted() {
         name: "container/heap-inverted",
         code: JavaOptions,
-        severity: Error,
+        check: Error,
         message: "Java refuses an -Xms larger than -Xmx.",
         help: "Set both to the same size.",
     }
@@ -110,7 +110,7 @@ pub(super) struct JvmOptions<'a> {
 /// Checks all option variables, and returns the effective options.
 pub(super) fn check<'a>(
     container: &NodeContainer<'a>,
-    findings: &mut Vec<ConfigFinding>,
+    findings: &mut Vec<Diagnostic>,
 ) -> JvmOptions<'a> {
     let mut jvm = JvmOptions::default();
     for name in JAVA_OPTIONS {
@@ -129,12 +129,12 @@ pub(super) fn check<'a>(
             let needed = assignment.value.missing_variable(name).unwrap_or_default();
             Some(value_needs(name, &needed))
         };
-        findings.extend(problem.map(|problem| ConfigFinding::new(&place, problem)));
+        findings.extend(problem.map(|problem: Diagnostic| problem.at(&place)));
     }
     if let (Some(initial), Some(max)) = (&jvm.initial_heap, &jvm.max_heap)
         && initial.value > max.value
     {
-        findings.push(ConfigFinding::new(&initial.place, heap_inverted()));
+        findings.push(heap_inverted().at(&initial.place));
     }
     findings.extend(check_default_collector(container, &jvm));
     jvm
@@ -148,7 +148,7 @@ impl<'a> JvmOptions<'a> {
         options: &'a str,
         place: &Place,
         container: &NodeContainer<'_>,
-    ) -> Option<ConfigProblem> {
+    ) -> Option<Diagnostic> {
         let is_native = container.reference.is_some_and(|image| image.is_native);
         if is_native && name != "KAFKA_OPTS" && name != "KAFKA_JMX_OPTS" {
             // That image has no JVM, and its script passes only those two on.
@@ -201,7 +201,7 @@ impl<'a> JvmOptions<'a> {
         not_checked
     }
 
-    fn apply_option(&mut self, option: JavaOption<'a>, place: &Place) -> Result<(), ConfigProblem> {
+    fn apply_option(&mut self, option: JavaOption<'a>, place: &Place) -> Result<(), Diagnostic> {
         fn located<T>(value: T, place: &Place) -> Located<T> {
             let place = place.clone();
             Located { value, place }
@@ -263,7 +263,7 @@ fn earliest_java(container: &NodeContainer<'_>) -> u16 {
 fn check_default_collector(
     container: &NodeContainer<'_>,
     jvm: &JvmOptions<'_>,
-) -> Option<ConfigFinding> {
+) -> Option<Diagnostic> {
     let collector = jvm.collector.as_ref()?;
     let image = container.reference?.image;
     let is_set = container.variables.contains_key(PERFORMANCE_OPTS)
@@ -272,5 +272,5 @@ fn check_default_collector(
         return None;
     }
     let problem = collector_beside_default(StaticText(collector.value));
-    Some(ConfigFinding::new(&collector.place, problem))
+    Some(problem.at(&collector.place))
 }

@@ -2,8 +2,7 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigFinding;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::java::JvmOptions;
 use super::node_container::NodeContainer;
@@ -12,7 +11,7 @@ declare_rules! {
     fn heap_tiny() {
         name: "container/heap-tiny",
         code: JavaOptions,
-        severity: Error,
+        check: Error,
         message: "this -Xmx is too small for a node to start. A value without a unit is in bytes.",
         help: "Use a size such as -Xmx1g.",
     }
@@ -20,7 +19,7 @@ declare_rules! {
     fn heap_below_buffer() {
         name: "container/heap-below-buffer",
         code: JavaOptions,
-        severity: Error,
+        check: Error,
         message: "the heap is too small for the log cleaner's buffer (128 MiB by default), so \
                   the broker fails with OutOfMemoryError.",
         help: "Raise -Xmx, or lower log.cleaner.dedupe.buffer.size.",
@@ -29,7 +28,7 @@ declare_rules! {
     fn heap_small() {
         name: "container/heap-small",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether the node runs with such a small heap.",
         help: "Raise -Xmx.",
     }
@@ -37,7 +36,7 @@ declare_rules! {
     fn limit_too_small() {
         name: "container/limit-too-small",
         code: MemoryLimit,
-        severity: Error,
+        check: Error,
         message: "the node is OOM-killed at startup with this memory limit.",
         help: "Raise the limit to at least 1 GiB.",
     }
@@ -45,7 +44,7 @@ declare_rules! {
     fn limit_small() {
         name: "container/limit-small",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether the node runs with such a low memory limit.",
         advice: "Raise the memory limit to 1 GiB or more, or test the node under load.",
     }
@@ -53,7 +52,7 @@ declare_rules! {
     fn heap_above_limit() {
         name: "container/heap-above-limit",
         code: HeapAboveLimit,
-        severity: Note,
+        check: Note,
         message: "-Xmx exceeds this memory limit, so the node is OOM-killed if its heap grows.",
         help: "Lower -Xmx.",
     }
@@ -79,23 +78,23 @@ const ENOUGH_MEMORY: u64 = 256 * MIB;
 pub(super) fn check(
     container: &NodeContainer<'_>,
     jvm: &JvmOptions<'_>,
-    findings: &mut Vec<ConfigFinding>,
+    findings: &mut Vec<Diagnostic>,
 ) {
     if container.reference.is_some_and(|image| image.is_native) {
         let limit = container.runtime.memory_limit.as_ref();
         if let Some(limit) = limit.filter(|limit| limit.value < ENOUGH_MEMORY) {
-            findings.push(ConfigFinding::new(&limit.place, limit_small()));
+            findings.push(limit_small().at(&limit.place));
         }
         return;
     }
     let buffer = cleaner_buffer(container);
     if let Some(heap) = &jvm.max_heap {
         if heap.value < MIN_HEAP {
-            findings.push(ConfigFinding::new(&heap.place, heap_tiny()));
+            findings.push(heap_tiny().at(&heap.place));
         } else if heap.value <= buffer {
-            findings.push(ConfigFinding::new(&heap.place, heap_below_buffer()));
+            findings.push(heap_below_buffer().at(&heap.place));
         } else if heap.value < buffer.saturating_add(ENOUGH_HEAP) {
-            findings.push(ConfigFinding::new(&heap.place, heap_small()));
+            findings.push(heap_small().at(&heap.place));
         }
     }
     let Some(limit) = &container.runtime.memory_limit else {
@@ -120,7 +119,7 @@ pub(super) fn check(
     } else {
         return;
     };
-    findings.push(ConfigFinding::new(&limit.place, problem));
+    findings.push(problem.at(&limit.place));
 }
 
 /// Returns the size of the log cleaner's buffer, or 0 if there is none or the size is unknown.

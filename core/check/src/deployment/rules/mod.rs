@@ -17,12 +17,11 @@ pub(crate) mod writes;
 
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigFinding;
-
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use node_container::NodeContainer;
 
 /// Applies every rule.
-pub(super) fn check_all(container: &NodeContainer<'_>) -> Vec<ConfigFinding> {
+pub(super) fn check_all(container: &NodeContainer<'_>) -> Vec<Diagnostic> {
     let mut findings = Vec::new();
     let jvm = java::check(container, &mut findings);
     memory::check(container, &jvm, &mut findings);

@@ -4,10 +4,10 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem};
 use krabka_format_config::image_table::Image;
 use krabka_format_config::image_table::traits::ImageTraits;
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::filesystem::components;
 
 use super::node_container::{ConfigSource, NodeContainer};
@@ -17,7 +17,7 @@ declare_rules! {
     fn mount_not_checked(target: &str) {
         name: "container/mount-not-judged",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: how the files mounted at {target} affect startup.",
         advice: "Verify that the mount hides no file that the image needs, then accept the note.",
     }
@@ -25,7 +25,7 @@ declare_rules! {
     fn image_hidden(target: &str, hidden: StaticText) {
         name: "container/image-hidden",
         code: ImageHidden,
-        severity: Error,
+        check: Error,
         message: "the mount at {target} hides {hidden}, without which the container does not \
             start.",
         help: "Use a different mount path.",
@@ -56,7 +56,7 @@ const fn script_config_paths(image: Image) -> &'static [&'static str] {
     }
 }
 
-pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFinding>) {
+pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<Diagnostic>) {
     let Some(traits) = container.traits() else {
         return;
     };
@@ -64,7 +64,7 @@ pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFind
         let problem = check_hidden_files(target, mount, traits, container).or_else(|| {
             may_affect_startup(target, traits, container).then(|| mount_not_checked(target))
         });
-        findings.extend(problem.map(|problem| ConfigFinding::new(&mount.place, problem)));
+        findings.extend(problem.map(|problem: Diagnostic| problem.at(&mount.place)));
     }
 }
 
@@ -74,7 +74,7 @@ fn check_hidden_files(
     mount: &Mount,
     traits: &ImageTraits,
     container: &NodeContainer<'_>,
-) -> Option<ConfigProblem> {
+) -> Option<Diagnostic> {
     // Docker fills a new volume with the image's files.
     if mount.kind == VolumeKind::DockerVolume {
         return None;

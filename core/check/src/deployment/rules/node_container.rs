@@ -3,12 +3,12 @@
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 
-use krabka_format_config::finding::Place;
 use krabka_format_config::image_table::traits::ImageTraits;
 use krabka_format_config::images::Variable;
 use krabka_format_config::properties::entry::Entry;
 use krabka_format_config::properties::providers::Sources;
 use krabka_format_config::properties::review::Review;
+use krabka_format_formatter::internal::diagnostics::Place;
 
 use crate::container::mounts::Mounts;
 use crate::container::reference::KafkaImage;

@@ -3,9 +3,9 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::image_table::image::Image;
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::java::JvmOptions;
 use super::node_container::{ConfigSource, NodeContainer};
@@ -15,7 +15,7 @@ declare_rules! {
     fn port_no_number(user: StaticText) {
         name: "container/port-no-number",
         code: JavaOptions,
-        severity: Error,
+        check: Error,
         message: "Java refuses this port for {user}.",
         help: "Write a number up to 65535.",
     }
@@ -23,7 +23,7 @@ declare_rules! {
     fn port_of_listener(user: StaticText, port: u16, name: &str) {
         name: "container/port-of-listener",
         code: PortTaken,
-        severity: Error,
+        check: Error,
         message: "{user} uses port {port}, so the listener {name} cannot bind to it.",
         help: "Choose another port.",
     }
@@ -31,7 +31,7 @@ declare_rules! {
     fn port_of_jmx(port: u16) {
         name: "container/port-of-jmx",
         code: PortTaken,
-        severity: Error,
+        check: Error,
         message: "a Java agent and JMX both use port {port}.",
         help: "Give each its own port.",
     }
@@ -40,7 +40,7 @@ declare_rules! {
 pub(super) fn check(
     container: &NodeContainer<'_>,
     jvm: &JvmOptions<'_>,
-    findings: &mut Vec<ConfigFinding>,
+    findings: &mut Vec<Diagnostic>,
 ) {
     let mut jmx_ports = jvm.jmx_ports.clone();
     // Apache's and Confluent's start scripts override `JMX_PORT` with `KAFKA_JMX_PORT`.
@@ -68,7 +68,7 @@ pub(super) fn check(
         .map(|port| (StaticText("a Java agent"), port));
     for (owner, setting) in jmx.chain(agents) {
         let Ok(port) = setting.value.trim().parse::<u16>() else {
-            findings.push(ConfigFinding::new(&setting.place, port_no_number(owner)));
+            findings.push(port_no_number(owner).at(&setting.place));
             continue;
         };
         let partial = container
@@ -87,7 +87,7 @@ pub(super) fn check(
             }
             None => continue,
         };
-        let finding = ConfigFinding::new(&setting.place, problem);
+        let finding = problem.at(&setting.place);
         if !findings.contains(&finding) {
             findings.push(finding);
         }

@@ -3,9 +3,8 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::ConfigFinding;
 use krabka_format_config::image_table::utilities::{Presence, presence};
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::node_container::NodeContainer;
 use crate::container::reference::ImageVersion;
@@ -14,7 +13,7 @@ declare_rules! {
     fn probe_lacks_program(program: &str, right: &str) {
         name: "container/probe-lacks-program",
         code: ProbeFails,
-        severity: Error,
+        check: Error,
         message: "the image lacks {program}, so this probe never succeeds.",
         help: "Write {right}.",
         advice: "Use a program that the image has, with its full path. The finding suggests one.",
@@ -23,7 +22,9 @@ declare_rules! {
     fn healthcheck_lacks_program(program: &str, right: &str) {
         name: "container/healthcheck-lacks-program",
         code: NeverHealthy,
-        severity: DeploymentDefect,
+        format: Silent,
+        check: Defect,
+        doctor: Note,
         message: "the image lacks {program}, so the container never becomes healthy.",
         help: "Write {right}.",
         advice: "Use a program that the image has, with its full path. The finding suggests one.",
@@ -32,7 +33,7 @@ declare_rules! {
     fn probe_program_unknown(program: &str, right: &str) {
         name: "container/probe-program-unknown",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether this build of the image has {program}, which the probe runs.",
         help: "Write {right}.",
         advice: "Verify that the image has the program, or use the probe that the finding suggests.",
@@ -42,7 +43,7 @@ declare_rules! {
 /// A probe that works in every known image, since their start scripts need bash.
 const PORTABLE_PROBE: &str = "bash -c 'echo >/dev/tcp/localhost/PORT'";
 
-pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFinding>) {
+pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<Diagnostic>) {
     let Some(traits) = container.traits() else {
         return;
     };
@@ -73,7 +74,7 @@ pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFind
         } else {
             healthcheck_lacks_program(program, &suggestion)
         };
-        findings.push(ConfigFinding::new(&probe.command.place, problem));
+        findings.push(problem.at(&probe.command.place));
     }
 }
 

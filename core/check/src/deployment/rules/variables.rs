@@ -9,12 +9,11 @@ use alloc::vec::Vec;
 use core::cell::LazyCell;
 
 use krabka_format_config::definitions::{Definitions, Key, Scope};
-use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::image_table::image::Image;
 use krabka_format_config::images::key_without_prefix;
 use krabka_format_config::properties::node_environment::JAVA_OPTIONS;
-use krabka_format_config::rule::declare_rules;
 use krabka_format_formatter::Code;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 use krabka_format_formatter::internal::mask::HIDDEN;
 
 use super::node_container::{ConfigSource, NodeContainer};
@@ -23,7 +22,7 @@ declare_rules! {
     pub(super) fn value_needs(name: &str, variable: &str) {
         name: "container/value-needs",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the value of {name}, because {variable} is not available.",
         help: "For Compose, set the variable in the environment or in .env.",
     }
@@ -31,7 +30,7 @@ declare_rules! {
     fn variable_not_known(name: &str) {
         name: "container/variable-not-known",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: the effect of the variable {name} on the node.",
         advice: "Compare the name with the image's documentation. If it is right, accept the note.",
     }
@@ -39,7 +38,7 @@ declare_rules! {
     fn variable_of_no_key(name: &str) {
         name: "container/variable-of-no-key",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: {name} sets no key that Kafka is known to read.",
         help: "Correct the name, or remove the variable.",
     }
@@ -47,7 +46,7 @@ declare_rules! {
     fn variable_beside_file(name: &str) {
         name: "container/variable-beside-file",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: {name} sets no key, since the command passes a configuration file \
                   to Kafka.",
         help: "Set the key in that file.",
@@ -109,14 +108,14 @@ fn is_listed(names: &str, name: &str) -> bool {
     })
 }
 
-pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFinding>) {
+pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<Diagnostic>) {
     let image = container.reference.map(|reference| reference.image);
     let is_confluent_server = image == Some(Image::ConfluentServer);
     let words: LazyCell<BTreeSet<String>, _> = LazyCell::new(container.words);
     // A `VariableNotRead` note does not establish that the name it suggests is a valid key.
     let earlier = container.review.findings.iter();
     let key_findings = earlier.filter(|finding| finding.code() != Code::VariableNotRead);
-    let with_finding: BTreeSet<&Place> = key_findings.map(ConfigFinding::place).collect();
+    let with_finding: BTreeSet<&Place> = key_findings.map(Diagnostic::place).collect();
     for (name, assignment) in container.variables {
         let key = key_of(name).filter(|_| container.config_source != ConfigSource::File);
         let is_covered = key.as_deref().is_some_and(is_kafka_key)
@@ -147,7 +146,7 @@ pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFind
             None if may_be_wrapped_secret(name) => variable_not_known(HIDDEN),
             None => variable_not_known(name),
         };
-        findings.push(ConfigFinding::new(&place, problem));
+        findings.push(problem.at(&place));
     }
 }
 

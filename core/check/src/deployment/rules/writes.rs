@@ -3,13 +3,12 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, ConfigProblem, Place};
 use krabka_format_config::image_table::image::Image;
 use krabka_format_config::image_table::traits::{ImageTraits, Writers};
 use krabka_format_config::properties::storage::{NamedPath, Storage};
-use krabka_format_config::rule::{StaticText, declare_rules};
+use krabka_format_config::rule::StaticText;
 use krabka_format_formatter::filesystem::ErrorKind;
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, Place, declare_rules};
 use krabka_format_formatter::internal::filesystem::{components, is_below, join};
 
 use super::node_container::{ConfigSource, NodeContainer};
@@ -21,7 +20,7 @@ declare_rules! {
     fn named_user_refused(name: StaticText, uid: Detail<'_>) {
         name: "container/named-user-refused",
         code: UserRefused,
-        severity: Error,
+        check: Error,
         message: "the image has the non-numeric user {name}, so Kubernetes cannot verify \
                   runAsNonRoot and does not start the container.",
         help: "Add runAsUser: {uid}.",
@@ -30,7 +29,7 @@ declare_rules! {
     fn root_refused() {
         name: "container/root-refused",
         code: UserRefused,
-        severity: Error,
+        check: Error,
         message: "Kubernetes does not start a container with runAsNonRoot and runAsUser: 0.",
         help: "Remove one of the two settings.",
     }
@@ -38,7 +37,7 @@ declare_rules! {
     fn user_not_known() {
         name: "container/user-not-known",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether the image has a numeric user, as runAsNonRoot requires.",
         help: "Add runAsUser.",
     }
@@ -46,7 +45,7 @@ declare_rules! {
     fn root_read_only(purpose: StaticText, path: &str) {
         name: "container/root-read-only",
         code: NotWritable,
-        severity: Error,
+        check: Error,
         message: "{purpose} in {path}, which this setting makes read-only.",
         help: "Remove the setting, or mount a writable volume there.",
     }
@@ -54,7 +53,7 @@ declare_rules! {
     fn mount_read_only(purpose: StaticText, path: &str) {
         name: "container/mount-read-only",
         code: NotWritable,
-        severity: Error,
+        check: Error,
         message: "{purpose} in {path}, but this mount is read-only.",
         help: "Mount a writable volume there, and other files elsewhere.",
     }
@@ -62,7 +61,7 @@ declare_rules! {
     fn user_cannot_write(purpose: StaticText, path: &str, uid: Detail<'_>) {
         name: "container/user-cannot-write",
         code: NotWritable,
-        severity: Error,
+        check: Error,
         message: "{purpose} in {path}, which this user cannot write to.",
         help: "Run the container as the image's user, {uid}.",
     }
@@ -70,7 +69,7 @@ declare_rules! {
     fn group_cannot_write(purpose: StaticText, path: &str) {
         name: "container/group-cannot-write",
         code: NotWritable,
-        severity: Error,
+        check: Error,
         message: "{purpose} in {path}, which only group 0 can write to.",
         help: "Run the container with that group.",
     }
@@ -78,7 +77,7 @@ declare_rules! {
     fn path_of_root(purpose: StaticText, path: &str, data: StaticText) {
         name: "container/path-of-root",
         code: NotWritable,
-        severity: Error,
+        check: Error,
         message: "{purpose} in {path}, which only root can create in this image.",
         help: "For a new node, choose a path in {data}.",
     }
@@ -86,7 +85,7 @@ declare_rules! {
     fn write_not_known(purpose: StaticText, path: &str) {
         name: "container/write-not-known",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: {purpose} in {path}, which may not be writable by the container's \
                   user.",
         advice: "Verify that the container's user can write to this path.",
@@ -95,7 +94,7 @@ declare_rules! {
     fn path_relative(purpose: StaticText) {
         name: "container/path-relative",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: {purpose} in a relative path.",
         help: "Use an absolute path.",
     }
@@ -103,7 +102,7 @@ declare_rules! {
     fn claim_of_root(uid: Detail<'_>) {
         name: "container/claim-of-root",
         code: VolumeOfRoot,
-        severity: Note,
+        check: Note,
         message: "a new PVC belongs to root in most storage classes, so the node cannot write to \
                   it.",
         help: "Set fsGroup: {uid} in the pod's securityContext.",
@@ -112,7 +111,7 @@ declare_rules! {
     fn host_path_of_root(uid: Detail<'_>) {
         name: "container/host-path-of-root",
         code: VolumeOfRoot,
-        severity: Note,
+        check: Note,
         message: "a new hostPath belongs to root, regardless of fsGroup, so the node cannot \
                   write to it.",
         help: "Change the directory's owner to user {uid}.",
@@ -121,7 +120,7 @@ declare_rules! {
     fn directory_of_root(uid: Detail<'_>) {
         name: "container/directory-of-root",
         code: VolumeOfRoot,
-        severity: Note,
+        check: Note,
         message: "this directory is missing, and Docker on Linux creates it as root, so the node \
                   cannot write to it.",
         help: "Create the directory, owned by user {uid}.",
@@ -130,7 +129,7 @@ declare_rules! {
     fn lost_and_found(path: &str) {
         name: "container/lost-and-found",
         code: LostAndFound,
-        severity: Note,
+        check: Note,
         message: "the log directory {path} is the root of this PVC. On ext4 it contains \
                   lost+found, which keeps a broker from starting.",
         help: "For a new node, add a subPath.",
@@ -151,17 +150,17 @@ struct RequiredWrite<'a> {
     is_assumed: bool,
 }
 
-pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFinding>) {
+pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<Diagnostic>) {
     findings.extend(check_run_as_non_root(container));
     // Report only the first error: it stops the node, and later ones often have the same cause.
     let mut note = None;
     for write in required_writes(container) {
         match check_write(&write, container) {
-            Some(error) if !error.severity().is_note() && write.is_assumed => {
+            Some(error) if error.is_fatal() && write.is_assumed => {
                 let problem = write_not_known(write.purpose, write.path);
-                note = Some(ConfigFinding::new(error.place(), problem));
+                note = Some(problem.at(error.place()));
             }
-            Some(error) if !error.severity().is_note() => return findings.push(error),
+            Some(error) if error.is_fatal() => return findings.push(error),
             Some(finding) if finding.is_not_checked() => note = Some(finding),
             finding => note = note.or(finding),
         }
@@ -171,7 +170,7 @@ pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFind
 }
 
 /// Checks `runAsNonRoot`, which the kubelet can verify only for a numeric user.
-fn check_run_as_non_root(container: &NodeContainer<'_>) -> Option<ConfigFinding> {
+fn check_run_as_non_root(container: &NodeContainer<'_>) -> Option<Diagnostic> {
     let security = &container.runtime.security;
     let place = security.run_as_non_root.as_ref()?;
     let problem = match (&security.user, container.reference) {
@@ -189,7 +188,7 @@ fn check_run_as_non_root(container: &NodeContainer<'_>) -> Option<ConfigFinding>
             }
         }
     };
-    Some(ConfigFinding::new(place, problem))
+    Some(problem.at(place))
 }
 
 fn required_writes<'a>(container: &'a NodeContainer<'_>) -> Vec<RequiredWrite<'a>> {
@@ -238,10 +237,10 @@ fn required_writes<'a>(container: &'a NodeContainer<'_>) -> Vec<RequiredWrite<'a
     writes
 }
 
-fn check_write(write: &RequiredWrite<'_>, container: &NodeContainer<'_>) -> Option<ConfigFinding> {
+fn check_write(write: &RequiredWrite<'_>, container: &NodeContainer<'_>) -> Option<Diagnostic> {
     let RequiredWrite { purpose, path, .. } = *write;
     if !path.starts_with('/') {
-        return Some(ConfigFinding::new(&write.place, path_relative(purpose)));
+        return Some(path_relative(purpose).at(&write.place));
     }
     if container.mounts.may_be_incomplete {
         // The unknown mounts are already reported.
@@ -258,7 +257,7 @@ fn check_write(write: &RequiredWrite<'_>, container: &NodeContainer<'_>) -> Opti
     if let Some(place) = &container.runtime.security.read_only_root
         && image_volume.is_none()
     {
-        return Some(ConfigFinding::new(place, root_read_only(purpose, path)));
+        return Some(root_read_only(purpose, path).at(place));
     }
     check_write_in_image(write, path, container)
 }
@@ -267,10 +266,10 @@ fn check_write_on_mount(
     write: &RequiredWrite<'_>,
     mounted: &MountedPath<'_>,
     container: &NodeContainer<'_>,
-) -> Option<ConfigFinding> {
+) -> Option<Diagnostic> {
     let mount = mounted.mount;
     let runtime = container.runtime;
-    let at_mount = |problem: ConfigProblem| Some(ConfigFinding::new(&mount.place, problem));
+    let at_mount = |problem: Diagnostic| Some(problem.at(&mount.place));
     if mount.is_read_only {
         return at_mount(mount_read_only(write.purpose, write.path));
     }
@@ -304,7 +303,7 @@ fn check_write_in_image(
     write: &RequiredWrite<'_>,
     path: &str,
     container: &NodeContainer<'_>,
-) -> Option<ConfigFinding> {
+) -> Option<Diagnostic> {
     let traits = container.traits()?;
     let security = &container.runtime.security;
     let writers = traits.writers(path);
@@ -323,7 +322,7 @@ fn check_write_in_image(
         Some(_) => user_cannot_write(write.purpose, write.path, &traits.user.uid),
         None => path_of_root(write.purpose, write.path, StaticText(traits.data.path)),
     };
-    Some(ConfigFinding::new(place, problem))
+    Some(problem.at(place))
 }
 
 /// Returns whether a path would have to be created in a directory that belongs to root in each
@@ -342,7 +341,7 @@ fn needs_root_to_create(path: &str, traits: &ImageTraits) -> bool {
 
 /// Reports a log directory at the root of a PVC, where ext4 has `lost+found`. A broker parses each
 /// subdirectory name as a partition, and fails on that one (`LogManager.loadLogs`).
-fn check_lost_and_found(container: &NodeContainer<'_>) -> Option<ConfigFinding> {
+fn check_lost_and_found(container: &NodeContainer<'_>) -> Option<Diagnostic> {
     if !container.is_broker() || container.runtime.removes_lost_and_found {
         return None;
     }
@@ -353,7 +352,7 @@ fn check_lost_and_found(container: &NodeContainer<'_>) -> Option<ConfigFinding> 
         .flat_map(|storage| &storage.log_dirs);
     paths.find_map(|path| {
         let mounted = container.mounts.find(path)?;
-        let finding = || ConfigFinding::new(&mounted.mount.place, lost_and_found(path));
+        let finding = || lost_and_found(path).at(&mounted.mount.place);
         mounted.is_root_of_pvc().then(finding)
     })
 }

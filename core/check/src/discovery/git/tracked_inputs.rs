@@ -6,9 +6,9 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_config::properties::Refusal;
 use krabka_format_config::properties::providers::Sources;
 use krabka_format_formatter::filesystem::{Fault, Filesystem};
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::filesystem::clean;
 use krabka_format_formatter::internal::flags::Command;
 use zeroize::Zeroize as _;
@@ -100,7 +100,7 @@ impl Sources for TrackedInputs<'_> {
 }
 
 impl Formatter for TrackedInputs<'_> {
-    fn first_format(&self, format: &FirstFormat<'_>) -> Result<Option<FirstRun>, Refusal> {
+    fn first_format(&self, format: &FirstFormat<'_>) -> Result<Option<FirstRun>, Diagnostic> {
         self.all.first_format(format)
     }
 

@@ -5,11 +5,11 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use krabka_format_config::finding::{ConfigFinding, Place};
 use krabka_format_config::properties::address::UNKNOWN_HOST;
 use krabka_format_config::properties::entry::Entry;
 use krabka_format_config::properties::keys::{NODE_ID, ROLES};
 use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place};
 use zeroize::Zeroizing;
 
 use super::script::{Script, ScriptStep};
@@ -69,7 +69,7 @@ pub(super) struct InitEmulator<'a> {
     pub(super) mounts: &'a Mounts,
     pub(super) pod_name: &'a str,
     pub(super) entries: Vec<Entry>,
-    pub(super) not_checked_notes: Vec<ConfigFinding>,
+    pub(super) not_checked_notes: Vec<Diagnostic>,
 }
 
 /// Returns whether a value has no character that is special to `sed` or to Java.
@@ -92,10 +92,8 @@ fn split_list(list: &str) -> impl Iterator<Item = &str> {
 impl<'a> InitEmulator<'a> {
     /// Adds a "not checked" note that names the missing input.
     pub(super) fn note_missing(&mut self, what: &'static str) {
-        self.not_checked_notes.push(ConfigFinding::new(
-            self.place,
-            chart_needs(StaticText(what)),
-        ));
+        self.not_checked_notes
+            .push(chart_needs(StaticText(what)).at(self.place));
     }
 
     fn value(&self, name: &str) -> Option<&'a PartialText> {

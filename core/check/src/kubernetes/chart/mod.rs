@@ -11,8 +11,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::definitions::{Key, Scope};
-use krabka_format_config::finding::ConfigFinding;
-use krabka_format_config::rule::declare_rules;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::variables::{Environment, PodContext};
 use crate::container::mounted;
@@ -29,7 +28,7 @@ declare_rules! {
     fn chart_script_unknown() {
         name: "deployment/chart-script-unknown",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: this init container, whose script is not from versions 26 to 32 \
                   of Bitnami's chart, or has extra steps.",
         advice: "Copy the generated server.properties out of a pod, and check that file.",
@@ -74,7 +73,7 @@ impl InitContainer<'_> {
         &self,
         node_mounts: &Mounts,
         context: PodContext<'_>,
-    ) -> Result<Option<ChartConfig>, ConfigFinding> {
+    ) -> Result<Option<ChartConfig>, Diagnostic> {
         let is_shared = |own, path| {
             self.mounts
                 .storage_id(own)
@@ -108,7 +107,7 @@ impl InitContainer<'_> {
             init.initial_voters(script)
         } else {
             init.not_checked_notes
-                .push(ConfigFinding::new(place, chart_script_unknown()));
+                .push(chart_script_unknown().at(place));
             init.run_unknown();
             is_complete = !texts.iter().any(|text| mentions_extra_key(text));
             None

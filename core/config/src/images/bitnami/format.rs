@@ -1,19 +1,20 @@
 //! Simulates how Bitnami's script chooses the cluster id and the quorum flags for its format
 //! (`kafka_kraft_storage_initialize`).
 
+use krabka_format_formatter::internal::diagnostics::declare_rules;
+
 use super::generation::ScriptGeneration;
 use super::names::{
     BOOTSTRAP_SERVERS, CLUSTER_IDS, DEFAULT_BOOTSTRAP_SERVER, INITIAL_CONTROLLERS, KRAFT_VERSION,
     SKIP_FORMAT, VOTERS, is_controller, is_yes,
 };
 use crate::images::shell::{ScriptState, some_builds_need};
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn flag_beside_voters() {
         name: "images/flag-beside-voters",
         code: StartScript,
-        severity: Error,
+        check: Error,
         message: "the image's start script fails: it formats with --standalone or \
                   --initial-controllers, which Kafka refuses if controller.quorum.voters is set.",
         help: "Set KAFKA_KRAFT_VERSION=0.",
@@ -22,7 +23,7 @@ declare_rules! {
     fn only_dynamic() {
         name: "images/only-dynamic",
         code: StartScript,
-        severity: Error,
+        check: Error,
         message: "the image's start script fails: it formats with --standalone or \
                   --initial-controllers, which Kafka refuses if controller.quorum.voters is set.",
         help: "Set KAFKA_KRAFT_VERSION=0, which the images read from 4.2 on.",
@@ -31,7 +32,7 @@ declare_rules! {
     fn may_be_dynamic() {
         name: "images/may-be-dynamic",
         code: StartScriptVaries,
-        severity: Note,
+        check: Note,
         message: "the image's start script may format a dynamic quorum although \
                   controller.quorum.voters is set, which Kafka refuses from 4.1.1 on.",
         help: "Set KAFKA_KRAFT_VERSION=0, which the images read from 4.2 on.",

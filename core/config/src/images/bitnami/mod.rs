@@ -16,9 +16,9 @@ use super::misnamed::{self, Misnamed};
 use super::shell::{ScriptState, known_value, some_builds_need};
 use super::stock_config;
 use crate::definitions::{Key, Scope};
-use crate::finding::ConfigFinding;
 use crate::properties::keys;
 use generation::ScriptGeneration;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use names::{
     ADVERTISED, BROKER_ID, CLUSTER_IDS, CONFIG, CONTROLLER_NAMES, LISTENERS, MOUNTED_CONFIG,
     NODE_ID, PREFIX, PROTOCOL_MAP, ROLES, VOTERS,
@@ -27,7 +27,7 @@ use names::{
 const SCRIPTS: &str = "/opt/bitnami/scripts";
 const DATA: &str = "/bitnami/kafka/data";
 
-pub(super) fn run(shell: &mut ScriptState<'_>) -> Result<(), ConfigFinding> {
+pub(super) fn run(shell: &mut ScriptState<'_>) -> Result<(), Diagnostic> {
     // A mount may replace the scripts, so only the `KAFKA_CFG_*` variables are translated.
     if shell.container.has_mount_under(SCRIPTS) {
         shell.result.is_complete = false;
@@ -73,7 +73,7 @@ pub(super) fn run(shell: &mut ScriptState<'_>) -> Result<(), ConfigFinding> {
 
 /// Simulates the builds before 3.5.2. Their defaults vary, so the result is complete only if the
 /// variables set all essential keys, and use neither TLS nor SASL.
-fn run_early(shell: &mut ScriptState<'_>) -> Result<(), ConfigFinding> {
+fn run_early(shell: &mut ScriptState<'_>) -> Result<(), Diagnostic> {
     let is_plain = |name| {
         let text = shell.text(name);
         text.is_some_and(|text| !text.contains("SSL") && !text.contains("SASL"))
@@ -122,7 +122,7 @@ fn find_misnamed(shell: &ScriptState<'_>) -> Vec<Misnamed> {
 }
 
 /// Writes the variables last, so that they win (`kafka_configure_from_environment_variables`).
-fn write_config(shell: &mut ScriptState<'_>) -> Result<(), ConfigFinding> {
+fn write_config(shell: &mut ScriptState<'_>) -> Result<(), Diagnostic> {
     for mut variable in shell.with_prefix(PREFIX) {
         // The script passes each value through `sed`, which interprets these characters. Such a
         // value is therefore unknown.

@@ -3,16 +3,16 @@
 
 use alloc::format;
 
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
+
 use super::generation::ScriptGeneration;
-use crate::finding::ConfigFinding;
 use crate::images::shell::ScriptState;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn alias_overrides(alias: &str, name: &str) {
         name: "images/alias-overrides",
         code: RepeatedKey,
-        severity: Note,
+        check: Note,
         message: "{alias} overrides {name}, which has a different value.",
         help: "Remove the unwanted variable. A node that has run must keep its id and its directories.",
     }
@@ -133,7 +133,7 @@ pub(super) fn is_yes(text: &str) -> bool {
 }
 
 /// Applies the `NAME_FILE` variables and the defaults, which is the script's first step.
-pub(super) fn read_files(shell: &mut ScriptState<'_>) -> Result<(), ConfigFinding> {
+pub(super) fn read_files(shell: &mut ScriptState<'_>) -> Result<(), Diagnostic> {
     for (name, default) in FILE_BACKED_VARIABLES {
         read_file(shell, name)?;
         shell.set_default(name, default);
@@ -196,7 +196,7 @@ pub(super) fn resolve(shell: &mut ScriptState<'_>) {
 }
 
 /// Sets a variable to the content of the file that `NAME_FILE` names.
-fn read_file(shell: &mut ScriptState<'_>, name: &str) -> Result<(), ConfigFinding> {
+fn read_file(shell: &mut ScriptState<'_>, name: &str) -> Result<(), Diagnostic> {
     let file = format!("{name}_FILE");
     if shell.may_have_value(&file) {
         let content = shell.text(&file).map(|path| shell.read_text(path, &file));

@@ -1,16 +1,17 @@
 //! The default passwords of Bitnami's image (`kafka-env.sh`). They are publicly known, so they are
 //! applied only for versions whose image certainly has them, and never written to a file (INV-17).
 
+use krabka_format_formatter::internal::diagnostics::declare_rules;
+
 use super::names::{BROKER_PASSWORD, CONTROLLER_PASSWORD, PASSWORDS, USERS};
 use crate::images::shell::ScriptState;
 use crate::properties::dialect::Dialect;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn default_password(name: &str) {
         name: "images/default-password",
         code: DefaultPassword,
-        severity: Note,
+        check: Note,
         message: "{name} is not set, so a login uses this image's publicly known default \
                   password.",
         help: "Set the variable.",
@@ -19,7 +20,7 @@ declare_rules! {
     fn password_missing(name: &str) {
         name: "images/password-missing",
         code: PasswordMissing,
-        severity: Note,
+        check: Note,
         message: "{name} is not set, and only images up to Kafka 4.1 are known to have a default, \
             which is public and never written. The logins that need it are left out.",
         help: "Set the variable.",

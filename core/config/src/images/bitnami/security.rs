@@ -4,6 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use zeroize::Zeroizing;
 
 use super::names::{
@@ -12,15 +13,14 @@ use super::names::{
     TRUSTSTORE, USERS,
 };
 use super::passwords;
-use crate::finding::ConfigFinding;
 use crate::images::shell::{ScriptState, VariableValue, known_value};
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 
 declare_rules! {
     fn lists_differ() {
         name: "images/lists-differ",
         code: StartScript,
-        severity: Error,
+        check: Error,
         message: "the image's start script fails: KAFKA_CLIENT_USERS and KAFKA_CLIENT_PASSWORDS \
                   differ in length.",
         advice: "List one password for each user.",
@@ -29,7 +29,7 @@ declare_rules! {
     fn not_one_of(name: &str, allowed: StaticText) {
         name: "images/not-one-of",
         code: StartScript,
-        severity: Error,
+        check: Error,
         message: "the image's start script fails: {name} must be one of: {allowed}.",
         advice: "Set the variable to one of the listed values.",
     }
@@ -78,7 +78,7 @@ impl Peer {
     }
 }
 
-pub(super) fn configure(shell: &mut ScriptState<'_>) -> Result<(), ConfigFinding> {
+pub(super) fn configure(shell: &mut ScriptState<'_>) -> Result<(), Diagnostic> {
     validate(shell);
     let Some(map) = shell.text(PROTOCOL_MAP) else {
         // With an unknown protocol map, any listener may get TLS or SASL settings.
@@ -165,7 +165,7 @@ fn set_from_variable(shell: &mut ScriptState<'_>, key: &str, name: &str) {
 }
 
 /// Points Kafka to the stores in the folder `certs` (`kafka_configure_ssl`).
-fn configure_tls(shell: &mut ScriptState<'_>) -> Result<(), ConfigFinding> {
+fn configure_tls(shell: &mut ScriptState<'_>) -> Result<(), Diagnostic> {
     set_from_variable(shell, "ssl.client.auth", CLIENT_AUTH);
     set_from_variable(shell, "ssl.keystore.type", TLS_TYPE);
     set_from_variable(shell, "ssl.truststore.type", TLS_TYPE);
@@ -204,7 +204,7 @@ fn configure_tls(shell: &mut ScriptState<'_>) -> Result<(), ConfigFinding> {
 
 /// Returns the path of a file in `certs`. The script copies a mounted file, but this program refers
 /// to it where it is.
-fn certificate_path(shell: &ScriptState<'_>, file: &str) -> Result<String, ConfigFinding> {
+fn certificate_path(shell: &ScriptState<'_>, file: &str) -> Result<String, Diagnostic> {
     let mounted = format!("{MOUNTED_CONFIG}/certs/{file}");
     Ok(match shell.file(&mounted)? {
         Some(_) => mounted,
@@ -212,17 +212,14 @@ fn certificate_path(shell: &ScriptState<'_>, file: &str) -> Result<String, Confi
     })
 }
 
-fn truststore_path(
-    shell: &ScriptState<'_>,
-    default: &str,
-) -> Result<Option<String>, ConfigFinding> {
+fn truststore_path(shell: &ScriptState<'_>, default: &str) -> Result<Option<String>, Diagnostic> {
     match shell.text(TRUSTSTORE) {
         Some("") => certificate_path(shell, default).map(Some),
         path => Ok(path.map(Into::into)),
     }
 }
 
-fn has_jaas_file(shell: &ScriptState<'_>) -> Result<bool, ConfigFinding> {
+fn has_jaas_file(shell: &ScriptState<'_>) -> Result<bool, Diagnostic> {
     for directory in [MOUNTED_CONFIG, CONFIG] {
         let path = format!("{directory}/kafka_jaas.conf");
         if shell.container.may_mount(&path) || shell.file(&path)?.is_some() {

@@ -1,15 +1,16 @@
 //! Simulates how Bitnami's script validates the roles and listeners (`kafka_validate`).
 
+use krabka_format_formatter::internal::diagnostics::declare_rules;
+
 use super::format;
 use super::names::{CONTROLLER_NAMES, LISTENERS, NODE_ID, ROLES, is_controller, is_yes};
 use crate::images::shell::ScriptState;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn both_modes() {
         name: "images/both-modes",
         code: StartScript,
-        severity: Error,
+        check: Error,
         message: "the image's start script fails: a KRaft node may set \
                   KAFKA_CFG_ZOOKEEPER_CONNECT only during a migration.",
         help: "Remove the variable.",
@@ -18,7 +19,7 @@ declare_rules! {
     fn several_controller_listeners() {
         name: "images/several-controller-listeners",
         code: StartScript,
-        severity: Error,
+        check: Error,
         message: "the image's start script fails: it accepts only one name in \
                   KAFKA_CFG_CONTROLLER_LISTENER_NAMES.",
         help: "List one name, or mount a server.properties.",
@@ -27,7 +28,7 @@ declare_rules! {
     fn colons_in_host() {
         name: "images/colons-in-host",
         code: StartScript,
-        severity: Error,
+        check: Error,
         message: "the image's start script fails: it cannot parse the port after the host [::] \
                   in KAFKA_CFG_LISTENERS.",
         help: "Leave the host empty.",

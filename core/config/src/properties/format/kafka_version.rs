@@ -1,7 +1,6 @@
 //! The errors and warnings of `--kafka-version`.
 
-use krabka_format_formatter::Note;
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 use krabka_format_formatter::internal::features::{FinalizedFeatures, KafkaVersionError};
 use krabka_format_formatter::internal::shown::Refused;
 
@@ -9,8 +8,7 @@ use super::levels::several_directories;
 use super::settings::cluster_id_malformed;
 use crate::properties::dialect::Dialect;
 use crate::properties::node::NodeConfig;
-use crate::properties::refusal::Refusal;
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 
 declare_rules! {
     #[expect(
@@ -20,7 +18,7 @@ declare_rules! {
     fn version_later() {
         name: "command/version-later",
         code: Usage,
-        severity: Error,
+        check: Error,
         message: "The node's Kafka is newer than this program knows.",
         advice: "To bootstrap a cluster, pass --release-version with a known version, and raise \
                  the feature levels with kafka-features once the cluster runs.",
@@ -29,7 +27,9 @@ declare_rules! {
     fn version_not_installed(named: &str, installed: StaticText, level: Detail<'_>) {
         name: "command/version-not-installed",
         code: NeedsLaterKafka,
-        severity: Warning,
+        format: Warn,
+        check: Strict,
+        doctor: Note,
         message: "--kafka-version is {named}, but the installed jars are those of Kafka \
                   {installed}, which does not start with {level}.",
         help: "Pass --kafka-version {installed}, or upgrade Kafka first.",
@@ -38,7 +38,7 @@ declare_rules! {
     fn only_static_quorum(release: StaticText) {
         name: "command/only-static-quorum",
         code: Usage,
-        severity: Error,
+        check: Error,
         message: "Kafka {release} has no dynamic quorum.",
         help: "Leave out --standalone, --initial-controllers and --no-initial-controllers, and \
             set controller.quorum.voters on the node.",
@@ -46,19 +46,15 @@ declare_rules! {
 }
 
 /// Words the error with the command line's flags, or as Kafka's tool does.
-impl From<KafkaVersionError> for Refusal {
-    fn from(error: KafkaVersionError) -> Self {
-        match error {
-            KafkaVersionError::ClusterId { text, cause, .. } => {
-                cluster_id_malformed(&Refused(&text), &cause).into()
-            }
-            KafkaVersionError::DynamicQuorum { release, .. } => {
-                only_static_quorum(StaticText(release)).into()
-            }
-            KafkaVersionError::Feature(error) => Self::new(error.code(), error),
-            KafkaVersionError::SeveralDirectories { version, first, .. } => {
-                several_directories(&version, StaticText(first)).into()
-            }
+pub(super) fn describe(error: KafkaVersionError) -> Diagnostic {
+    match error {
+        KafkaVersionError::ClusterId { text, cause, .. } => {
+            cluster_id_malformed(&Refused(&text), &cause)
+        }
+        KafkaVersionError::DynamicQuorum { release, .. } => only_static_quorum(StaticText(release)),
+        KafkaVersionError::Feature(error) => Diagnostic::new(error.code(), error),
+        KafkaVersionError::SeveralDirectories { version, first, .. } => {
+            several_directories(&version, StaticText(first))
         }
     }
 }
@@ -71,12 +67,11 @@ impl NodeConfig {
         features: &FinalizedFeatures,
         named: &str,
         installed: Dialect,
-    ) -> Option<Note> {
+    ) -> Option<Diagnostic> {
         let (feature, level) = installed
             .release
             .unsupported_level(features, self.is_unstable)?;
         let installed = StaticText(installed.release.name());
-        let problem = version_not_installed(named, installed, &feature.at(level));
-        Some(Note::new(problem.code(), problem.text()).into_warning())
+        Some(version_not_installed(named, installed, &feature.at(level)))
     }
 }

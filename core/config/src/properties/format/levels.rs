@@ -4,23 +4,22 @@
 use alloc::vec::Vec;
 
 use krabka_format_formatter::features::Feature;
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 use krabka_format_formatter::internal::features::{FeatureError, FinalizedFeatures};
 use krabka_format_formatter::internal::format::FormatError;
 use krabka_format_formatter::internal::shown::Refused;
 
 use super::command::FormatCommand;
-use crate::finding::ConfigProblem;
+use super::kafka_version;
 use crate::properties::dialect::Dialect;
 use crate::properties::node::NodeConfig;
-use crate::properties::refusal::Refusal;
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 
 declare_rules! {
     pub(super) fn several_directories(version: Detail<'_>, first: StaticText) {
         name: "command/several-directories",
         code: Usage,
-        severity: Error,
+        check: Error,
         message: "Invalid configuration for metadata version: requirement failed: Multiple log \
             directories (aka JBOD) are not supported in the current MetadataVersion {version}. \
             Need {first} or higher",
@@ -30,7 +29,7 @@ declare_rules! {
     fn feature_unsupported(name: Detail<'_>, supported: &str) {
         name: "command/feature-unsupported",
         code: UnknownFeature,
-        severity: Error,
+        check: Error,
         message: "Unsupported feature: {name}. Supported features are: {supported}",
         advice: "Pass one of the supported names to --feature.",
     }
@@ -38,7 +37,7 @@ declare_rules! {
     fn level_0_with_flag() {
         name: "command/level-0-with-flag",
         code: QuorumModeMismatch,
-        severity: Error,
+        check: Error,
         message: "Cannot set kraft.version to 0 if KIP-853 configuration is present.",
         help: "Try removing the --feature flag for kraft.version.",
     }
@@ -46,7 +45,7 @@ declare_rules! {
     fn level_0_without_voters() {
         name: "command/level-0-without-voters",
         code: QuorumModeMismatch,
-        severity: Error,
+        check: Error,
         message: "Cannot set kraft.version to 0 if controller.quorum.voters is empty and one of \
             the flags --standalone, --initial-controllers, or --no-initial-controllers is used.",
         help: "For dynamic controllers support, try removing the --feature flag for kraft.version.",
@@ -55,7 +54,7 @@ declare_rules! {
     fn level_needs_flag(level: i16) {
         name: "command/level-needs-flag",
         code: QuorumModeMismatch,
-        severity: Error,
+        check: Error,
         message: "Cannot set kraft.version to {level} unless KIP-853 configuration is present.",
         help: "Try removing the --feature flag for kraft.version.",
     }
@@ -63,7 +62,7 @@ declare_rules! {
     fn level_needs_dynamic_quorum(level: i16) {
         name: "command/level-needs-dynamic-quorum",
         code: QuorumModeMismatch,
-        severity: Error,
+        check: Error,
         message: "Cannot set kraft.version to {level} unless controller.quorum.voters is empty \
             and one of the flags --standalone, --initial-controllers, or --no-initial-controllers \
             is used.",
@@ -79,35 +78,37 @@ impl FormatCommand<'_> {
         &self,
         config: &NodeConfig,
         features: &FinalizedFeatures,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), Diagnostic> {
         let data_directories = if config.roles.is_broker {
             config.storage.log_dirs.len()
         } else {
             0
         };
         let kafka = self.kafka.dialect.assumed_version();
-        Ok(kafka.check_levels(features, data_directories)?)
+        kafka
+            .check_levels(features, data_directories)
+            .map_err(kafka_version::describe)
     }
 
     /// Converts a format error into a refusal, worded as in this Kafka version.
-    pub fn refusal(&self, error: &FormatError) -> Refusal {
+    pub fn refusal(&self, error: &FormatError) -> Diagnostic {
         let code = error.code();
         if let FormatError::Feature(cause) = error {
             let problem = version_specific_problem(self.kafka.dialect, cause);
-            return problem.map_or_else(|| Refusal::new(code, error), Refusal::from);
+            return problem.unwrap_or_else(|| Diagnostic::new(code, error));
         }
-        let refusal = Refusal::new(code, error);
+        let refusal = Diagnostic::new(code, error);
         if error.is_also_refused_by_kafka() {
             refusal
         } else {
-            refusal.only_ours()
+            refusal.stricter_than_kafka()
         }
     }
 }
 
 /// Returns this version's message for an error whose wording differs between Kafka versions
 /// (`Formatter.effectiveKRaftFeatureLevel`, `Formatter.calculateEffectiveFeatureLevels`).
-fn version_specific_problem(dialect: Dialect, error: &FeatureError) -> Option<ConfigProblem> {
+fn version_specific_problem(dialect: Dialect, error: &FeatureError) -> Option<Diagnostic> {
     let flag_selects_quorum = !dialect.has_quorum_in_config();
     Some(match error {
         FeatureError::DynamicQuorumAtKRaftVersion0 if flag_selects_quorum => level_0_with_flag(),

@@ -3,7 +3,7 @@
 mod command;
 pub(crate) mod kafka_version;
 pub(crate) mod levels;
-mod notes;
+pub(crate) mod notes;
 pub(crate) mod restart;
 pub(crate) mod settings;
 #[cfg(test)]

@@ -4,18 +4,17 @@
 //! rerun can therefore fall back to checking only the directories and their ids.
 
 use krabka_format_formatter::ids::{GivenClusterId, NodeId};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::format::RawSettings;
 
 use super::command::{FormatCommand, StoredIds};
-use crate::properties::refusal::Refusal;
 use crate::properties::storage::{Storage, is_unresolved};
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn other_ids(path: &str, node_id: i32, cluster_id: &str) {
         name: "command/other-ids",
         code: ClusterIdMismatch,
-        severity: Error,
+        check: Error,
         message: "the ids in {path} do not match this command: it belongs to node {node_id} of \
                   cluster {cluster_id}.",
         advice: "Check that the right disk is mounted. If it is, use the ids in its meta.properties.",
@@ -25,8 +24,8 @@ declare_rules! {
 impl FormatCommand<'_> {
     /// Returns the settings with which a rerun continues despite `refusal`. Returns `None` if this
     /// Kafka version is known to refuse too, because the node then cannot start anyway.
-    pub fn despite(&self, refusal: &Refusal, storage: &Storage) -> Option<RawSettings> {
-        if refusal.is_confirmed_for(self.kafka.dialect) {
+    pub fn despite(&self, refusal: &Diagnostic, storage: &Storage) -> Option<RawSettings> {
+        if self.kafka.dialect.also_refuses(refusal) {
             return None;
         }
         self.identity_settings(storage)
@@ -80,7 +79,7 @@ impl FormatCommand<'_> {
         &self,
         storage: &Storage,
         given: &RawSettings,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), Diagnostic> {
         let Some(StoredIds {
             cluster_id,
             node_id: Some(node_id),
@@ -94,6 +93,6 @@ impl FormatCommand<'_> {
             return Ok(());
         }
         let problem = other_ids(&storage.metadata_log_dir, node_id, &cluster_id);
-        Err(Refusal::from(problem).only_ours())
+        Err(problem.stricter_than_kafka())
     }
 }

@@ -10,7 +10,7 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::features::{Feature, MetadataVersion};
 use krabka_format_formatter::format::QuorumSettings;
 use krabka_format_formatter::ids::GivenClusterId;
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 use krabka_format_formatter::internal::features::{
     FeatureFlag, KafkaRelease, parse_feature_argument,
 };
@@ -19,17 +19,17 @@ use krabka_format_formatter::internal::voters::parse_initial_controllers;
 use krabka_format_formatter::voters::{ControllerListener, ListenerName};
 
 use super::command::{FormatCommand, QuorumFlag};
+use super::kafka_version;
 use crate::properties::dialect::Dialect;
 use crate::properties::node::NodeConfig;
-use crate::properties::refusal::Refusal;
 use crate::properties::release::newer_kafka_advice;
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 
 declare_rules! {
     fn release_refused(error: Detail<'_>) {
         name: "command/release-refused",
         code: UnknownRelease,
-        severity: Error,
+        check: Error,
         message: "{error}",
         meaning: "this Kafka cannot format the requested metadata.version.",
         advice: "Pass a supported version to --release-version.",
@@ -38,7 +38,7 @@ declare_rules! {
     fn release_of_key_refused(error: Detail<'_>) {
         name: "command/release-of-key-refused",
         code: UnknownRelease,
-        severity: Error,
+        check: Error,
         message: "{error}. It is the value of inter.broker.protocol.version.",
         meaning: "inter.broker.protocol.version is not a metadata.version that this Kafka can format.",
         advice: "Remove inter.broker.protocol.version, or pass --release-version.",
@@ -47,7 +47,7 @@ declare_rules! {
     fn release_later(error: Detail<'_>, advice: Detail<'_>) {
         name: "command/release-later",
         code: UnknownRelease,
-        severity: Error,
+        check: Error,
         message: "{error}.",
         help: "{advice}",
         meaning: "the requested metadata.version is newer than this program knows.",
@@ -57,7 +57,7 @@ declare_rules! {
     fn flag_too_new(flag: StaticText, release: &str) {
         name: "command/flag-too-new",
         code: Usage,
-        severity: Error,
+        check: Error,
         message: "unrecognized arguments: '{flag}'. Kafka {release} does not have this flag.",
         advice: "Remove the flag, or use a Kafka version that has it.",
     }
@@ -65,7 +65,7 @@ declare_rules! {
     fn release_and_feature() {
         name: "command/release-and-feature",
         code: Usage,
-        severity: Error,
+        check: Error,
         message: "Both --release-version and --feature were set. Only one of the two flags can be \
             set.",
         advice: "Remove either --release-version or --feature.",
@@ -74,7 +74,7 @@ declare_rules! {
     pub(super) fn cluster_id_malformed(id: Detail<'_>, why: Detail<'_>) {
         name: "command/cluster-id-malformed",
         code: Usage,
-        severity: Error,
+        check: Error,
         message: "Cluster ID string {id} does not appear to be a valid UUID: {why}",
         advice: "Use the id in the cluster's meta.properties. For a new cluster, run krabka-format \
                  random-uuid.",
@@ -83,7 +83,7 @@ declare_rules! {
     fn quorum_flag_missing() {
         name: "command/quorum-flag-missing",
         code: Usage,
-        severity: Error,
+        check: Error,
         message: "Because controller.quorum.voters is not set on this controller, you must \
             specify one of the following: --standalone, --initial-controllers, or \
             --no-initial-controllers.",
@@ -94,7 +94,7 @@ declare_rules! {
     fn two_voter_sets() {
         name: "command/two-voter-sets",
         code: Usage,
-        severity: Error,
+        check: Error,
         message: "You cannot specify controller.quorum.voters and format the node with \
             --initial-controllers or --standalone.",
         help: "If you want to use dynamic quorum, please remove controller.quorum.voters and \
@@ -104,7 +104,7 @@ declare_rules! {
     fn standalone_broker() {
         name: "command/standalone-broker",
         code: Usage,
-        severity: Error,
+        check: Error,
         message: "You can only use --standalone on a controller.",
         advice: "Format a broker without --standalone.",
     }
@@ -119,20 +119,22 @@ pub struct Chosen {
     pub has_levels: bool,
 }
 
-fn usage(text: impl Display) -> Refusal {
-    Refusal::new(Code::Usage, text)
+fn usage(text: impl Display) -> Diagnostic {
+    Diagnostic::new(Code::Usage, text)
 }
 
 impl Dialect {
     /// Returns the cluster id as the release stores it: as typed, or before 3.7 as a parsed UUID.
-    pub(super) fn cluster_id(self, text: &str) -> Result<GivenClusterId, Refusal> {
-        Ok(self.assumed_version().cluster_id(text)?)
+    pub(super) fn cluster_id(self, text: &str) -> Result<GivenClusterId, Diagnostic> {
+        self.assumed_version()
+            .cluster_id(text)
+            .map_err(kafka_version::describe)
     }
 }
 
 impl FormatCommand<'_> {
     /// Derives the format settings. Checks run in the order of `StorageTool.runFormatCommand`.
-    pub fn choose(&self, config: &NodeConfig) -> Result<Chosen, Refusal> {
+    pub fn choose(&self, config: &NodeConfig) -> Result<Chosen, Diagnostic> {
         self.refuse_unsupported_flags()?;
         let mut settings = config.settings();
         settings.ignore_formatted = self.flags.ignore_formatted;
@@ -220,11 +222,11 @@ impl FormatCommand<'_> {
 
     /// Refuses flags that this Kafka version lacks. Its nodes cannot start with what the flags
     /// write.
-    fn refuse_unsupported_flags(&self) -> Result<(), Refusal> {
+    fn refuse_unsupported_flags(&self) -> Result<(), Diagnostic> {
         let flags = &self.flags;
         let dialect = self.kafka.dialect;
         let is_dynamic = dialect.release.has_dynamic_quorum();
-        let require = |exists: bool, flag: &'static str| -> Result<(), Refusal> {
+        let require = |exists: bool, flag: &'static str| -> Result<(), Diagnostic> {
             if exists {
                 return Ok(());
             }
@@ -252,21 +254,19 @@ impl FormatCommand<'_> {
     }
 
     /// Returns the version of `--release-version`, or else that of the configuration.
-    fn given_release(&self, config: &NodeConfig) -> Result<Option<MetadataVersion>, Refusal> {
+    fn given_release(&self, config: &NodeConfig) -> Result<Option<MetadataVersion>, Diagnostic> {
         let flag = self.flags.release;
         let dialect = self.kafka.dialect;
         let Some(given) = flag.or(config.protocol_version.as_deref()) else {
             return Ok(None);
         };
         let version = dialect.release.version(given, config.is_unstable);
-        version.map(Some).map_err(|error| {
-            Refusal::from(match flag {
-                None => release_of_key_refused(&error),
-                Some(_) if !dialect.is_known && KafkaRelease::is_later(given) => {
-                    release_later(&error, &newer_kafka_advice())
-                }
-                Some(_) => release_refused(&error),
-            })
+        version.map(Some).map_err(|error| match flag {
+            None => release_of_key_refused(&error),
+            Some(_) if !dialect.is_known && KafkaRelease::is_later(given) => {
+                release_later(&error, &newer_kafka_advice())
+            }
+            Some(_) => release_refused(&error),
         })
     }
 
@@ -279,7 +279,7 @@ impl FormatCommand<'_> {
     }
 
     /// Returns the levels of `--feature`, by name.
-    fn given_features(&self) -> Result<BTreeMap<String, i16>, Refusal> {
+    fn given_features(&self) -> Result<BTreeMap<String, i16>, Diagnostic> {
         let arguments = self.flags.features.iter().copied();
         let levels: Result<BTreeMap<_, _>, _> = arguments.map(parse_feature_argument).collect();
         let mut levels = levels.map_err(usage)?;
@@ -291,7 +291,7 @@ impl FormatCommand<'_> {
 
     /// Returns the default `metadata.version`. Only the metadata log directory stores it, so once
     /// that directory is formatted, the Kafka version need not be known.
-    fn default_version(&self, config: &NodeConfig) -> Result<MetadataVersion, Refusal> {
+    fn default_version(&self, config: &NodeConfig) -> Result<MetadataVersion, Diagnostic> {
         let Some(why_not_known) = &self.kafka.why_not_known else {
             return Ok(self.kafka.dialect.default_version(config.is_unstable));
         };
@@ -303,7 +303,7 @@ impl FormatCommand<'_> {
         &self,
         config: &NodeConfig,
         settings: &mut RawSettings,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), Diagnostic> {
         let flag_selects_quorum = !self.kafka.dialect.has_quorum_in_config();
         match self.flags.quorum {
             QuorumFlag::Absent if self.lacks_quorum_flag(Some(config)) => {
@@ -332,14 +332,14 @@ impl FormatCommand<'_> {
 }
 
 /// Returns the listener name for the endpoints of the initial controllers.
-fn listener_name(config: &NodeConfig) -> Result<Option<ListenerName>, Refusal> {
+fn listener_name(config: &NodeConfig) -> Result<Option<ListenerName>, Diagnostic> {
     let name = config.listeners.controller_names.first();
     let name = name.map(|name| ListenerName::parse(name)).transpose();
-    name.map_err(|error| usage(error).only_ours())
+    name.map_err(|error| usage(error).stricter_than_kafka())
 }
 
 /// Returns the address of a standalone controller (`StorageTool.createStandaloneDynamicVoters`).
-fn standalone_listener(config: &NodeConfig) -> Result<ControllerListener, Refusal> {
+fn standalone_listener(config: &NodeConfig) -> Result<ControllerListener, Diagnostic> {
     let listener = config.listeners.controller_endpoints().into_iter().next();
     let listener = match listener {
         Some(listener) if config.roles.is_controller => listener,
@@ -350,5 +350,5 @@ fn standalone_listener(config: &NodeConfig) -> Result<ControllerListener, Refusa
         host if host.contains(':') => format!("[{host}]:{}", listener.port),
         host => format!("{host}:{}", listener.port),
     };
-    ControllerListener::parse(&address).map_err(|error| usage(error).only_ours())
+    ControllerListener::parse(&address).map_err(|error| usage(error).stricter_than_kafka())
 }

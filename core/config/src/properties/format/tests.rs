@@ -4,10 +4,10 @@ use core::assert_matches;
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::QuorumSettings;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::format::RawSettings;
 
 use super::{Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
-use crate::properties::refusal::Refusal;
 use crate::properties::release::{Kafka, parse_version};
 use crate::properties::testing::{accepted, read};
 
@@ -36,7 +36,11 @@ impl Disks for FakeDisks {
     }
 }
 
-fn choose(version: &str, changes: &[&str], quorum: QuorumFlag<'_>) -> Result<RawSettings, Refusal> {
+fn choose(
+    version: &str,
+    changes: &[&str],
+    quorum: QuorumFlag<'_>,
+) -> Result<RawSettings, Diagnostic> {
     let flags = FormatFlags {
         cluster_id: CLUSTER_ID,
         quorum,
@@ -52,7 +56,7 @@ fn requires_a_flag_on_a_controller_without_voters() {
     assert_eq!(
         choose("4.3.1", &DYNAMIC, QuorumFlag::Absent)
             .unwrap_err()
-            .text,
+            .text(),
         "Because controller.quorum.voters is not set on this controller, you must specify one of \
          the following: --standalone, --initial-controllers, or --no-initial-controllers."
     );
@@ -64,14 +68,14 @@ fn requires_a_flag_on_a_controller_without_voters() {
 #[test]
 fn refuses_a_flag_that_came_after_the_release() {
     let refusal = choose("3.8.1", &[], QuorumFlag::Standalone).unwrap_err();
-    assert_eq!(refusal.code, Code::Usage);
-    assert!(refusal.text.contains("'--standalone'"), "{refusal:?}");
+    assert_eq!(refusal.code(), Code::Usage);
+    assert!(refusal.text().contains("'--standalone'"), "{refusal:?}");
 }
 
 #[test]
 fn waives_only_an_uncertain_refusal_on_a_formatted_node() {
     let storage = accepted(&[]).storage;
-    let continues = |version, refusal: &Refusal, disks: &FakeDisks| {
+    let continues = |version, refusal: &Diagnostic, disks: &FakeDisks| {
         let flags = FormatFlags {
             cluster_id: CLUSTER_ID,
             ignore_formatted: true,
@@ -81,8 +85,8 @@ fn waives_only_an_uncertain_refusal_on_a_formatted_node() {
         let command = FormatCommand::new(flags, &kafka, disks);
         command.despite(refusal, &storage).is_some()
     };
-    let also_in_kafka = Refusal::new(Code::ServerProperties, "refused");
-    let only_here = also_in_kafka.clone().only_ours();
+    let also_in_kafka = Diagnostic::new(Code::ServerProperties, "refused");
+    let only_here = also_in_kafka.clone().stricter_than_kafka();
     assert!(continues("4.3.1", &only_here, &FakeDisks::Formatted));
     assert!(continues(
         "4.3.1-vendor",

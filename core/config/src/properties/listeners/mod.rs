@@ -7,15 +7,14 @@ pub(crate) mod releases;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::finding::ConfigFinding;
-
 use super::identity::Roles;
 use super::keys::{
     ADVERTISED, CONTROLLER_NAMES, EARLY_START, INTER_BROKER, INTER_BROKER_PROTOCOL, LISTENERS,
     PROTOCOL_MAP,
 };
 use super::server_properties::{ServerProperties, not_one_of};
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use parse::{PLAINTEXT, PROTOCOLS, ProtocolMap};
 
 pub use parse::{Listener, Protocol, controller_names};
@@ -24,7 +23,7 @@ declare_rules! {
     fn port_too_large(key: &str, name: &str, port: i32) {
         name: "listeners/port-too-large",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "{key} has the port {port} for {name}, but the highest port is 65535.",
         advice: "Choose a port up to 65535.",
     }
@@ -32,7 +31,7 @@ declare_rules! {
     fn inter_broker_twice() {
         name: "listeners/inter-broker-twice",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Only one of inter.broker.listener.name and security.inter.broker.protocol \
             should be set.",
         advice: "Keep inter.broker.listener.name, and remove security.inter.broker.protocol.",
@@ -41,7 +40,7 @@ declare_rules! {
     fn inter_broker_without_protocol(name: &str) {
         name: "listeners/inter-broker-without-protocol",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Listener with name {name} defined in inter.broker.listener.name not found in \
             listener.security.protocol.map.",
         advice: "Correct inter.broker.listener.name, or add it to listener.security.protocol.map.",
@@ -50,7 +49,7 @@ declare_rules! {
     fn inter_broker_of_controller() {
         name: "listeners/inter-broker-of-controller",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: controller.listener.names must not contain an explicitly \
             set inter.broker.listener.name configuration value when process.roles=controller'",
         advice: "Remove inter.broker.listener.name from this controller, or set it to the \
@@ -60,7 +59,7 @@ declare_rules! {
     fn inter_broker_not_advertised(advertised: &str) {
         name: "listeners/inter-broker-not-advertised",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: inter.broker.listener.name must be a listener name defined \
             in advertised.listeners. The valid options based on currently configured listeners \
             are {advertised}",
@@ -70,7 +69,7 @@ declare_rules! {
     fn controller_has_others() {
         name: "listeners/controller-has-others",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: The listeners config must only contain KRaft controller \
             listeners from controller.listener.names when process.roles=controller",
         advice: "Remove the broker listeners from this controller's listeners, and write \
@@ -80,7 +79,7 @@ declare_rules! {
     fn controller_has_none() {
         name: "listeners/controller-has-none",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: controller.listener.names must contain at least one value \
             appearing in the 'listeners' configuration when running the KRaft controller role",
         advice: "Write controller.listener.names in upper case, to which Kafka converts the names in \
@@ -90,7 +89,7 @@ declare_rules! {
     fn controller_lacks_one() {
         name: "listeners/controller-lacks-one",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: controller.listener.names must only contain values \
             appearing in the 'listeners' configuration when running the KRaft controller role",
         advice: "Write each name of controller.listener.names in upper case, and define it in \
@@ -100,7 +99,7 @@ declare_rules! {
     fn broker_has_controllers() {
         name: "listeners/broker-has-controllers",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: controller.listener.names must not contain a value \
             appearing in the 'listeners' configuration when running KRaft with just the broker \
             role",
@@ -111,7 +110,7 @@ declare_rules! {
     fn controller_without_protocol(name: &str) {
         name: "listeners/controller-without-protocol",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Controller listener with name {name} defined in controller.listener.names not \
             found in listener.security.protocol.map  (an explicit security mapping for each \
             controller listener is required if listener.security.protocol.map is non-empty, or if \
@@ -122,7 +121,7 @@ declare_rules! {
     fn not_routable() {
         name: "listeners/not-routable",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: advertised.listeners cannot use the nonroutable \
             meta-address 0.0.0.0.",
         help: "Use a routable IP address.",
@@ -131,7 +130,7 @@ declare_rules! {
     fn none_advertised() {
         name: "listeners/none-advertised",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: There must be at least one broker advertised listener. \
             Perhaps all listeners appear in controller.listener.names?",
         advice: "Give the broker a listener that is not in controller.listener.names, and advertise \
@@ -141,7 +140,7 @@ declare_rules! {
     fn advertised_not_bound(advertised: &str, bound: &str) {
         name: "listeners/advertised-not-bound",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: advertised.listeners listener names must be equal to or a \
             subset of the ones defined in listeners. Found {advertised}. The valid options based \
             on the current configuration are {bound}",
@@ -151,7 +150,7 @@ declare_rules! {
     fn early_not_bound(name: &str) {
         name: "listeners/early-not-bound",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "early.start.listeners contains listener {name}, but this is not contained in \
             listeners or controller.listener.names",
         advice: "Correct the name in early.start.listeners, or remove it.",
@@ -162,7 +161,7 @@ const DEFAULT_LISTENER: &str = "PLAINTEXT://:9092";
 const WILDCARD_HOST: &str = "0.0.0.0";
 
 /// A listener rule. It passes if a key that it needs is unknown.
-type ListenerCheck = fn(&Listeners, &ServerProperties<'_>, Roles) -> Result<(), ConfigFinding>;
+type ListenerCheck = fn(&Listeners, &ServerProperties<'_>, Roles) -> Result<(), Diagnostic>;
 
 /// The rules that Kafka applies before it looks for the node among the voters.
 pub(crate) const CHECKS_BEFORE_VOTERS: [ListenerCheck; 2] = [
@@ -198,7 +197,7 @@ impl Listeners {
     pub(crate) fn read(
         file: &ServerProperties<'_>,
         controller_names: Vec<String>,
-    ) -> Result<Self, ConfigFinding> {
+    ) -> Result<Self, Diagnostic> {
         let bound = bound_entries(file)?;
         let advertised = file.non_empty_list(ADVERTISED)?;
         let protocols = Some(parse::protocol_map(file, &controller_names, &bound)?);
@@ -222,7 +221,7 @@ impl Listeners {
         checks: &[ListenerCheck],
         file: &ServerProperties<'_>,
         roles: Roles,
-    ) -> Result<(), ConfigFinding> {
+    ) -> Result<(), Diagnostic> {
         checks.iter().try_for_each(|rule| rule(self, file, roles))
     }
 
@@ -289,10 +288,7 @@ impl Listeners {
 
     /// Returns the name of the listener that brokers use among each other
     /// (`KafkaConfig.getInterBrokerListenerNameAndSecurityProtocol`).
-    pub(crate) fn inter_broker(
-        &self,
-        file: &ServerProperties<'_>,
-    ) -> Result<String, ConfigFinding> {
+    pub(crate) fn inter_broker(&self, file: &ServerProperties<'_>) -> Result<String, Diagnostic> {
         let name = file.text(INTER_BROKER)?.map(|name| name.to_uppercase());
         match (name, file.text(INTER_BROKER_PROTOCOL)?) {
             (Some(_), Some(_)) => Err(file.finding(INTER_BROKER, inter_broker_twice())),
@@ -314,7 +310,7 @@ impl Listeners {
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,
-    ) -> Result<(), ConfigFinding> {
+    ) -> Result<(), Diagnostic> {
         let has_others = roles.is_only_controller()
             && self.knows_bound_and_controller_names()
             && self.controller_endpoints().len() != self.bound.len();
@@ -327,7 +323,7 @@ impl Listeners {
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,
-    ) -> Result<(), ConfigFinding> {
+    ) -> Result<(), Diagnostic> {
         let is_distinct = !roles.is_only_controller()
             || !file.dialect.config().checks_inter_broker_on_controller
             || !file.has(INTER_BROKER)
@@ -341,7 +337,7 @@ impl Listeners {
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,
-    ) -> Result<(), ConfigFinding> {
+    ) -> Result<(), Diagnostic> {
         let mut are_bound = self.controller_names.iter().map(|name| self.is_bound(name));
         if roles.is_controller && self.knows_bound_and_controller_names() {
             let has_one = !self.controller_endpoints().is_empty();
@@ -362,7 +358,7 @@ impl Listeners {
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,
-    ) -> Result<(), ConfigFinding> {
+    ) -> Result<(), Diagnostic> {
         let has_none = roles.is_broker
             && self.knows_broker_endpoints()
             && self.broker_endpoints().next().is_none();
@@ -374,7 +370,7 @@ impl Listeners {
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,
-    ) -> Result<(), ConfigFinding> {
+    ) -> Result<(), Diagnostic> {
         if !roles.is_broker || !self.knows_broker_endpoints() || !is_inter_broker_final(file) {
             return Ok(());
         }
@@ -389,7 +385,7 @@ impl Listeners {
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,
-    ) -> Result<(), ConfigFinding> {
+    ) -> Result<(), Diagnostic> {
         if !roles.is_broker || !self.knows_bound_and_controller_names() {
             return Ok(());
         }
@@ -402,7 +398,7 @@ impl Listeners {
     }
 
     /// Checks that others can connect to what the node advertises.
-    fn check_routable(&self, file: &ServerProperties<'_>, _: Roles) -> Result<(), ConfigFinding> {
+    fn check_routable(&self, file: &ServerProperties<'_>, _: Roles) -> Result<(), Diagnostic> {
         let controller_endpoints = self.controller_endpoints();
         let mut advertised = self.broker_endpoints().chain(&controller_endpoints);
         let is_routable = !self.knows_broker_endpoints()
@@ -416,7 +412,7 @@ impl Listeners {
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,
-    ) -> Result<(), ConfigFinding> {
+    ) -> Result<(), Diagnostic> {
         let check = |key, Listener { name, port, .. }: &Listener| {
             let is_in_range = *port <= i32::from(u16::MAX);
             file.require(key, is_in_range, || port_too_large(key, name, *port))
@@ -433,10 +429,7 @@ impl Listeners {
     }
 
     /// Checks that the listeners that start early exist (`KafkaConfig.earlyStartListeners`).
-    pub(crate) fn check_early_start(
-        &self,
-        file: &ServerProperties<'_>,
-    ) -> Result<(), ConfigFinding> {
+    pub(crate) fn check_early_start(&self, file: &ServerProperties<'_>) -> Result<(), Diagnostic> {
         let mut names = file.list(EARLY_START)?.into_iter().flatten();
         let is_absent = |name: &String| self.knows_bound && !self.is_bound(name);
         let Some(name) = names.find(|name| !name.is_empty() && is_absent(name)) else {
@@ -446,7 +439,7 @@ impl Listeners {
     }
 }
 
-fn bound_entries(file: &ServerProperties<'_>) -> Result<Vec<String>, ConfigFinding> {
+fn bound_entries(file: &ServerProperties<'_>) -> Result<Vec<String>, Diagnostic> {
     let entries = file.non_empty_list(LISTENERS)?;
     Ok(entries.unwrap_or_else(|| Vec::from([DEFAULT_LISTENER.into()])))
 }

@@ -6,19 +6,19 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::net::IpAddr;
 
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::java::text::{is_blank, trim};
 
-use crate::finding::{ConfigFinding, ConfigProblem};
 use crate::properties::address::Address;
 use crate::properties::keys::{CONTROLLER_NAMES, LISTENERS, PROTOCOL_MAP};
 use crate::properties::server_properties::ServerProperties;
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 
 declare_rules! {
     fn pair_malformed(pair: &str) {
         name: "listeners/pair-malformed",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Error parsing configuration property 'listener.security.protocol.map': '{pair}' \
             is not NAME:PROTOCOL",
         advice: "Write each entry as NAME:PROTOCOL, with commas between them.",
@@ -27,7 +27,7 @@ declare_rules! {
     fn protocol_unknown(protocol: &str) {
         name: "listeners/protocol-unknown",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Invalid security protocol `{protocol}` defined in listener.security.protocol.map",
         advice: "Use PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.",
     }
@@ -35,7 +35,7 @@ declare_rules! {
     fn malformed(all: &str, entry: &str) {
         name: "listeners/malformed",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Error creating broker listeners from '[{all}]': Unable to parse {entry} to a \
             broker endpoint",
         advice: "Write each listener as NAME://HOST:PORT, with commas between them.",
@@ -44,7 +44,7 @@ declare_rules! {
     fn without_protocol(all: &str, name: &str) {
         name: "listeners/without-protocol",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Error creating broker listeners from '[{all}]': No security protocol defined \
             for listener {name}",
         help: "(Add {name}:PROTOCOL to listener.security.protocol.map.)",
@@ -54,7 +54,7 @@ declare_rules! {
     fn name_repeated(all: &str) {
         name: "listeners/name-repeated",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Error creating broker listeners from '[{all}]': Each listener must have a \
             different name, listeners: [{all}]",
         advice: "Rename one listener, and add the new name to listener.security.protocol.map.",
@@ -63,7 +63,7 @@ declare_rules! {
     fn port_repeated(all: &str) {
         name: "listeners/port-repeated",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Error creating broker listeners from '[{all}]': Each listener must have a \
             different port, listeners: [{all}]",
         advice: "Give each listener its own port.",
@@ -72,7 +72,7 @@ declare_rules! {
     fn port_of_two_addresses(all: &str, port: i32) {
         name: "listeners/port-of-two-addresses",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Error creating broker listeners from '[{all}]': If you have two listeners on \
             the same port then one needs to be IPv4 and the other IPv6, listeners: [{all}], port: \
             {port}",
@@ -82,7 +82,7 @@ declare_rules! {
     fn port_of_more_hosts(all: &str, port: i32) {
         name: "listeners/port-of-more-hosts",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Error creating broker listeners from '[{all}]': Each listener must have a \
             different port unless exactly one listener has an IPv4 address and the other IPv6 \
             address, listeners: [{all}], port: {port}",
@@ -139,7 +139,7 @@ impl Listener {
 }
 
 /// Returns `controller.listener.names`.
-pub fn controller_names(file: &ServerProperties<'_>) -> Result<Vec<String>, ConfigFinding> {
+pub fn controller_names(file: &ServerProperties<'_>) -> Result<Vec<String>, Diagnostic> {
     let names = if file.dialect.config().trims_controller_names {
         file.non_empty_list(CONTROLLER_NAMES)?.unwrap_or_default()
     } else {
@@ -159,7 +159,7 @@ pub(super) fn protocol_map(
     file: &ServerProperties<'_>,
     controller_names: &[String],
     bound: &[String],
-) -> Result<ProtocolMap, ConfigFinding> {
+) -> Result<ProtocolMap, Diagnostic> {
     let Some(text) = file.text(PROTOCOL_MAP)? else {
         return Ok(default_protocol_map(controller_names, bound));
     };
@@ -204,7 +204,7 @@ pub(crate) fn listeners(
     key: &str,
     entries: &[String],
     protocols: Option<&ProtocolMap>,
-) -> Result<Vec<Listener>, ConfigFinding> {
+) -> Result<Vec<Listener>, Diagnostic> {
     let printed_list = entries.join(", ");
     let refuse = |problem| file.finding(key, problem);
     let mut listeners = Vec::new();
@@ -229,7 +229,7 @@ pub(crate) fn listeners(
 
 /// Checks that listeners share a port only as one IPv4 and one IPv6 address (KIP-797).
 /// `printed_list` is the list as Kafka prints it.
-fn check_ports(listeners: &[Listener], printed_list: &str) -> Result<(), ConfigProblem> {
+fn check_ports(listeners: &[Listener], printed_list: &str) -> Result<(), Diagnostic> {
     let mut hosts_by_port: BTreeMap<i32, Vec<&str>> = BTreeMap::new();
     // For port 0, the system chooses a free one.
     for listener in listeners.iter().filter(|listener| listener.port != 0) {

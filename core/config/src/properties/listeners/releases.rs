@@ -1,21 +1,20 @@
 //! Restrictions on controller listeners that only Kafka versions before 3.9.1 have. Advertising
 //! these listeners became possible in 3.9.0 (KIP-853).
 
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::features::Build;
 
 use super::{Listener, Listeners, WILDCARD_HOST, not_routable};
-use crate::finding::{ConfigFinding, ConfigProblem};
 use crate::properties::dialect::refused_by_some_builds;
 use crate::properties::identity::Roles;
 use crate::properties::keys::{ADVERTISED, LISTENERS};
 use crate::properties::server_properties::ServerProperties;
-use crate::rule::declare_rules;
 
 declare_rules! {
-    fn controller_not_routable(refusal: &ConfigProblem, name: &str) {
+    fn controller_not_routable(refusal: &Diagnostic, name: &str) {
         name: "listeners/controller-not-routable",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "{refusal} Kafka 3.9.0 advertises {name} as it is bound: leave its host empty in \
             listeners, or add it to advertised.listeners.",
         meaning: "Kafka 3.9.0 refuses a controller listener on 0.0.0.0 that has no advertised address.",
@@ -25,7 +24,7 @@ declare_rules! {
     fn controller_advertised() {
         name: "listeners/controller-advertised",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: The advertised.listeners config must not contain KRaft \
             controller listeners from controller.listener.names when process.roles contains the \
             broker role.",
@@ -35,7 +34,7 @@ declare_rules! {
     fn controller_advertises() {
         name: "listeners/controller-advertises",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: The advertised.listeners config must be empty when \
             process.roles=controller.",
         help: "Remove the key: Kafka allows it from 3.9 on.",
@@ -48,7 +47,7 @@ impl Listeners {
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,
-    ) -> Option<ConfigFinding> {
+    ) -> Option<Diagnostic> {
         let dialect = file.dialect;
         let has_current_rules = dialect.has_patch_in(dialect.config().has_current_listener_rules);
         let (key, refusal, version) = match has_current_rules {

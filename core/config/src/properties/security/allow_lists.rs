@@ -4,21 +4,21 @@
 use alloc::format;
 use alloc::string::String;
 
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::java::text::trim;
 
 use super::java_options::SystemProperty;
 use super::settings::{ListenerSettings, UnknownValue, secret, text};
-use crate::finding::{ConfigFinding, ConfigProblem};
 use crate::properties::findings::NodeFindings;
 use crate::properties::node_environment::NodeEnvironment;
 use crate::properties::server_properties::ServerProperties;
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 
 declare_rules! {
     fn url_not_allowed(key: &str, property: StaticText) {
         name: "security/url-not-allowed",
         code: SystemProperty,
-        severity: Error,
+        check: Error,
         message: "Kafka opens the URL of {key} only if the system property {property} lists it.",
         help: "Add -D{property}=URL to KAFKA_OPTS. Separate several URLs with commas.",
     }
@@ -26,7 +26,7 @@ declare_rules! {
     fn keys_not_requested(key: &str, property: StaticText) {
         name: "security/keys-not-requested",
         code: SystemPropertyNotSeen,
-        severity: Note,
+        check: Note,
         message: "Kafka 4.1.0 and 4.1.1 start without requesting the keys of {key}. From 4.1.2 on, \
                   the node fails unless the system property {property} lists that URL.",
         help: "Add -D{property}=URL to KAFKA_OPTS, and upgrade Kafka.",
@@ -35,7 +35,7 @@ declare_rules! {
     fn module_not_allowed(key: &str, property: StaticText) {
         name: "security/module-not-allowed",
         code: SystemProperty,
-        severity: Error,
+        check: Error,
         message: "Kafka refuses the login module of {key}, which the system property {property} \
                   does not list.",
         help: "Add the module to that property, or use another module.",
@@ -44,16 +44,16 @@ declare_rules! {
     fn module_disallowed(key: &str, property: StaticText) {
         name: "security/module-disallowed",
         code: SystemProperty,
-        severity: Error,
+        check: Error,
         message: "Kafka refuses the login module of {key}, unless the system property {property} \
                   is set and does not list it.",
         help: "Use another module, or set that property in KAFKA_OPTS.",
     }
 
-    fn unless_in_java_options(refusal: &ConfigProblem) {
+    fn unless_in_java_options(refusal: &Diagnostic) {
         name: "security/unless-in-java-options",
         code: SystemPropertyNotSeen,
-        severity: Note,
+        check: Note,
         message: "{refusal}",
         meaning: "Kafka refuses a security setting, unless a Java system property allows it.",
         advice: "Verify that the node's Java options set the system property that the finding names.",
@@ -100,7 +100,7 @@ pub(super) fn check_module(
     key: &str,
     module: &str,
     node_environment: &NodeEnvironment,
-) -> Option<ConfigFinding> {
+) -> Option<Diagnostic> {
     let dialect = file.dialect;
     let behavior = dialect.config();
     let allowed = if behavior.has_allowed_login_modules {
@@ -184,9 +184,9 @@ fn effective_oauth_key(listener: &ListenerSettings<'_>, base_key: &str) -> Strin
 fn error_or_note(
     file: &ServerProperties<'_>,
     key: &str,
-    refusal: ConfigProblem,
+    refusal: Diagnostic,
     is_certain: bool,
-) -> ConfigFinding {
+) -> Diagnostic {
     if is_certain && file.dialect.is_apache_build() {
         return file.finding(key, refusal);
     }

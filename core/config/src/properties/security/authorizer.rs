@@ -4,25 +4,26 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::java::text::trim;
 use zeroize::Zeroizing;
 
 use super::sasl::outbound_user;
 use super::settings::{ListenerSettings, UnknownValue, text};
 use super::voter_access::VoterAccess;
-use crate::finding::{ConfigProblem, Expectation, Expected, Suspicion};
+use crate::finding::{Expectation, Expected, Suspicion};
 use crate::properties::findings::NodeFindings;
 use crate::properties::keys::{AUTHORIZER, SUPER_USERS};
 use crate::properties::node::NodeConfig;
 use crate::properties::partial::NodeView;
 use crate::properties::server_properties::ServerProperties;
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 
 declare_rules! {
     fn super_user_malformed() {
         name: "security/super-user-malformed",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "super.users: expected a string in format principalType:principalName.",
         help: "Write each principal as User:NAME, separated by semicolons.",
     }
@@ -30,8 +31,9 @@ declare_rules! {
     fn no_super_user(listener: &str, who: StaticText, effect: StaticText) {
         name: "security/no-super-user",
         code: SuperUserMissing,
-        severity: StrictNote,
-        in_format: Printed,
+        format: Note,
+        check: Strict,
+        doctor: Note,
         message: "on the listener {listener} this node is {who}, which is not in super.users. \
                   {effect}.",
         help: "Make the nodes authenticate on that listener, and list them in super.users, \
@@ -41,18 +43,21 @@ declare_rules! {
     fn acls_not_enforced() {
         name: "formatter/acls-not-enforced",
         code: AclsNotEnforced,
-        severity: Defect,
-        in_format: RefusesAnyFormat,
+        format: Refuse,
+        check: Defect,
+        doctor: Note,
         message: "the format stores ACLs, but this node has no authorizer, so it allows every request.",
         help: "Set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer and \
                super.users on all nodes.",
     }
 
     /// Once the cluster has run, the other voters may have a leader already.
-    fn locked_out(no_super_user: &ConfigProblem) {
+    fn locked_out(no_super_user: &Diagnostic) {
         name: "security/locked-out",
         code: NodeLockedOut,
-        severity: ErrorAtFirstStart,
+        format: Warn,
+        check: Error,
+        doctor: ByState,
         message: "{no_super_user}",
         meaning: "the authorizer denies the requests between nodes, since their principal is not a \
                   super user.",

@@ -3,6 +3,7 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_formatter::internal::diagnostics::declare_rules;
 use krabka_format_formatter::internal::pasted::reinterpret_as_utf8;
 use krabka_format_formatter::records::ScramMechanism;
 
@@ -10,13 +11,15 @@ use super::sasl::{self, ENABLED_MECHANISMS};
 use super::settings::{ListenerSettings, UnknownValue};
 use crate::finding::{Expectation, Expected, Suspicion};
 use crate::properties::findings::NodeFindings;
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 
 declare_rules! {
     fn broker_user_missing(listener: &str, mechanism: &str) {
         name: "formatter/broker-user-missing",
         code: ListenerUnusable,
-        severity: Warning,
+        format: Warn,
+        check: Strict,
+        doctor: Note,
         message: "the brokers log in to each other with {mechanism} on the listener {listener}, but \
                   the format has no {mechanism} credential for the username of its login entry.",
         help: "Add the credential with --add-scram or --add-scram-file.",
@@ -25,7 +28,9 @@ declare_rules! {
     fn own_password_differs(listener: &str, mechanism: &str, remedy: StaticText) {
         name: "formatter/own-password-differs",
         code: ListenerUnusable,
-        severity: Defect,
+        format: Warn,
+        check: Defect,
+        doctor: Note,
         message: "the {mechanism} login entry of the listener {listener} has another password than \
                   the format has for that user, so this node's own login fails.",
         help: "{remedy}",
@@ -36,7 +41,9 @@ declare_rules! {
     fn mechanism_not_enabled() {
         name: "formatter/mechanism-not-enabled",
         code: ListenerUnusable,
-        severity: Warning,
+        format: Warn,
+        check: Strict,
+        doctor: Note,
         message: "a user of the format cannot log in, since no listener enables the mechanism of \
                   its SCRAM credential.",
         help: "Format with a credential for a mechanism in sasl.enabled.mechanisms, or enable the \

@@ -3,21 +3,21 @@
 
 use alloc::format;
 
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::java::text::trim;
 
 use super::settings::{LISTENER_PREFIX, ListenerSettings, report_if_unknown, text};
-use crate::finding::ConfigProblem;
 use crate::properties::dialect::refused_by_kafka_4;
 use crate::properties::findings::NodeFindings;
 use crate::properties::keys::ZOOKEEPER;
 use crate::properties::server_properties::ServerProperties;
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 
 declare_rules! {
     fn class_removed(key: &str, class: &str, release: StaticText, successor: StaticText) {
         name: "security/class-removed",
         code: ClassRemoved,
-        severity: Error,
+        check: Error,
         message: "{key} names {class}, which Kafka {release} has removed.",
         help: "Use {successor}.",
         advice: "Use the replacement class that the finding names.",
@@ -26,7 +26,7 @@ declare_rules! {
     fn class_needs_zookeeper(key: &str, class: &str, successor: StaticText) {
         name: "security/class-needs-zookeeper",
         code: ClassRemoved,
-        severity: Error,
+        check: Error,
         message: "{key} names {class}, which needs ZooKeeper.",
         help: "Use {successor}.",
         advice: "Use the KRaft class that the finding names.",
@@ -35,16 +35,16 @@ declare_rules! {
     fn class_may_be_removed(key: &str, class: &str, release: StaticText, successor: StaticText) {
         name: "security/class-may-be-removed",
         code: ClassNotKnown,
-        severity: Note,
+        check: Note,
         message: "{key} names {class}, which Apache Kafka lacks from {release} on.",
         help: "Use {successor}.",
         advice: "Use the replacement class that the finding names.",
     }
 
-    fn class_may_not_be_loaded(unusable: &ConfigProblem) {
+    fn class_may_not_be_loaded(unusable: &Diagnostic) {
         name: "security/class-may-not-be-loaded",
         code: ClassNotKnown,
-        severity: Note,
+        check: Note,
         message: "{unusable}",
         meaning: "a setting names an unusable class, which stops the node if Kafka loads it.",
         advice: "Correct the class name, or remove the setting.",
@@ -53,7 +53,7 @@ declare_rules! {
     fn class_unknown(key: &str, class: &str) {
         name: "security/class-unknown",
         code: ClassNotKnown,
-        severity: Note,
+        check: Note,
         message: "{key} names {class}, which is not one of Kafka's classes for this setting.",
         help: "Check the spelling, or verify that a plugin provides the class.",
     }

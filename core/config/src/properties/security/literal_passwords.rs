@@ -7,7 +7,9 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{
+    Detail, Diagnostic, DoctorEffect, RefusalCase, declare_rules,
+};
 use krabka_format_formatter::internal::java::text::trim;
 use krabka_format_formatter::internal::mask::is_password_key;
 use krabka_format_formatter::internal::pasted::{self, Artifact};
@@ -16,19 +18,18 @@ use zeroize::Zeroize as _;
 use super::jaas::{self, LoginEntry};
 use super::sasl::{self, PLAIN};
 use super::settings::ListenerSettings;
-use crate::finding::{ConfigFinding, ConfigProblem, InFormat};
 use crate::properties::node::NodeConfig;
 use crate::properties::node_environment::NodeEnvironment;
 use crate::properties::providers::{Sources, UnknownSources};
 use crate::properties::server_properties::ServerProperties;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn reference_as_password(listener: &str) {
         name: "security/reference-as-password",
         code: UnexpandedVariable,
-        severity: Warning,
-        in_format: RefusesNewNode,
+        format: Refuse if NewNode else Warn,
+        check: Strict,
+        doctor: Note,
         message: "the listener {listener} accepts a password whose config provider has no value here. \
                   Kafka then takes the reference itself as the password.",
         help: "Set the variable or the file, and let the provider's allowlist.pattern or allowed.paths \
@@ -38,8 +39,9 @@ declare_rules! {
     fn variable_as_password(listener: &str) {
         name: "security/variable-as-password",
         code: UnexpandedVariable,
-        severity: Warning,
-        in_format: RefusesNewNode,
+        format: Refuse if NewNode else Warn,
+        check: Strict,
+        doctor: Note,
         message: "the listener {listener} accepts a password that looks like an unexpanded variable or \
                   template. Kafka takes that text itself as the password.",
         help: "Replace it before Kafka reads the configuration, or use a config provider.",
@@ -48,8 +50,9 @@ declare_rules! {
     fn pasted_password(listener: &str, artifact: Detail<'_>) {
         name: "security/pasted-password",
         code: PastedText,
-        severity: Warning,
-        in_format: RefusesNewNode,
+        format: Refuse if NewNode else Warn,
+        check: Strict,
+        doctor: Note,
         message: "the listener {listener} accepts a password that {artifact}.",
         help: "Correct the file or the variable that supplies it.",
     }
@@ -57,7 +60,9 @@ declare_rules! {
     fn quoted_password(listener: &str, artifact: Detail<'_>) {
         name: "security/quoted-password",
         code: PastedText,
-        severity: Warning,
+        format: Warn,
+        check: Strict,
+        doctor: Note,
         message: "the listener {listener} accepts a password that {artifact}.",
         help: "Remove the inner quotes, unless the clients send them too.",
     }
@@ -65,7 +70,9 @@ declare_rules! {
     fn reference_as_secret(key: &str) {
         name: "security/reference-as-secret",
         code: UnexpandedVariable,
-        severity: StrictNote,
+        format: Silent,
+        check: Strict,
+        doctor: Note,
         message: "{key} has a reference whose config provider has no value here. Kafka then takes \
                   the reference itself as the secret.",
         help: "Set the variable or the file, and let the provider's allow list admit it. Or run doctor \
@@ -79,7 +86,7 @@ const PLAIN_HANDLER: &str =
 impl NodeConfig {
     /// Checks the `user_NAME` options of each listener that accepts PLAIN. `file` must have the node's
     /// own variables and files.
-    pub fn check_passwords(&self, file: &ServerProperties<'_>) -> Vec<ConfigFinding> {
+    pub fn check_passwords(&self, file: &ServerProperties<'_>) -> Vec<Diagnostic> {
         check_listeners(&ListenerSettings::all(file, self.view()), file.sources)
     }
 
@@ -89,7 +96,7 @@ impl NodeConfig {
         &self,
         file: &ServerProperties<'_>,
         node_environment: &NodeEnvironment,
-    ) -> Vec<ConfigFinding> {
+    ) -> Vec<Diagnostic> {
         if node_environment.reads_files {
             return self.check_passwords(file);
         }
@@ -98,12 +105,12 @@ impl NodeConfig {
 
     /// Completes the `findings` of a review for `doctor`, which runs in the node's environment. There,
     /// any secret that stays a reference degrades the node.
-    pub fn judge_secrets(&self, file: &ServerProperties<'_>, findings: &mut Vec<ConfigFinding>) {
+    pub fn judge_secrets(&self, file: &ServerProperties<'_>, findings: &mut Vec<Diagnostic>) {
         let listeners = ListenerSettings::all(file, self.view());
         let mut accepted = check_listeners(&listeners, file.sources);
         accepted.retain(|it| {
             it.rule()
-                .is_some_and(|rule| rule.in_format == InFormat::RefusesNewNode)
+                .is_some_and(|rule| rule.refusal_case == Some(RefusalCase::NewNode))
         });
         findings.retain(|finding| !accepted.contains(finding));
         let stays_reference = |key: &&str| {
@@ -117,7 +124,7 @@ impl NodeConfig {
             .filter(|finding| accepted.iter().all(|it| it.place() != finding.place()))
             .collect();
         let all = accepted.into_iter().chain(others);
-        findings.extend(all.map(ConfigFinding::degrading));
+        findings.extend(all.map(|it| it.with_effect(DoctorEffect::Degraded)));
     }
 }
 
@@ -151,15 +158,12 @@ fn has_mechanism(listener: &ListenerSettings<'_>, mechanism: &str) -> bool {
         || listener.connects_to_quorum && sends()
 }
 
-fn check_listeners(
-    listeners: &[ListenerSettings<'_>],
-    sources: &dyn Sources,
-) -> Vec<ConfigFinding> {
+fn check_listeners(listeners: &[ListenerSettings<'_>], sources: &dyn Sources) -> Vec<Diagnostic> {
     let check = |listener| check_listener(listener, sources);
     listeners.iter().filter_map(check).collect()
 }
 
-fn check_listener(listener: &ListenerSettings<'_>, sources: &dyn Sources) -> Option<ConfigFinding> {
+fn check_listener(listener: &ListenerSettings<'_>, sources: &dyn Sources) -> Option<Diagnostic> {
     if !listener.is_bound || !listener.protocol.has_sasl() {
         return None;
     }
@@ -214,7 +218,7 @@ fn has_own_handler(listener: &ListenerSettings<'_>) -> bool {
     listener.file.has(&key) && class.is_none_or(|class| trim(class.reveal()) != PLAIN_HANDLER)
 }
 
-fn problem(listener: &str, artifact: Artifact) -> ConfigProblem {
+fn problem(listener: &str, artifact: Artifact) -> Diagnostic {
     match artifact {
         Artifact::Template => variable_as_password(listener),
         // The login works if the clients get the same quotes, and otherwise fails loudly.

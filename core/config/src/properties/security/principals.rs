@@ -4,17 +4,18 @@
 use alloc::format;
 use alloc::string::String;
 
+use krabka_format_formatter::internal::diagnostics::declare_rules;
 use krabka_format_formatter::internal::java::text::trim;
 
 use super::settings::{ListenerSettings, UnknownValue};
 use crate::properties::findings::NodeFindings;
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 
 declare_rules! {
     fn invalid_rule(key: &str, rule: &str, form: StaticText) {
         name: "security/invalid-rule",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "{key}: Invalid rule: `{rule}`.",
         help: "Write DEFAULT or {form}, with commas between the rules.",
     }
@@ -22,7 +23,7 @@ declare_rules! {
     fn invalid_pattern(key: &str, rule: &str) {
         name: "security/invalid-pattern",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "{key}: the pattern in `{rule}` has an unmatched bracket.",
         help: "In a properties file, write each \\ twice.",
     }

@@ -11,7 +11,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 use krabka_format_formatter::internal::java::text::trim;
 use krabka_format_formatter::records::ScramMechanism;
 use zeroize::Zeroizing;
@@ -21,20 +21,21 @@ use super::jaas_file::{JaasFile, SERVICE_NAME};
 use super::plain::PlainLogin;
 use super::settings::{ListenerSettings, UnknownValue, report_if_unknown, secret, text};
 use super::{allow_lists, classes, principals};
-use crate::finding::{ConfigFinding, ConfigProblem, ScramLogin, Suspicion};
+use crate::finding::{ScramLogin, Suspicion};
 use crate::mask::Secret;
 use crate::properties::findings::NodeFindings;
 use crate::properties::node_environment::NodeEnvironment;
 use crate::properties::partial::NodeView;
 use crate::properties::quorum::QuorumConfig;
 use crate::properties::server_properties::ServerProperties;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn no_mechanism(listener: &str) {
         name: "security/no-mechanism",
         code: ListenerUnusable,
-        severity: Defect,
+        format: Warn,
+        check: Defect,
+        doctor: Note,
         message: "the listener {listener} has no SASL mechanism, so nobody can log in.",
         help: "List one in sasl.enabled.mechanisms.",
     }
@@ -42,7 +43,7 @@ declare_rules! {
     fn inter_broker_mechanism_not_enabled() {
         name: "security/inter-broker-mechanism-not-enabled",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: sasl.mechanism.inter.broker.protocol must be included in \
             sasl.enabled.mechanisms when SASL is used for inter-broker communication. The default \
             of both is GSSAPI.",
@@ -50,10 +51,10 @@ declare_rules! {
     }
 
     /// Turns a refusal of the node's own login into an error, if the node cannot start without it.
-    fn stops_the_broker(refusal: &ConfigProblem) {
+    fn stops_the_broker(refusal: &Diagnostic) {
         name: "security/stops-the-broker",
         code: LoginRefused,
-        severity: Error,
+        check: Error,
         message: "{refusal}",
         meaning: "the broker's SASL login to the controllers fails, so the broker cannot start.",
         advice: "Give the broker a mechanism and credentials that the controller listener accepts.",
@@ -62,7 +63,9 @@ declare_rules! {
     fn listener_lacks_own_mechanism(listener: &str, own: &str, key: &str, list: &str) {
         name: "security/own-mechanism-not-enabled",
         code: ListenerUnusable,
-        severity: Defect,
+        format: Warn,
+        check: Defect,
+        doctor: Note,
         message: "the listener {listener} lacks the mechanism {own}, which this node uses to log \
                   in to the controllers.",
         help: "Set {key}={list}, and add a login entry for {own}.",
@@ -71,7 +74,9 @@ declare_rules! {
     fn own_mechanism_not_set(listener: &str) {
         name: "security/own-mechanism-not-set",
         code: ListenerUnusable,
-        severity: Defect,
+        format: Warn,
+        check: Defect,
+        doctor: Note,
         message: "the listener {listener} lacks the mechanism GSSAPI, which this node uses to log \
                   in to the controllers by default.",
         help: "Set sasl.mechanism.controller.protocol, and enable that mechanism on the listener. \
@@ -81,7 +86,9 @@ declare_rules! {
     fn own_login_incomplete(listener: &str) {
         name: "security/own-login-incomplete",
         code: ListenerUnusable,
-        severity: Defect,
+        format: Warn,
+        check: Defect,
+        doctor: Note,
         message: "the listener {listener} is used between nodes, but its login entry lacks \
             username or password.",
         help: "Set both username and password.",
@@ -90,7 +97,9 @@ declare_rules! {
     fn own_login_not_accepted(listener: &str) {
         name: "security/own-login-not-accepted",
         code: ListenerUnusable,
-        severity: Defect,
+        format: Warn,
+        check: Defect,
+        doctor: Note,
         message: "the listener {listener} refuses this node's own login.",
         help: "Add user_NAME=\"PASSWORD\" to the login entry, with the values of its username and \
             password.",
@@ -100,7 +109,9 @@ declare_rules! {
     fn scram_user_missing(listener: &str, mechanism: &str) {
         name: "security/scram-user-missing",
         code: ListenerUnusable,
-        severity: Warning,
+        format: Warn,
+        check: Strict,
+        doctor: Note,
         message: "the listener {listener} refuses this node's own login, since the cluster has \
                   no {mechanism} credential for the username of its login entry.",
         help: "For a new cluster, format with --add-scram. Otherwise, use PLAIN on this listener \
@@ -111,7 +122,9 @@ declare_rules! {
     fn scram_between_voters(listener: &str, mechanism: &str, key: &str) {
         name: "security/scram-between-voters",
         code: ScramBetweenVoters,
-        severity: ErrorAtFirstStart,
+        format: Warn,
+        check: Error,
+        doctor: ByState,
         message: "the voters log in to each other with {mechanism} on the listener {listener}, \
                   but a controller loads SCRAM users only after an election, even those from \
                   --add-scram. Voters that start together therefore elect no leader.",
@@ -119,11 +132,12 @@ declare_rules! {
                {key}=PLAIN, with a login entry for PLAIN.",
     }
 
-    fn once_voters_are_added(fault: &ConfigProblem) {
+    fn once_voters_are_added(fault: &Diagnostic) {
         name: "security/once-voters-are-added",
         code: ListenerUnusable,
-        severity: Note,
-        in_format: Printed,
+        format: Note,
+        check: Note,
+        doctor: Note,
         message: "this quorum works only while it has one voter. With more, {fault}",
         advice: "Correct the controller listener's security settings before you add a voter.",
     }
@@ -131,7 +145,7 @@ declare_rules! {
     fn login_malformed(key: &str, why: Detail<'_>) {
         name: "security/login-malformed",
         code: LoginMalformed,
-        severity: Error,
+        check: Error,
         message: "{key}: {why}",
         meaning: "a sasl.jaas.config value is not a valid login entry.",
         advice: "Write the login module, a flag such as required, the NAME=VALUE options, and a final \
@@ -141,18 +155,19 @@ declare_rules! {
     fn no_service_name(listener: &str) {
         name: "security/no-service-name",
         code: LoginMissing,
-        severity: Error,
+        check: Error,
         message: "the listener {listener} uses GSSAPI, for which the node needs \
             sasl.kerberos.service.name or a serviceName in the login entry.",
         help: "If you do not use Kerberos, set sasl.enabled.mechanisms and \
                sasl.mechanism.controller.protocol: both default to GSSAPI.",
     }
 
-    fn unless_in_jaas_file(missing: &ConfigProblem) {
+    fn unless_in_jaas_file(missing: &Diagnostic) {
         name: "security/unless-in-jaas-file",
         code: LoginNotSeen,
-        severity: Note,
-        in_format: Printed,
+        format: Note,
+        check: Note,
+        doctor: Note,
         message: "{missing}",
         meaning: "the Kerberos service name is missing, unless a JAAS file supplies it.",
         advice: "Set sasl.kerberos.service.name, or verify that the JAAS file has a serviceName.",
@@ -161,8 +176,9 @@ declare_rules! {
     fn jaas_file_not_known(listener: &str, mechanism: &str, key: &str) {
         name: "security/jaas-file-not-known",
         code: LoginNotSeen,
-        severity: Note,
-        in_format: Printed,
+        format: Note,
+        check: Note,
+        doctor: Note,
         message: "the listener {listener} has no JAAS setting for {mechanism}. The node starts \
                   only if its Java options point to a JAAS file with a login entry. The missing \
                   key is {key}.",
@@ -172,7 +188,7 @@ declare_rules! {
     fn jaas_file_not_named(listener: &str, mechanism: &str, key: &str) {
         name: "security/jaas-file-not-named",
         code: LoginMissing,
-        severity: Error,
+        check: Error,
         message: "the listener {listener} has no JAAS setting for {mechanism}. Neither \
                   KAFKA_OPTS nor other Java options here have \
                   -Djava.security.auth.login.config=FILE. The missing key is {key}.",
@@ -182,7 +198,7 @@ declare_rules! {
     fn jaas_file_unreadable(listener: &str, mechanism: &str, key: &str, why: Detail<'_>) {
         name: "security/jaas-file-unreadable",
         code: NamedFileUnreadable,
-        severity: Error,
+        check: Error,
         message: "the listener {listener} has no JAAS setting for {mechanism}. The JAAS file is \
                   unreadable: {why}. The missing key is {key}.",
         advice: "Correct the path or the permissions of the JAAS file, or set the named key.",
@@ -191,7 +207,7 @@ declare_rules! {
     fn jaas_section_missing(listener: &str, mechanism: &str, key: &str, path: &str, section: &str) {
         name: "security/jaas-section-missing",
         code: LoginMissing,
-        severity: Error,
+        check: Error,
         message: "the listener {listener} has no JAAS setting for {mechanism}. {path} has no \
                   section KafkaServer or {section}. The missing key is {key}.",
         advice: "Add a KafkaServer section to the JAAS file, or set the named key.",
@@ -504,8 +520,8 @@ pub(super) fn has_custom_classes(listener: &ListenerSettings<'_>) -> bool {
 fn outbound_login_failure(
     listener: &ListenerSettings<'_>,
     key: &str,
-    refusal: ConfigProblem,
-) -> ConfigFinding {
+    refusal: Diagnostic,
+) -> Diagnostic {
     if listener.connects_to_quorum && listener.roles.is_broker {
         return listener.finding(key, stops_the_broker(&refusal));
     }
@@ -522,7 +538,7 @@ fn check_outbound_mechanism(
     listener: &ListenerSettings<'_>,
     outbound: &str,
     enabled: &[String],
-) -> Option<ConfigFinding> {
+) -> Option<Diagnostic> {
     if enabled.iter().any(|mechanism| mechanism == outbound) {
         return None;
     }
@@ -550,7 +566,7 @@ fn check_outbound_mechanism(
 /// and the accepted users (`PlainServerCallbackHandler`).
 fn check_outbound_plain_login(
     listener: &ListenerSettings<'_>,
-) -> Result<Option<ConfigFinding>, UnknownValue> {
+) -> Result<Option<Diagnostic>, UnknownValue> {
     let Some(entry) = outbound_plain_entry(listener)? else {
         return Ok(None);
     };
@@ -576,7 +592,7 @@ fn check_outbound_plain_login(
 fn check_kerberos_service_name(
     listener: &ListenerSettings<'_>,
     jaas_file: &JaasFile,
-) -> Result<Option<ConfigFinding>, UnknownValue> {
+) -> Result<Option<Diagnostic>, UnknownValue> {
     if listener.has(KERBEROS_SERVICE_KEY) || has_custom_classes(listener) {
         return Ok(None);
     }
@@ -612,7 +628,7 @@ fn check_jaas_file_entry(
     mechanism: &str,
     jaas_file: &JaasFile,
     findings: &mut NodeFindings,
-) -> Option<ConfigFinding> {
+) -> Option<Diagnostic> {
     let name = &listener.name;
     let key = jaas_config_key(listener, mechanism);
     let mechanism = match mechanism {

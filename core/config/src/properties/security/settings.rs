@@ -7,8 +7,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::Fault;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place};
 
-use crate::finding::{ConfigFinding, ConfigProblem, Place};
 use crate::mask::Secret;
 use crate::properties::findings::NodeFindings;
 use crate::properties::identity::Roles;
@@ -132,7 +132,7 @@ impl<'a> ListenerSettings<'a> {
     }
 
     /// Returns a finding at [`Self::place`].
-    pub(super) fn finding(&self, base_key: &str, problem: ConfigProblem) -> ConfigFinding {
+    pub(super) fn finding(&self, base_key: &str, problem: Diagnostic) -> Diagnostic {
         self.file.finding(&self.key_to_report(base_key), problem)
     }
 

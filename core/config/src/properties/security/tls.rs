@@ -1,21 +1,20 @@
 //! Checks the key store and trust store settings of a TLS listener (`DefaultSslEngineFactory`).
 
 use krabka_format_formatter::filesystem::ErrorKind;
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 use krabka_format_formatter::internal::shown::NOT_SHOWN;
 use zeroize::Zeroizing;
 
 use super::settings::{ListenerSettings, UnknownValue, read};
-use crate::finding::ConfigFinding;
 use crate::properties::findings::{NeededStore, NodeFindings};
 use crate::properties::node_environment::NodeEnvironment;
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 
 declare_rules! {
     fn stores_clash(listener: &str, key: &str, why: StaticText) {
         name: "security/stores-clash",
         code: TlsStore,
-        severity: Error,
+        check: Error,
         message: "the listener {listener} cannot use {key}: {why}.",
         advice: "Configure the store either as a file or as PEM values, with the matching store type.",
     }
@@ -23,7 +22,7 @@ declare_rules! {
     fn store_without_path(listener: &str, key: &str) {
         name: "security/store-without-path",
         code: TlsStore,
-        severity: Error,
+        check: Error,
         message: "the listener {listener} has an empty {key}.",
         help: "Set a path, or remove the key.",
     }
@@ -31,8 +30,9 @@ declare_rules! {
     fn store_not_granted(key: &str) {
         name: "security/store-not-granted",
         code: NotChecked,
-        severity: Note,
-        in_format: Printed,
+        format: Note,
+        check: Note,
+        doctor: Note,
         message: "not checked: the file in {key}, which is not accessible in the sandbox or the \
                   WASI runtime.",
         advice: "Grant the file's directory to the runtime, or run the native program without \
@@ -42,7 +42,7 @@ declare_rules! {
     fn store_unreadable(listener: &str, key: &str, error: Detail<'_>) {
         name: "security/store-unreadable",
         code: NamedFileUnreadable,
-        severity: Error,
+        check: Error,
         message: "the listener {listener} needs the file in {key}: {error}",
         advice: "Correct the path of the store, and let the node's user read it.",
     }
@@ -50,8 +50,9 @@ declare_rules! {
     fn store_directory_absent(key: &str, path: &str) {
         name: "security/store-directory-absent",
         code: StoreNotSeen,
-        severity: Note,
-        in_format: Printed,
+        format: Note,
+        check: Note,
+        doctor: Note,
         message: "{key} is {path}, whose directory does not exist here. The node does not start \
                   without that file.",
         advice: "Nothing, if the directory is mounted only for the node. Otherwise, correct the path.",
@@ -60,7 +61,7 @@ declare_rules! {
     fn no_key_for_nodes(listener: &str) {
         name: "security/no-key-for-nodes",
         code: TlsKeyMissing,
-        severity: Error,
+        check: Error,
         message: "the listener {listener} uses TLS but has no private key, so no node can \
                   connect to it.",
         help: "Set ssl.keystore.location and ssl.keystore.password, or ssl.keystore.key for PEM.",
@@ -69,7 +70,9 @@ declare_rules! {
     fn no_key_for_clients(listener: &str) {
         name: "security/no-key-for-clients",
         code: ListenerUnusable,
-        severity: Defect,
+        format: Warn,
+        check: Defect,
+        doctor: Note,
         message: "the listener {listener} uses TLS but has no private key, so no client can \
                   connect to it.",
         help: "Set ssl.keystore.location and ssl.keystore.password, or ssl.keystore.key for PEM.",
@@ -230,7 +233,7 @@ fn trust_store_conflict(listener: &ListenerSettings<'_>) -> Result<Option<Confli
 
 /// Without a private key, every handshake fails. `SslFactory` tests a handshake at startup, but
 /// only on the inter-broker listener.
-fn check_has_private_key(listener: &ListenerSettings<'_>) -> Option<ConfigFinding> {
+fn check_has_private_key(listener: &ListenerSettings<'_>) -> Option<Diagnostic> {
     let mut sources = [KEY_STORE, PRIVATE_KEY].into_iter().chain(KEY_PLUGINS);
     if !listener.is_bound || sources.any(|key| listener.has(key)) {
         return None;
@@ -255,7 +258,7 @@ fn check_readable(
     key: &str,
     path: &str,
     node_environment: &NodeEnvironment,
-) -> Option<ConfigFinding> {
+) -> Option<Diagnostic> {
     let fault = read(listener.file, path).map(Zeroizing::new).err()?;
     if fault.kind == ErrorKind::FileTooLarge {
         return None;

@@ -3,20 +3,18 @@
 
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 use krabka_format_formatter::internal::java::number::parse_i32;
 use krabka_format_formatter::internal::java::text::trim;
 
 use super::validator::{Number, Validator};
-use crate::finding::ConfigProblem;
 use crate::properties::keys::{MIGRATION, PROTOCOL_VERSION, ROLES, ZOOKEEPER};
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn below(key: &str, least: i64) {
         name: "values/below",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: {key} must be greater than or equal to {least}",
         advice: "Raise the value to at least the stated minimum.",
     }
@@ -24,7 +22,7 @@ declare_rules! {
     fn no_retention(time: Detail<'_>) {
         name: "values/no-retention",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: log.retention.ms must be unlimited (-1) or, greater than or \
             equal to 1. Here, {time}.",
         advice: "Set the retention time that you need, or -1 to keep all records.",
@@ -33,7 +31,7 @@ declare_rules! {
     fn no_cleaner_thread() {
         name: "values/no-cleaner-thread",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "/ by zero: log.cleaner.threads must be at least 1.",
         advice: "Set log.cleaner.threads to 1 or more.",
     }
@@ -41,7 +39,7 @@ declare_rules! {
     fn no_connection() {
         name: "values/no-connection",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: max.connections.per.ip can be set to zero only if \
             max.connections.per.ip.overrides property is set.",
         advice: "Raise max.connections.per.ip, or list the allowed hosts in \
@@ -51,7 +49,7 @@ declare_rules! {
     fn override_malformed(entry: &str) {
         name: "values/override-malformed",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Error parsing configuration property 'max.connections.per.ip.overrides': \
             '{entry}' is not of the form ADDRESS:COUNT",
         advice: "Write each entry as ADDRESS:COUNT, with commas between them.",
@@ -60,7 +58,7 @@ declare_rules! {
     fn override_address_malformed(address: &str) {
         name: "values/override-address-malformed",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "max.connections.per.ip.overrides contains invalid addresses : {address}",
         advice: "Use a host name or an IP address in each entry.",
     }
@@ -68,7 +66,7 @@ declare_rules! {
     fn migration_without_zookeeper() {
         name: "values/migration-without-zookeeper",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "If using `zookeeper.metadata.migration.enable` in KRaft mode, \
             `zookeeper.connect` must also be set.",
         advice: "Set zookeeper.connect during a migration. After the migration, remove \
@@ -78,7 +76,7 @@ declare_rules! {
     fn control_plane() {
         name: "values/control-plane",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: control.plane.listener.name is not supported in KRaft mode.",
         advice: "Remove control.plane.listener.name from the configuration.",
     }
@@ -86,7 +84,7 @@ declare_rules! {
     fn version_before_kraft(version: &str) {
         name: "values/version-before-kraft",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "A non-KRaft version {version} given for inter.broker.protocol.version. The \
             minimum version is 3.0-IV1",
         advice: "Remove inter.broker.protocol.version: KRaft uses metadata.version instead.",
@@ -95,7 +93,7 @@ declare_rules! {
     fn cleaner_buffer_small() {
         name: "values/cleaner-buffer-small",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: log.cleaner.dedupe.buffer.size must be at least 1MB per \
             cleaner thread",
         advice: "Raise log.cleaner.dedupe.buffer.size, or lower log.cleaner.threads.",
@@ -104,7 +102,7 @@ declare_rules! {
     fn fetch_outlasts_socket() {
         name: "values/fetch-outlasts-socket",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: replica.socket.timeout.ms should always be at least \
             replica.fetch.wait.max.ms to prevent unnecessary socket timeouts",
         advice: "Lower replica.fetch.wait.max.ms, or raise replica.socket.timeout.ms.",
@@ -113,7 +111,7 @@ declare_rules! {
     fn fetch_outlasts_lag() {
         name: "values/fetch-outlasts-lag",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: replica.fetch.wait.max.ms should always be less than or \
             equal to replica.lag.time.max.ms to prevent frequent changes in ISR",
         advice: "Lower replica.fetch.wait.max.ms, or raise replica.lag.time.max.ms.",
@@ -122,7 +120,7 @@ declare_rules! {
     fn queue_below_request() {
         name: "values/queue-below-request",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: queued.max.request.bytes must be larger or equal to \
             socket.request.max.bytes",
         advice: "Raise queued.max.request.bytes, or remove it.",
@@ -131,7 +129,7 @@ declare_rules! {
     fn delay_outlasts_idle(delay: i64, idle: i64) {
         name: "values/delay-outlasts-idle",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "requirement failed: connection.failed.authentication.delay.ms={delay} should \
             always be less than connections.max.idle.ms={idle} to prevent failed authentication \
             responses from timing out",
@@ -241,7 +239,7 @@ fn check_connections_per_address(validator: &mut Validator<'_>) {
 }
 
 /// Checks entries of the form `ADDRESS:COUNT` (`Csv.parseCsvMap`, `Utils.validHostPattern`).
-fn check_overrides(mut entries: Vec<&str>) -> Result<(), ConfigProblem> {
+fn check_overrides(mut entries: Vec<&str>) -> Result<(), Diagnostic> {
     // Java's `split` drops empty items at the end.
     while entries.pop_if(|entry| entry.is_empty()).is_some() {}
     let is_host_char =

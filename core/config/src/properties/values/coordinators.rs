@@ -4,14 +4,15 @@
 use alloc::collections::BTreeSet;
 
 use super::validator::Validator;
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 use Order::{AtLeast, AtMost, Below};
+use krabka_format_formatter::internal::diagnostics::declare_rules;
 
 declare_rules! {
     fn codec_unknown(key: &str, codec: i64) {
         name: "values/codec-unknown",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Unknown compression type id: {codec}. {key} must be from 0 to 4.",
         advice: "Use 0 for none, 1 for gzip, 2 for snappy, 3 for lz4 or 4 for zstd.",
     }
@@ -19,7 +20,7 @@ declare_rules! {
     fn classic_disabled() {
         name: "values/classic-disabled",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Disabling the 'classic' protocol is not supported.",
         help: "Add it to group.coordinator.rebalance.protocols.",
     }
@@ -27,7 +28,7 @@ declare_rules! {
     fn not_one_assignor(count: usize) {
         name: "values/not-one-assignor",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "group.share.assignors must contain exactly one assignor, but found {count}",
         advice: "List exactly one assignor, or remove the key.",
     }
@@ -35,7 +36,7 @@ declare_rules! {
     fn too_many_updates(key: &str) {
         name: "values/too-many-updates",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "{key} must be between [0, 500]",
         advice: "Choose a value from 0 to 500.",
     }
@@ -43,7 +44,7 @@ declare_rules! {
     fn tag_repeated(key: &str) {
         name: "values/tag-repeated",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "{key} must not contain duplicate tag keys.",
         advice: "List each tag key once.",
     }
@@ -51,7 +52,7 @@ declare_rules! {
     fn out_of_order(key: &str, order: StaticText, other: &str) {
         name: "values/out-of-order",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "{key} must be {order} {other}",
         meaning: "two related settings, such as a minimum and a maximum, contradict each other.",
         advice: "Change one of the two settings. An unset setting has its default value.",
@@ -60,7 +61,7 @@ declare_rules! {
     fn acks_out_of_range() {
         name: "values/acks-out-of-range",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "offsets.commit.required.acks must be greater or equal to -1 and less or equal \
             to offsets.topic.replication.factor",
         advice: "Remove offsets.commit.required.acks, or set it to -1.",

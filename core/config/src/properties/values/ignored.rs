@@ -3,22 +3,23 @@
 
 use alloc::string::String;
 
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
+
 use super::explicit::LISTENER_PREFIX;
 use crate::definitions::{Absence, Definitions, Key, Scope};
-use crate::finding::ConfigProblem;
 use crate::properties::dialect::Dialect;
 use crate::properties::findings::NodeFindings;
 use crate::properties::keys::consequence_of_change;
 use crate::properties::keys::{AUTHORIZER, LOG_DIR, LOG_DIRS, METADATA_LOG_DIR};
 use crate::properties::security::authorizer::STANDARD_AUTHORIZER;
 use crate::properties::server_properties::ServerProperties;
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 
 declare_rules! {
     fn removed(key: &str, release: &str) {
         name: "values/removed",
         code: RemovedKey,
-        severity: Note,
+        check: Note,
         message: "{key} was removed in Kafka {release}, and has no effect.",
         advice: "Remove the key, and look for its replacement in Kafka's upgrade notes.",
     }
@@ -26,7 +27,7 @@ declare_rules! {
     fn removed_for_advertised(key: &str) {
         name: "values/removed-for-advertised",
         code: RemovedKey,
-        severity: Note,
+        check: Note,
         message: "{key} was removed in Kafka 3.0, and has no effect.",
         help: "Use advertised.listeners.",
     }
@@ -34,7 +35,7 @@ declare_rules! {
     fn too_new(key: &str, release: &str, first: &str) {
         name: "values/too-new",
         code: UnknownKey,
-        severity: Note,
+        check: Note,
         message: "Kafka {release} ignores {key}, which was added in Kafka {first}.",
         advice: "Remove the key, or upgrade Kafka.",
     }
@@ -42,7 +43,7 @@ declare_rules! {
     fn of_topics(key: &str) {
         name: "values/of-topics",
         code: UnknownKey,
-        severity: Note,
+        check: Note,
         message: "{key} is a topic-level setting, which a node ignores.",
         advice: "Set the key on a topic, or use the corresponding broker setting.",
     }
@@ -50,7 +51,7 @@ declare_rules! {
     fn of_topics_with_default(key: &str, meant: &str) {
         name: "values/of-topics-with-default",
         code: UnknownKey,
-        severity: Note,
+        check: Note,
         message: "{key} is a topic-level setting, which a node ignores.",
         help: "Did you mean {meant}?",
     }
@@ -58,8 +59,9 @@ declare_rules! {
     fn misspelled_for_disks(key: &str, meant: &str, harm: StaticText) {
         name: "values/misspelled-for-disks",
         code: UnknownKey,
-        severity: Note,
-        in_format: RefusesNewPath,
+        format: Refuse if NewPath else Silent,
+        check: Note,
+        doctor: Note,
         message: "Kafka ignores the unknown key {key}.",
         help: "Did you mean {meant}? A node that has run without it {harm}, so remove the key on \
                such a node.",
@@ -68,7 +70,9 @@ declare_rules! {
     fn misspelled_guard(key: &str, meant: &str) {
         name: "values/misspelled-guard",
         code: UnknownKey,
-        severity: Defect,
+        format: Warn,
+        check: Defect,
+        doctor: Note,
         message: "Kafka ignores the unknown key {key}, so the node lets in clients that it should \
                   refuse.",
         help: "Did you mean {meant}?",
@@ -77,7 +81,7 @@ declare_rules! {
     fn misspelled(key: &str, meant: &str) {
         name: "values/misspelled",
         code: UnknownKey,
-        severity: Note,
+        check: Note,
         message: "Kafka ignores the unknown key {key}.",
         help: "Did you mean {meant}?",
     }
@@ -166,7 +170,7 @@ fn check_key_exists_in_version(
     key: &Key,
     definitions: Definitions,
     dialect: Dialect,
-) -> Option<ConfigProblem> {
+) -> Option<Diagnostic> {
     let version = dialect.version()?;
     match key.absence(definitions)? {
         Absence::RemovedIn(removal) => Some(removed(name, &removal)),
@@ -182,7 +186,7 @@ fn check_key_exists_in_version(
     }
 }
 
-fn check_unknown_key(name: &str, definitions: Definitions) -> Option<ConfigProblem> {
+fn check_unknown_key(name: &str, definitions: Definitions) -> Option<Diagnostic> {
     if LEGACY_ADVERTISED_KEYS.contains(&name) {
         return Some(removed_for_advertised(name));
     }

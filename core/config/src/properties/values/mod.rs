@@ -14,6 +14,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 use krabka_format_formatter::internal::features::KafkaRelease;
 
 use super::dialect::{Dialect, OLDEST_ASSUMED_RELEASE, refusing_since};
@@ -23,24 +24,25 @@ use super::node_environment::NodeEnvironment;
 use super::partial::NodeView;
 use super::server_properties::ServerProperties;
 use crate::definitions::Definitions;
-use crate::finding::{ConfigFinding, ConfigProblem, Place};
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 use explicit::ExplicitSettings;
 use validator::{KeyError, Validator};
 
 declare_rules! {
-    fn refused_at_start(fault: &ConfigProblem) {
+    fn refused_at_start(fault: &Diagnostic) {
         name: "values/refused-at-start",
         code: ValueRefused,
-        severity: Warning,
+        format: Warn,
+        check: Strict,
+        doctor: Note,
         message: "Kafka refuses this value, so the node will not start: {fault}",
         advice: "Correct the value before you start the node.",
     }
 
-    fn refused_later(release: StaticText, fault: &ConfigProblem) {
+    fn refused_later(release: StaticText, fault: &Diagnostic) {
         name: "values/refused-later",
         code: NotChecked,
-        severity: Note,
+        check: Note,
         message: "not checked: whether this older Kafka version accepts the value. Kafka \
                   {release} does not: {fault}",
         advice: "Choose a value that the later version accepts too.",
@@ -89,7 +91,7 @@ pub(crate) fn review(
 }
 
 /// Returns a note for each value that a format does not need, but that Kafka refuses.
-pub(crate) fn notes(file: &ServerProperties<'_>, config: &NodeConfig) -> Vec<ConfigFinding> {
+pub(crate) fn notes(file: &ServerProperties<'_>, config: &NodeConfig) -> Vec<Diagnostic> {
     let Some(definitions) = file.dialect.definitions() else {
         return Vec::new();
     };
@@ -110,14 +112,14 @@ pub(crate) fn notes(file: &ServerProperties<'_>, config: &NodeConfig) -> Vec<Con
 struct KeyRefusal {
     key: String,
     /// The error of the latest version in `releases`.
-    problem: ConfigProblem,
+    problem: Diagnostic,
     releases: Vec<KafkaRelease>,
     /// True if every version that the node may run refuses the key.
     is_certain: bool,
 }
 
 impl KeyRefusal {
-    fn error_or_note(&self, dialect: Dialect) -> ConfigProblem {
+    fn error_or_note(&self, dialect: Dialect) -> Diagnostic {
         if self.is_certain {
             return self.problem.clone();
         }
@@ -129,7 +131,7 @@ impl KeyRefusal {
         refusing_since(&self.releases).filter(|_| !self.is_certain)
     }
 
-    fn note(&self, dialect: Dialect) -> ConfigProblem {
+    fn note(&self, dialect: Dialect) -> Diagnostic {
         if self.is_certain {
             return self.problem.restated(refused_at_start);
         }

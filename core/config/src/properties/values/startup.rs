@@ -2,18 +2,20 @@
 
 use alloc::string::ToString as _;
 
+use krabka_format_formatter::internal::diagnostics::declare_rules;
+
 use super::broker::RETENTION_TIME_KEYS;
 use super::validator::{Number, Validator};
 use crate::definitions::{InvalidValue, Scope};
 use crate::properties::identity::BROKER;
 use crate::properties::keys::ROLES;
-use crate::rule::{StaticText, declare_rules};
+use crate::rule::StaticText;
 
 declare_rules! {
     fn invalid_for_topics(why: &InvalidValue, key: &str) {
         name: "values/invalid-for-topics",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "{why}. It is the value of {key}.",
         meaning: "a broker setting is the default of a topic setting, for which its value is invalid.",
         advice: "Choose a value that the corresponding topic setting allows.",
@@ -22,7 +24,7 @@ declare_rules! {
     fn recording_level_unknown(level: &str) {
         name: "values/recording-level-unknown",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "No enum constant org.apache.kafka.common.metrics.Sensor.RecordingLevel.{level}. \
             metrics.recording.level must be INFO, DEBUG or TRACE.",
         advice: "Set metrics.recording.level to INFO, DEBUG or TRACE.",
@@ -31,7 +33,7 @@ declare_rules! {
     fn no_remote_storage_manager() {
         name: "values/no-remote-storage-manager",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "remote.log.storage.system.enable is true, so \
             remote.log.storage.manager.class.name must be set.",
         advice: "Set the class name of your tiered storage plugin.",
@@ -40,7 +42,7 @@ declare_rules! {
     fn metadata_segment_small(size: i64, least: i64) {
         name: "values/metadata-segment-small",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Cannot set metadata.log.segment.bytes below {least}: {size}",
         advice: "Raise metadata.log.segment.bytes, or remove it.",
     }
@@ -48,7 +50,7 @@ declare_rules! {
     fn compaction_lags_conflict(least: i64, most: i64) {
         name: "values/compaction-lags-conflict",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "conflict topic config setting min.compaction.lag.ms ({least}) > \
             max.compaction.lag.ms ({most})",
         advice: "Raise log.cleaner.max.compaction.lag.ms to at least \
@@ -58,7 +60,7 @@ declare_rules! {
     fn local_retention_unlimited(unit: StaticText, limit: i64) {
         name: "values/local-retention-unlimited",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Invalid value -1 for configuration local.retention.{unit}: Value must not be -1 \
             as retention.{unit} value is set as {limit}",
         advice: "Make the total retention unlimited too, or set the local retention to -2.",
@@ -67,7 +69,7 @@ declare_rules! {
     fn local_retention_longer(unit: StaticText, local: i64, limit: i64) {
         name: "values/local-retention-longer",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "Invalid value {local} for configuration local.retention.{unit}: Value must not \
             be more than retention.{unit} property value: {limit}",
         advice: "Raise the total retention, or set the local retention to -2, which means the same as \

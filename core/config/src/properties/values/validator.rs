@@ -9,30 +9,28 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use krabka_format_formatter::internal::diagnostics::Detail;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 use krabka_format_formatter::internal::features::ConfigBehavior;
 use krabka_format_formatter::internal::java::text::trim;
 
 use super::explicit::ExplicitSettings;
 use crate::definitions::{Definitions, InvalidValue, Scope};
-use crate::finding::ConfigProblem;
-use crate::rule::declare_rules;
 
 declare_rules! {
     fn invalid_value(why: &InvalidValue) {
         name: "values/invalid",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "{why}",
         meaning: "a value has the wrong type, or is not among those that Kafka allows for its key.",
         advice: "Use a value of the type and in the range that the finding states.",
     }
 
     /// Adds the two compared numbers, which Kafka's messages lack.
-    fn with_numbers(fault: &ConfigProblem, first: Detail<'_>, second: Detail<'_>) {
+    fn with_numbers(fault: &Diagnostic, first: Detail<'_>, second: Detail<'_>) {
         name: "values/with-numbers",
         code: ServerProperties,
-        severity: Error,
+        check: Error,
         message: "{fault}. Here, {first}, and {second}.",
         meaning: "the values of two related settings contradict each other.",
         advice: "Change one of the two settings that the finding shows.",
@@ -43,7 +41,7 @@ declare_rules! {
 #[derive(Debug)]
 pub(super) struct KeyError {
     pub(super) key: String,
-    pub(super) problem: ConfigProblem,
+    pub(super) problem: Diagnostic,
 }
 
 /// The numeric value of a key. It is displayed as a clause, such as `a.b is 5 by default`.
@@ -68,7 +66,7 @@ pub(super) struct Validator<'a> {
     pub(super) definitions: Definitions,
     /// The explicit values that passed [`Self::check_each_value`].
     accepted: BTreeMap<&'a str, &'a str>,
-    errors: BTreeMap<String, ConfigProblem>,
+    errors: BTreeMap<String, Diagnostic>,
 }
 
 impl<'a> Validator<'a> {
@@ -177,17 +175,13 @@ impl<'a> Validator<'a> {
     }
 
     /// Reports an error, unless the key already has one.
-    pub(super) fn refuse(&mut self, key: &str, problem: ConfigProblem) {
+    pub(super) fn refuse(&mut self, key: &str, problem: Diagnostic) {
         self.errors.entry(key.into()).or_insert(problem);
     }
 
     /// Reports a conflict on the first of the two keys that is set. Adds both values, which Kafka's
     /// message lacks.
-    pub(super) fn refuse_pair(
-        &mut self,
-        [first, second]: [Number<'_>; 2],
-        problem: &ConfigProblem,
-    ) {
+    pub(super) fn refuse_pair(&mut self, [first, second]: [Number<'_>; 2], problem: &Diagnostic) {
         let key = if first.is_explicit {
             first.key
         } else {

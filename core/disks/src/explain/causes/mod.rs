@@ -12,8 +12,8 @@ use alloc::vec::Vec;
 use krabka_format_formatter::Code;
 
 use super::explanation;
+use crate::registry::REGISTRY;
 use advice::{KEEP_FILES, KEEP_IDENTITY, RUN_CHECK, RUN_DOCTOR, RUN_QUORUM};
-use logged::logged;
 
 /// Defines a table. Each row has a kind, codes, alternative patterns, a meaning, and sentences of
 /// advice.
@@ -41,7 +41,6 @@ mod general;
 mod java;
 mod krabka;
 mod launchers;
-mod logged;
 mod machine;
 mod marks;
 mod quorum;
@@ -178,10 +177,15 @@ pub(crate) fn all() -> Vec<Cause> {
         }));
     }
     let mut predicted = BTreeMap::<&str, Vec<Code>>::new();
-    for row in logged().filter(|row| !AMBIGUOUS_LINES.contains(&row.line)) {
-        let codes = predicted.entry(row.line).or_default();
-        if !codes.contains(&row.code) {
-            codes.push(row.code);
+    for declaration in REGISTRY.declarations() {
+        if let Some(line) = declaration
+            .logs
+            .filter(|line| !AMBIGUOUS_LINES.contains(line))
+        {
+            let codes = predicted.entry(line).or_default();
+            if !codes.contains(&declaration.rule.code) {
+                codes.push(declaration.rule.code);
+            }
         }
     }
     for (line, codes) in predicted {

@@ -6,8 +6,8 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Fails, Unknown};
-use krabka_format_formatter::internal::diagnostics::{Detail, Finding, Problem, Target, problems};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::Unknown;
+use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, Target, declare_rules};
 use krabka_format_formatter::internal::layout::{LEADER_EPOCHS, LOG_START_OFFSETS};
 use krabka_format_formatter::internal::records::kafka::log::LogDamage;
 
@@ -16,39 +16,94 @@ use crate::remedy::krabka as remedy;
 use crate::startup::directories::access_denied;
 use crate::startup::transactions::abort_unlisted;
 
-problems! {
-    epochs_refused() => EpochCheckpoint, "is damaged, so the node stops";
-    log_start_refused() => OffsetCheckpoint, "is damaged, so the node stops";
-    txn_index_refused() => WrongIndex, "is damaged, so the node stops";
-    offset_refused(offset: i64) => DamagedBatch,
-        "has a batch whose offset is out of range, at offset {offset}. The node stops";
-    no_segment() => RecordsMissing, "has no segment. krabka starts it again at offset 0";
-    cut(offset: i64, fault: Detail<'_>) => CutAtStart,
-        "is damaged at offset {offset}: {fault}. krabka cuts the log there";
-    batch_damaged(offset: i64, fault: Detail<'_>) => DamagedBatch,
-        "is damaged at offset {offset}: {fault}";
-    torn(offset: i64) => TornBatch,
-        "ends inside a batch at offset {offset}. krabka cuts the log there, and nothing shows whether \
-         later records were acknowledged";
-    short(end: i64, reached: i64) => PartitionShort,
-        "ends at offset {end}, although it reached offset {reached}";
-    records_missing(from: i64, to: i64) => RecordsMissing, "lacks the offsets from {from} up to {to}";
-    segment_missing(base: i64) => RecordsMissing, "has an index at offset {base}, but not its segment";
-    index_differs(suffix: &str) => WrongIndex,
-        "does not match its .{suffix} file, which krabka does not rebuild. Reads may skip records";
+declare_rules! {
+    fn epochs_refused() {
+        code: EpochCheckpoint,
+        doctor: Fails,
+        message: "is damaged, so the node stops",
+    }
+
+    fn log_start_refused() {
+        code: OffsetCheckpoint,
+        doctor: Fails,
+        message: "is damaged, so the node stops",
+    }
+
+    fn txn_index_refused() {
+        code: WrongIndex,
+        doctor: Fails,
+        message: "is damaged, so the node stops",
+    }
+
+    fn offset_refused(offset: i64) {
+        code: DamagedBatch,
+        doctor: Fails,
+        message: "has a batch whose offset is out of range, at offset {offset}. The node stops",
+    }
+
+    fn no_segment() {
+        code: RecordsMissing,
+        doctor: ByState,
+        message: "has no segment. krabka starts it again at offset 0",
+    }
+
+    fn cut(offset: i64, fault: Detail<'_>) {
+        code: CutAtStart,
+        doctor: ByState,
+        message: "is damaged at offset {offset}: {fault}. krabka cuts the log there",
+    }
+
+    fn batch_damaged(offset: i64, fault: Detail<'_>) {
+        code: DamagedBatch,
+        doctor: ByState,
+        message: "is damaged at offset {offset}: {fault}",
+    }
+
+    fn torn(offset: i64) {
+        code: TornBatch,
+        doctor: ByState,
+        message: "ends inside a batch at offset {offset}. krabka cuts the log there, and nothing \
+                  shows whether later records were acknowledged",
+    }
+
+    fn short(end: i64, reached: i64) {
+        code: PartitionShort,
+        doctor: ByState,
+        message: "ends at offset {end}, although it reached offset {reached}",
+    }
+
+    fn records_missing(from: i64, to: i64) {
+        code: RecordsMissing,
+        doctor: ByState,
+        message: "lacks the offsets from {from} up to {to}",
+    }
+
+    fn segment_missing(base: i64) {
+        code: RecordsMissing,
+        doctor: ByState,
+        message: "has an index at offset {base}, but not its segment",
+    }
+
+    fn index_differs(suffix: &str) {
+        code: WrongIndex,
+        doctor: ByState,
+        message: "does not match its .{suffix} file, which krabka does not rebuild. Reads may skip \
+                  records",
+    }
 }
 
 /// Records that a log lacks, or will lack after the start.
 pub(super) struct Loss {
     pub(super) path: String,
-    pub(super) problem: Problem,
+    pub(super) problem: Diagnostic,
     /// False if the records may never have been acknowledged, or may have been deleted on purpose.
     pub(super) is_certain: bool,
 }
 
 /// Reports the files on which the node stops or serves aborted records, and those that could not be read.
-pub(super) fn check_files(directory: &Target, facts: &PartitionFacts) -> Vec<Finding> {
-    let stops = |name: &str, problem| Fails.at(&directory.clone().child(name).path(), problem);
+pub(super) fn check_files(directory: &Target, facts: &PartitionFacts) -> Vec<Diagnostic> {
+    let stops =
+        |name: &str, problem: Diagnostic| problem.at_path(&directory.clone().child(name).path());
     let mut findings = Vec::new();
     if facts.files.krabka.last_epoch == Parsed::Refused {
         findings.push(stops(LEADER_EPOCHS, epochs_refused()).with(remedy::move_aside()));
@@ -66,7 +121,7 @@ pub(super) fn check_files(directory: &Target, facts: &PartitionFacts) -> Vec<Fin
         } else if let Some(offsets) = unlisted.filter(|offsets| *offsets.end() >= log_start) {
             // krabka never rebuilds this index.
             let problem = abort_unlisted(*offsets.start(), *offsets.end());
-            findings.push(Degraded.at(&directory.clone().child(&name).path(), problem));
+            findings.push(problem.at_path(&directory.clone().child(&name).path()));
         }
     }
     // The checksum does not cover a batch's offset, which must fit the segment's index.
@@ -77,8 +132,10 @@ pub(super) fn check_files(directory: &Target, facts: &PartitionFacts) -> Vec<Fin
         findings.push(stops(&last.name, offset_refused(offset)));
     }
     let problems = &facts.access_problems;
-    findings.extend(problems.fault.iter().map(Finding::unread));
-    findings.extend((problems.denied.iter()).map(|path| Unknown.at(path, access_denied())));
+    findings.extend(problems.fault.iter().map(Diagnostic::unread));
+    findings.extend(
+        (problems.denied.iter()).map(|path| access_denied().at_path(path).with_effect(Unknown)),
+    );
     findings
 }
 
@@ -121,7 +178,7 @@ fn check_segment(
     segment: &Segment,
     next: Option<&Segment>,
     has_gaps: bool,
-) -> Option<(Problem, bool)> {
+) -> Option<(Diagnostic, bool)> {
     let batches = &segment.batches;
     let end = segment.end();
     if let Some((offset, fault)) = &batches.damage {
@@ -166,7 +223,7 @@ pub(super) fn known_end(facts: &PartitionFacts) -> i64 {
 }
 
 /// Compares the segments with the offsets that the other files mention.
-fn check_extent(facts: &PartitionFacts) -> Option<(Problem, bool)> {
+fn check_extent(facts: &PartitionFacts) -> Option<(Diagnostic, bool)> {
     let end = end_after_start(facts);
     let reached = known_end(facts);
     if end < reached {

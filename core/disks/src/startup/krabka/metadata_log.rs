@@ -5,10 +5,12 @@ use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::Consequence::{
-    self, Degraded, Fails, Note, Unknown,
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{
+    Degraded, Fails, Note, Unknown,
 };
-use krabka_format_formatter::internal::diagnostics::{Finding, Target, problems};
+use krabka_format_formatter::internal::diagnostics::{
+    Diagnostic, DoctorEffect, Target, declare_rules,
+};
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::layout::{METADATA_PARTITION, QUORUM_STATE};
 
@@ -19,19 +21,47 @@ use crate::remedy::krabka as remedy;
 use crate::remedy::metadata_log::verify;
 use crate::startup::{LogDir, Startup};
 
-problems! {
-    election_refused() => QuorumState, "is damaged or of another cluster, so a controller stops";
-    high_watermark_refused() => OffsetCheckpoint, "has an unknown version, so a controller stops";
-    snapshot_refused() => SnapshotDamaged, "is damaged, so a controller stops";
-    beginning_missing() => SnapshotMissing, "lacks records that no snapshot covers";
-    doubtful(fault: &str) => DamagedFiles, "{fault}. The effect on krabka is not known";
-    log_missing() => MetadataLogMissing,
-        "has no records, although the node has partitions. If it is the only voter, it starts a new \
-         cluster without their topics";
+declare_rules! {
+    fn election_refused() {
+        code: QuorumState,
+        doctor: ByState,
+        message: "is damaged or of another cluster, so a controller stops",
+    }
+
+    fn high_watermark_refused() {
+        code: OffsetCheckpoint,
+        doctor: ByState,
+        message: "has an unknown version, so a controller stops",
+    }
+
+    fn snapshot_refused() {
+        code: SnapshotDamaged,
+        doctor: ByState,
+        message: "is damaged, so a controller stops",
+    }
+
+    fn beginning_missing() {
+        code: SnapshotMissing,
+        doctor: ByState,
+        message: "lacks records that no snapshot covers",
+    }
+
+    fn doubtful(fault: &str) {
+        code: DamagedFiles,
+        doctor: Unknown,
+        message: "{fault}. The effect on krabka is not known",
+    }
+
+    fn log_missing() {
+        code: MetadataLogMissing,
+        doctor: ByState,
+        message: "has no records, although the node has partitions. If it is the only voter, it \
+                  starts a new cluster without their topics",
+    }
 }
 
 /// The only voter has nowhere to fetch its records from. Any other node may be elected without them.
-fn consequence_of_loss(startup: &Startup<'_>) -> Consequence {
+fn consequence_of_loss(startup: &Startup<'_>) -> DoctorEffect {
     if startup.is_only_voter() {
         Degraded
     } else {
@@ -44,7 +74,7 @@ fn directory(startup: &Startup<'_>) -> Target {
 }
 
 /// Reports a node that has partitions, but neither a log nor the snapshots of a broker.
-pub(super) fn check_presence(startup: &Startup<'_>) -> Option<Finding> {
+pub(super) fn check_presence(startup: &Startup<'_>) -> Option<Diagnostic> {
     let has_metadata = |log: &LoadedLog| {
         log.has_had_records()
             || log.snapshot_end() > 0
@@ -59,18 +89,24 @@ pub(super) fn check_presence(startup: &Startup<'_>) -> Option<Finding> {
         && !startup.log.is_some_and(has_metadata)
         && !startup.log_dirs().any(is_misplaced);
     is_missing.then(|| {
-        let finding = consequence_of_loss(startup).at(&directory(startup).path(), log_missing());
+        let finding = log_missing()
+            .at_path(&directory(startup).path())
+            .with_effect(consequence_of_loss(startup));
         finding.with(remedy::bring_back_the_metadata_log())
     })
 }
 
 /// Checks the vote, the high watermark and the snapshot, and that the log could be replayed.
-pub(super) fn check(startup: &Startup<'_>) -> Vec<Finding> {
+pub(super) fn check(startup: &Startup<'_>) -> Vec<Diagnostic> {
     let Some(log) = startup.log else {
         return Vec::new();
     };
     let consequence = if startup.is_observer() { Note } else { Fails };
-    let stops = |name: &str, problem| consequence.at(&join(&log.path, name), problem);
+    let stops = |name: &str, problem: Diagnostic| {
+        problem
+            .at_path(&join(&log.path, name))
+            .with_effect(consequence)
+    };
     let mut findings = Vec::new();
     let vote = log.quorum_state.iter().flatten().next();
     let cluster_ids = vote
@@ -98,7 +134,7 @@ pub(super) fn check(startup: &Startup<'_>) -> Vec<Finding> {
     findings
 }
 
-fn check_completeness(startup: &Startup<'_>, log: &LoadedLog) -> Option<Finding> {
+fn check_completeness(startup: &Startup<'_>, log: &LoadedLog) -> Option<Diagnostic> {
     let records = &log.records;
     let has_unread = records.unread_file.is_some() || records.newer_file.is_some();
     let log_start = log.files.krabka.log_start.value().unwrap_or(0);
@@ -110,16 +146,18 @@ fn check_completeness(startup: &Startup<'_>, log: &LoadedLog) -> Option<Finding>
         || log_start > log.snapshot_end()
         || log.gap_after(log.snapshot_end()).is_some()
     {
-        let finding = consequence_of_loss(startup).at(&log.path, beginning_missing());
+        let finding = beginning_missing()
+            .at_path(&log.path)
+            .with_effect(consequence_of_loss(startup));
         return Some(finding.with(remedy::keep_the_metadata_log()));
     } else {
         return None;
     };
-    Some(Unknown.at(&log.path, doubtful(&fault)).with(verify()))
+    Some(doubtful(&fault).at_path(&log.path).with(verify()))
 }
 
 /// Reports a cut from the replay alone, for `quorum`, which does not read the segments again.
-pub(super) fn check_replay(startup: &Startup<'_>) -> Option<Finding> {
+pub(super) fn check_replay(startup: &Startup<'_>) -> Option<Diagnostic> {
     let log = startup.log?;
     // A torn last batch is normal if the node is running or was killed.
     let last = log.files.segments.keys().last();
@@ -128,11 +166,11 @@ pub(super) fn check_replay(startup: &Startup<'_>) -> Option<Finding> {
     let bad_header = log.records.bad_header.as_ref();
     let offset = (cut.map(|it| it.offset)).or(bad_header.map(|it| it.expected_offset))?;
     let fault = format!("is damaged at offset {offset}");
-    Some(Unknown.at(&log.path, doubtful(&fault)).with(verify()))
+    Some(doubtful(&fault).at_path(&log.path).with(verify()))
 }
 
 /// Checks the segments of a controller's log, and the files that any log has.
-pub(crate) fn check_segments(startup: &Startup<'_>, facts: &PartitionFacts) -> Vec<Finding> {
+pub(crate) fn check_segments(startup: &Startup<'_>, facts: &PartitionFacts) -> Vec<Diagnostic> {
     if startup.is_observer() {
         return Vec::new();
     }
@@ -150,7 +188,7 @@ pub(crate) fn check_segments(startup: &Startup<'_>, facts: &PartitionFacts) -> V
         } else {
             Unknown
         };
-        let finding = consequence.at(&loss.path, loss.problem);
+        let finding = loss.problem.at_path(&loss.path).with_effect(consequence);
         findings.push(finding.with(remedy::keep_the_metadata_log()));
     }
     findings

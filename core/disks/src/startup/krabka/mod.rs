@@ -14,9 +14,10 @@ pub(crate) mod partitions;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::NodeId;
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Fails, Note, Unknown};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{Fails, Note, Unknown};
 use krabka_format_formatter::internal::diagnostics::{
-    DirectoryFacts, Finding, Remedy, UnreadReason, bootstrap, id_conflicts, placement, problems,
+    Diagnostic, DirectoryFacts, Remedy, UnreadReason, bootstrap, declare_rules, id_conflicts,
+    placement,
 };
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::layout::{BOOTSTRAP_RECORDS, LOST_AND_FOUND, Layout};
@@ -28,31 +29,61 @@ use crate::node::LoadedLog;
 use crate::remedy::directories::check_the_ids;
 use crate::remedy::krabka as remedy;
 
-problems! {
-    adopted() => NotFormatted, "is not formatted: krabka adopts it";
-    may_be_unmounted() => NewDirectory,
-        "is not formatted, and nothing shows that no disk is missing. krabka adopts it, and recreates \
-         the partitions of a missing disk without records";
-    marker_lost() => DirectoryIdChanged,
-        "has lost its meta.properties. krabka gives it a new directory id";
-    left_out() => MetaProperties, "has a damaged meta.properties, so krabka serves none of its partitions";
-    bootstrap_refused() => BootstrapRecords, "is damaged, so a controller stops";
-    formatted_for_kafka() => LayoutDiffers,
-        "is formatted for Apache Kafka. krabka starts on it, but without the users, the ACLs and the \
-         release of the format";
-    not_for_kafka() => LayoutDiffers,
-        "has the files of a krabka broker, so the rules of Apache Kafka do not apply";
+declare_rules! {
+    fn adopted() {
+        code: NotFormatted,
+        doctor: Note,
+        message: "is not formatted: krabka adopts it",
+    }
+
+    fn may_be_unmounted() {
+        code: NewDirectory,
+        doctor: Unknown,
+        message: "is not formatted, and nothing shows that no disk is missing. krabka adopts it, \
+                  and recreates the partitions of a missing disk without records",
+    }
+
+    fn marker_lost() {
+        code: DirectoryIdChanged,
+        doctor: Unknown,
+        message: "has lost its meta.properties. krabka gives it a new directory id",
+    }
+
+    fn left_out() {
+        code: MetaProperties,
+        doctor: Degraded,
+        message: "has a damaged meta.properties, so krabka serves none of its partitions",
+    }
+
+    fn bootstrap_refused() {
+        code: BootstrapRecords,
+        doctor: Fails,
+        message: "is damaged, so a controller stops",
+    }
+
+    fn formatted_for_kafka() {
+        code: LayoutDiffers,
+        doctor: Degraded,
+        message: "is formatted for Apache Kafka. krabka starts on it, but without the users, the \
+                  ACLs and the release of the format",
+    }
+
+    fn not_for_kafka() {
+        code: LayoutDiffers,
+        doctor: Unknown,
+        message: "has the files of a krabka broker, so the rules of Apache Kafka do not apply",
+    }
 }
 
 /// The finding that replaces all others if Kafka's rules are asked for on krabka's disks. Their repairs
 /// would move krabka's files.
-pub(crate) fn refuse_kafkas_rules(path: &str) -> Finding {
+pub(crate) fn refuse_kafkas_rules(path: &str) -> Diagnostic {
     let remedy = "Run doctor with only the log directories, and without a Kafka version.";
-    Unknown.at(path, not_for_kafka()).with(Remedy::new(remedy))
+    not_for_kafka().at_path(path).with(Remedy::new(remedy))
 }
 
 /// Checks everything except the segments and the partitions.
-pub(crate) fn check(startup: &Startup<'_>) -> Vec<Finding> {
+pub(crate) fn check(startup: &Startup<'_>) -> Vec<Diagnostic> {
     let mut findings = check_identity(startup);
     findings.extend(placement::check(startup.node));
     let metadata = startup.node.directories.first();
@@ -65,17 +96,17 @@ pub(crate) fn check(startup: &Startup<'_>) -> Vec<Finding> {
 }
 
 /// Checks the ids in `meta.properties`, and the metadata log.
-pub(super) fn check_controller(startup: &Startup<'_>) -> Vec<Finding> {
+pub(super) fn check_controller(startup: &Startup<'_>) -> Vec<Diagnostic> {
     let mut findings = check_identity(startup);
     findings.extend(metadata_log::check(startup));
     findings.extend(metadata_log::check_replay(startup));
     findings
 }
 
-fn check_identity(startup: &Startup<'_>) -> Vec<Finding> {
+fn check_identity(startup: &Startup<'_>) -> Vec<Diagnostic> {
     let node = startup.node;
     let all = node.directories.iter().enumerate();
-    let mut findings: Vec<Finding> = all
+    let mut findings: Vec<Diagnostic> = all
         .filter_map(|(number, facts)| check_unformatted(startup, number, facts))
         .collect();
     let Some(Ok(node_id)) = startup.node_id.map(NodeId::new) else {
@@ -86,7 +117,10 @@ fn check_identity(startup: &Startup<'_>) -> Vec<Finding> {
     let errors = id_conflicts(node.broker, formatted, startup.given_cluster_id, node_id);
     findings.extend(errors.iter().map(|error| {
         let problem = identity::id_conflict_problem(error).not_logged();
-        Fails.about(error.path(), problem).with(check_the_ids())
+        problem
+            .about(error.path())
+            .with_effect(Fails)
+            .with(check_the_ids())
     }));
     findings
 }
@@ -96,38 +130,39 @@ fn check_unformatted(
     startup: &Startup<'_>,
     number: usize,
     facts: &DirectoryFacts,
-) -> Option<Finding> {
+) -> Option<Diagnostic> {
     let path = &facts.path;
     if number == 0 {
-        let stops = identity::meta_properties_problem(facts).map(|it| Fails.about(path, it));
+        let stops =
+            identity::meta_properties_problem(facts).map(|it| it.about(path).with_effect(Fails));
         return stops.or_else(|| identity::check_formatted(facts));
     }
     match &facts.state {
         State::Foreign { entries, .. } if entries.iter().any(|it| it.name != LOST_AND_FOUND) => {
-            Some(Unknown.at(path, marker_lost()))
+            Some(marker_lost().at_path(path))
         }
         // With a registration, the rules about partitions find what a missing disk has held.
         State::Absent | State::Empty | State::Foreign { .. } => {
             let is_unproven = startup.has_partitions() && !startup.is_registered_broker();
             Some(if is_unproven {
-                (Unknown.at(path, may_be_unmounted())).with(remedy::mount_the_disk())
+                (may_be_unmounted().at_path(path)).with(remedy::mount_the_disk())
             } else {
-                Note.at(path, adopted())
+                adopted().at_path(path)
             })
         }
-        State::Unreadable(Unreadable::MetaProperties { .. }) => Some(Degraded.at(path, left_out())),
+        State::Unreadable(Unreadable::MetaProperties { .. }) => Some(left_out().at_path(path)),
         _ => identity::check_formatted(facts),
     }
 }
 
-fn check_bootstrap_files(startup: &Startup<'_>, facts: &DirectoryFacts) -> Vec<Finding> {
+fn check_bootstrap_files(startup: &Startup<'_>, facts: &DirectoryFacts) -> Vec<Diagnostic> {
     let mut findings = Vec::new();
     let has_run = startup.log.is_some_and(LoadedLog::has_had_metadata_records);
     // A controller parses this file at every start, and uses it only at the first.
     let is_refused = matches!(facts.bootstrap.krabka_records, Err(UnreadReason::Damaged));
     if is_refused && startup.is_controller == Some(true) {
         let path = join(&facts.path, BOOTSTRAP_RECORDS);
-        let finding = Fails.at(&path, bootstrap_refused());
+        let finding = bootstrap_refused().at_path(&path);
         return [finding.with(has_run.then(remedy::move_aside))].into();
     }
     if has_run || startup.has_partitions() {
@@ -142,7 +177,7 @@ fn check_bootstrap_files(startup: &Startup<'_>, facts: &DirectoryFacts) -> Vec<F
     findings.extend(bootstrap::check_voters_record(facts, without_voters_record));
     findings.extend(bootstrap_agreement::check(facts));
     if facts.layout == Some(Layout::Kafka) && !startup.is_observer() {
-        findings.push(Degraded.at(&facts.path, formatted_for_kafka()));
+        findings.push(formatted_for_kafka().at_path(&facts.path));
     }
     findings
 }

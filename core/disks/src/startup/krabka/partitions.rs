@@ -6,8 +6,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Unknown};
-use krabka_format_formatter::internal::diagnostics::{Finding, Problem, problems};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{Degraded, Unknown};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::partition_name::PartitionState;
 use krabka_format_formatter::internal::shown::Shown;
@@ -20,12 +20,20 @@ use crate::startup::{
     AssignedReplica, LoadedReplica, PartitionDirectory, Startup, loss_without_remedy,
 };
 
-problems! {
-    on_missing_disk(directory_id: Uuid) => DiskMissing,
-        "is on the disk with directory id {directory_id}, which is not one of these directories. krabka \
-         recreates it, without records";
-    duplicate(first: Shown<'_>) => DuplicatePartition,
-        "is the same partition as {first}. krabka serves the one in the first of its log directories";
+declare_rules! {
+    fn on_missing_disk(directory_id: Uuid) {
+        code: DiskMissing,
+        doctor: ByState,
+        message: "is on the disk with directory id {directory_id}, which is not one of these \
+                  directories. krabka recreates it, without records",
+    }
+
+    fn duplicate(first: Shown<'_>) {
+        code: DuplicatePartition,
+        doctor: Unknown,
+        message: "is the same partition as {first}. krabka serves the one in the first of its log \
+                  directories",
+    }
 }
 
 /// Lists the partitions that krabka opens.
@@ -50,7 +58,7 @@ pub(crate) fn check(
     startup: &Startup<'_>,
     directory: PartitionDirectory<'_>,
     facts: &PartitionFacts,
-) -> (Vec<Finding>, Option<LoadedReplica>) {
+) -> (Vec<Diagnostic>, Option<LoadedReplica>) {
     let target = directory.log_dir.target(directory.name);
     let topic = directory.parsed.topic;
     let replica = startup.replica(topic, directory.parsed.partition);
@@ -63,7 +71,7 @@ pub(crate) fn check(
             faults.push(loss.problem.code());
             loss_finding(replica, &loss.path, loss.problem)
         } else {
-            Unknown.at(&loss.path, loss.problem)
+            loss.problem.at_path(&loss.path).with_effect(Unknown)
         };
         findings.push(finding.with(remedy::keep_down_unless_others_lead()));
     }
@@ -82,21 +90,25 @@ pub(crate) fn check(
 }
 
 /// Without metadata, nothing shows whether the partition has other replicas.
-fn loss_finding(replica: Option<AssignedReplica<'_>>, path: &str, problem: Problem) -> Finding {
+fn loss_finding(
+    replica: Option<AssignedReplica<'_>>,
+    path: &str,
+    problem: Diagnostic,
+) -> Diagnostic {
     match replica {
         Some(replica) => loss_without_remedy(replica.peers, path, problem),
-        None => Degraded.at(path, problem),
+        None => problem.at_path(path).with_effect(Degraded),
     }
 }
 
 /// Compares the partitions on the disks with each other, and with the replicas in the metadata.
-pub(crate) fn check_inventory(startup: &Startup<'_>) -> Vec<Finding> {
+pub(crate) fn check_inventory(startup: &Startup<'_>) -> Vec<Diagnostic> {
     let mut findings = Vec::new();
     let mut found = BTreeMap::<&str, String>::new();
     for directory in served(startup) {
         let path = directory.log_dir.target(directory.name).path();
         if let Some(first) = found.insert(directory.name, path.clone()) {
-            findings.push(Unknown.at(&path, duplicate(Shown(&first))));
+            findings.push(duplicate(Shown(&first)).at_path(&path));
         }
     }
     for topic in startup.known_topics().iter().flat_map(|all| all.iter()) {

@@ -8,8 +8,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::EntryKind;
-use krabka_format_formatter::internal::diagnostics::Consequence::{Fails, Note, Unknown};
-use krabka_format_formatter::internal::diagnostics::{Action, Finding, Target};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{Fails, Note, Unknown};
+use krabka_format_formatter::internal::diagnostics::{Action, Diagnostic, Target};
 use krabka_format_formatter::internal::layout::{
     OLD_ASIDE, REPAIR_BEGUN, extra_aside_names, is_aside,
 };
@@ -25,8 +25,10 @@ use crate::startup::{LogDir, Startup};
 const LEVEL_OF_3_7: i16 = 15;
 
 /// Adds a finding for each folder.
-pub(super) fn check_folders(logs: &LiveLogs<'_>, findings: &mut Vec<Finding>) {
-    let is_healthy = findings.iter().all(|finding| finding.consequence() == Note);
+pub(super) fn check_folders(logs: &LiveLogs<'_>, findings: &mut Vec<Diagnostic>) {
+    let is_healthy = findings
+        .iter()
+        .all(|finding| finding.doctor_effect() == Note);
     for log_dir in logs.startup.log_dirs() {
         let unused_names = &mut extra_aside_names().filter(|name| !log_dir.disk.listing.has(name));
         findings.extend(check_legacy_name(logs.startup, log_dir, unused_names));
@@ -49,7 +51,7 @@ fn check_legacy_name(
     startup: &Startup<'_>,
     log_dir: LogDir<'_>,
     unused_names: &mut dyn Iterator<Item = String>,
-) -> Option<Finding> {
+) -> Option<Diagnostic> {
     if !startup.is_data_dir(log_dir.number)
         || log_dir.disk.listing.kind(OLD_ASIDE) != Some(EntryKind::Directory)
     {
@@ -70,7 +72,9 @@ fn check_legacy_name(
         None => Unknown,
     };
     let folder = log_dir.target(OLD_ASIDE);
-    let finding = consequence.at(&folder.path(), problem::old_aside());
+    let finding = problem::old_aside()
+        .at_path(&folder.path())
+        .with_effect(consequence);
     Some(finding.with(remedy::rename_old_aside(folder, unused_names.next()?)))
 }
 
@@ -80,7 +84,7 @@ fn check_legacy_name(
 fn rename_unmovable_directories(
     logs: &LiveLogs<'_>,
     log_dir: LogDir<'_>,
-    findings: &mut [Finding],
+    findings: &mut [Diagnostic],
     unused_names: &mut dyn Iterator<Item = String>,
 ) {
     for finding in findings {
@@ -99,19 +103,19 @@ fn rename_unmovable_directories(
     }
 }
 
-fn check_removable(logs: &LiveLogs<'_>, folder: &Target) -> Finding {
+fn check_removable(logs: &LiveLogs<'_>, folder: &Target) -> Diagnostic {
     let path = &folder.path();
     let tree = logs.tree(folder);
     for inner in &tree.directories {
         if let Some(owner) = other_node(logs, inner) {
             let problem = problem::aside_with_other_node(Shown(&inner.target.path()), &owner);
-            return Note.at(path, problem).with(remedy::return_to_other_node());
+            return problem.at_path(path).with(remedy::return_to_other_node());
         }
     }
     let impact = Simulation::new(logs).impact(folder, tree);
     if let Some(loss) = impact.losses.first() {
-        return Note
-            .at(path, problem::aside_with_records(loss))
+        return problem::aside_with_records(loss)
+            .at_path(path)
             .with(remedy::keep_aside());
     }
     // Read errors can be ignored here, because the guard has counted them as losses above.
@@ -123,11 +127,11 @@ fn check_removable(logs: &LiveLogs<'_>, folder: &Target) -> Finding {
         repair.is_ok_and(|found| found.has(REPAIR_BEGUN))
     };
     match repairs.unwrap_or_default().into_iter().find(is_unfinished) {
-        Some(name) => Note
-            .at(path, problem::aside_unfinished(Shown(&name)))
+        Some(name) => problem::aside_unfinished(Shown(&name))
+            .at_path(path)
             .with(remedy::resume_repair()),
-        None => Note
-            .at(path, problem::aside_removable())
+        None => problem::aside_removable()
+            .at_path(path)
             .with(remedy::remove_aside()),
     }
 }

@@ -15,8 +15,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::internal::diagnostics::Consequence::{self, Degraded, Note, Unknown};
-use krabka_format_formatter::internal::diagnostics::{Finding, Remedy, Target};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{Degraded, Note, Unknown};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, DoctorEffect, Remedy, Target};
 use krabka_format_formatter::internal::layout::{METADATA_PARTITION, is_aside};
 
 use super::comparison::ComparisonResult;
@@ -61,8 +61,8 @@ enum Advice<'a> {
 /// Collects the findings of the search, and merges them with those of the other rules.
 pub(super) struct FindingsBuilder<'a, 'b> {
     logs: &'b LiveLogs<'a>,
-    uncertain_consequence: Consequence,
-    search_findings: Vec<Finding>,
+    uncertain_consequence: DoctorEffect,
+    search_findings: Vec<Diagnostic>,
     plain_repairs: PlainRepairs,
     /// The log directories that were found below a configured one.
     nested: Vec<Target>,
@@ -73,8 +73,8 @@ pub(super) struct FindingsBuilder<'a, 'b> {
 
 /// Returns the consequence of records that the node may need. Such a doubt must not turn a known
 /// loss into an unknown verdict.
-pub(super) fn uncertain_consequence(other_findings: &[Finding]) -> Consequence {
-    let mut consequences = other_findings.iter().map(Finding::consequence);
+pub(super) fn uncertain_consequence(other_findings: &[Diagnostic]) -> DoctorEffect {
+    let mut consequences = other_findings.iter().map(Diagnostic::doctor_effect);
     if consequences.any(|consequence| consequence == Degraded) {
         Degraded
     } else {
@@ -108,7 +108,7 @@ impl FindingsBuilder<'_, '_> {
         }
     }
 
-    fn choose_advice(&self, finding: &Finding) -> Advice<'_> {
+    fn choose_advice(&self, finding: &Diagnostic) -> Advice<'_> {
         if blocks_repairs(finding) {
             return Advice::UnblockRepairs;
         }
@@ -144,7 +144,7 @@ impl FindingsBuilder<'_, '_> {
     }
 
     /// Returns the nested log directory that explains a finding.
-    fn nested_directory_behind(&self, finding: &Finding) -> Option<&Target> {
+    fn nested_directory_behind(&self, finding: &Diagnostic) -> Option<&Target> {
         let mut nested = self.nested.iter();
         match self.logs.startup.target_at(finding.path()?) {
             Some(entry) => nested.find(|inner| inner.directory == entry.directory),
@@ -154,7 +154,7 @@ impl FindingsBuilder<'_, '_> {
     }
 }
 
-fn blocks_repairs(finding: &Finding) -> bool {
+fn blocks_repairs(finding: &Diagnostic) -> bool {
     matches!(
         finding.code(),
         Code::NoAccess | Code::OwnedByRoot | Code::NodeRunning
@@ -162,7 +162,7 @@ fn blocks_repairs(finding: &Finding) -> bool {
 }
 
 /// Returns whether missing or foreign segments can cause the finding.
-fn concerns_segments(finding: &Finding) -> bool {
+fn concerns_segments(finding: &Diagnostic) -> bool {
     is_loss(finding)
         || matches!(
             finding.code(),
@@ -171,7 +171,7 @@ fn concerns_segments(finding: &Finding) -> bool {
 }
 
 /// Returns whether the finding's remedy takes an id from the metadata log.
-fn rests_on_metadata(finding: &Finding) -> bool {
+fn rests_on_metadata(finding: &Diagnostic) -> bool {
     matches!(
         finding.code(),
         Code::StrayPartition
@@ -183,7 +183,7 @@ fn rests_on_metadata(finding: &Finding) -> bool {
 
 // The findings that follow from the decisions.
 impl<'a, 'b> FindingsBuilder<'a, 'b> {
-    pub(super) fn new(logs: &'b LiveLogs<'a>, uncertain_consequence: Consequence) -> Self {
+    pub(super) fn new(logs: &'b LiveLogs<'a>, uncertain_consequence: DoctorEffect) -> Self {
         Self {
             logs,
             uncertain_consequence,
@@ -196,12 +196,12 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
     }
 
     /// Adds findings that offer no repair.
-    pub(super) fn extend(&mut self, findings: impl IntoIterator<Item = Finding>) {
+    pub(super) fn extend(&mut self, findings: impl IntoIterator<Item = Diagnostic>) {
         self.search_findings.extend(findings);
     }
 
     pub(super) fn add_nested_directory(&mut self, inner: &Target) {
-        let finding = Degraded.at(&inner.path(), problem::log_directory_below());
+        let finding = problem::log_directory_below().at_path(&inner.path());
         self.search_findings
             .push(finding.with(remedy::configure_nested_directory(inner)));
         self.nested.push(inner.clone());
@@ -216,7 +216,7 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
         for entry in &result.outdated {
             if !result.lacking.contains_key(entry) && !is_aside(entry.first_component()) {
                 self.search_findings
-                    .push(Note.at(&entry.path(), problem::outdated_copy(&log)));
+                    .push(problem::outdated_copy(&log).at_path(&entry.path()));
             }
         }
         let Some(plan) = result.plan.take() else {
@@ -269,17 +269,21 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
                 Degraded
             };
             let advice_only = remedy.without_actions();
-            self.search_findings
-                .push(consequence.at(&entry.path(), problem).with(remedy));
+            self.search_findings.push(
+                problem
+                    .at_path(&entry.path())
+                    .with_effect(consequence)
+                    .with(remedy),
+            );
             remedy = advice_only;
         }
     }
 
     /// Returns the findings of the other rules with their final advice, then those of the search.
-    pub(super) fn finish(mut self, mut other_findings: Vec<Finding>) -> Vec<Finding> {
+    pub(super) fn finish(mut self, mut other_findings: Vec<Diagnostic>) -> Vec<Diagnostic> {
         self.drop_contradicted_notes(&mut other_findings);
         let mut printed = BTreeSet::new();
-        let mut all: Vec<Finding> = other_findings
+        let mut all: Vec<Diagnostic> = other_findings
             .into_iter()
             .map(|finding| self.advise(finding, &mut printed))
             .collect();
@@ -299,10 +303,10 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
     }
 
     /// Drops the notes that would call an entry harmless although the search reports it.
-    fn drop_contradicted_notes(&self, other_findings: &mut Vec<Finding>) {
-        let is_error = |finding: &Finding| finding.consequence() != Note;
+    fn drop_contradicted_notes(&self, other_findings: &mut Vec<Diagnostic>) {
+        let is_error = |finding: &Diagnostic| finding.doctor_effect() != Note;
         let errors = self.search_findings.iter().filter(|found| is_error(found));
-        let reported: BTreeSet<&str> = errors.filter_map(Finding::path).collect();
+        let reported: BTreeSet<&str> = errors.filter_map(Diagnostic::path).collect();
         other_findings.retain(|finding| {
             is_error(finding) || finding.path().is_none_or(|path| !reported.contains(path))
         });
@@ -310,9 +314,9 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
 
     fn advise<'s>(
         &'s self,
-        finding: Finding,
+        finding: Diagnostic,
         printed: &mut BTreeSet<PrintedRepair<'s>>,
-    ) -> Finding {
+    ) -> Diagnostic {
         match self.choose_advice(&finding) {
             Advice::UnblockRepairs | Advice::Unaffected => finding,
             Advice::ConfigureNested(inner) => {

@@ -11,9 +11,9 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::internal::diagnostics::Consequence::{Note, Unknown};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::{Note, Unknown};
 use krabka_format_formatter::internal::diagnostics::{
-    Action, Condition, Finding, Remedy, Target, Transfer,
+    Action, Condition, Diagnostic, Remedy, Target, Transfer,
 };
 use krabka_format_formatter::internal::layout::LOST_AND_FOUND;
 
@@ -25,16 +25,16 @@ use super::remedies::{self as remedy, Doubt};
 use crate::node::search::{NotRead, Tree};
 
 /// A finding whose remedy satisfies INV-11 and INV-13.
-pub(crate) struct Guarded(Finding);
+pub(crate) struct Guarded(Diagnostic);
 
 impl Guarded {
     /// Strips the actions from a finding, for a node that was not searched.
-    pub(crate) fn without_actions(finding: Finding) -> Self {
+    pub(crate) fn without_actions(finding: Diagnostic) -> Self {
         let remedy = finding.remedy().map(Remedy::without_actions);
         Self(finding.with(remedy))
     }
 
-    pub(crate) const fn finding(&self) -> &Finding {
+    pub(crate) const fn finding(&self) -> &Diagnostic {
         &self.0
     }
 }
@@ -53,7 +53,7 @@ struct Guard<'a, 'b> {
 
 /// Checks every remedy. Remedies that put records back are checked first, because `repair` applies
 /// them first.
-pub(super) fn check_all(logs: &LiveLogs<'_>, mut findings: Vec<Finding>) -> Vec<Guarded> {
+pub(super) fn check_all(logs: &LiveLogs<'_>, mut findings: Vec<Diagnostic>) -> Vec<Guarded> {
     let mut guard = Guard::new(logs, &findings);
     for puts_back in [true, false] {
         let checked = findings.into_iter().map(|finding| match finding.remedy() {
@@ -71,7 +71,7 @@ pub(super) fn check_all(logs: &LiveLogs<'_>, mut findings: Vec<Finding>) -> Vec<
 }
 
 impl<'a, 'b> Guard<'a, 'b> {
-    fn new(logs: &'b LiveLogs<'a>, findings: &[Finding]) -> Self {
+    fn new(logs: &'b LiveLogs<'a>, findings: &[Diagnostic]) -> Self {
         let mut guard = Self {
             logs,
             simulation: Simulation::new(logs),
@@ -79,11 +79,11 @@ impl<'a, 'b> Guard<'a, 'b> {
             offered: BTreeSet::new(),
             has_unread_files: findings
                 .iter()
-                .any(|finding| finding.consequence() == Unknown && finding.remedy().is_none()),
+                .any(|finding| finding.doctor_effect() == Unknown && finding.remedy().is_none()),
         };
         for finding in findings {
             if finding.code() == Code::RecordsElsewhere
-                && finding.consequence() != Note
+                && finding.doctor_effect() != Note
                 && let Some(entry) = finding.path().and_then(|path| logs.startup.target_at(path))
             {
                 guard.needed.extend(entry.ancestors());

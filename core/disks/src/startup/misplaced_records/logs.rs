@@ -13,8 +13,8 @@ use core::cell::{OnceCell, RefCell};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::EntryKind;
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::internal::diagnostics::Consequence::Note;
-use krabka_format_formatter::internal::diagnostics::{Finding, Target};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::Note;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Target};
 use krabka_format_formatter::internal::layout::{METADATA_PARTITION, METADATA_TOPIC};
 use krabka_format_formatter::internal::partition_name::{PartitionName, PartitionState};
 
@@ -107,7 +107,7 @@ impl<'a> LiveLogs<'a> {
     pub(super) fn new(
         startup: &'a Startup<'a>,
         search: &'a Search<'a>,
-        findings: &[Finding],
+        findings: &[Diagnostic],
     ) -> Self {
         let mut incomplete_logs = BTreeSet::new();
         for finding in findings.iter().filter(|finding| is_loss(finding)) {
@@ -386,6 +386,6 @@ impl<'a> LiveLogs<'a> {
     }
 }
 
-pub(super) fn is_loss(finding: &Finding) -> bool {
-    finding.consequence() != Note && LOSS_CODES.contains(&finding.code())
+pub(super) fn is_loss(finding: &Diagnostic) -> bool {
+    finding.doctor_effect() != Note && LOSS_CODES.contains(&finding.code())
 }

@@ -58,7 +58,7 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::EntryKind;
-use krabka_format_formatter::internal::diagnostics::{Finding, Target, placement};
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, Target, placement};
 use krabka_format_formatter::internal::layout::{
     METADATA_PARTITION, METADATA_TOPIC, REMOTE_INDEX_CACHE,
 };
@@ -145,7 +145,7 @@ pub(crate) fn check(
     startup: &Startup<'_>,
     search: &Search<'_>,
     mut roots: SearchRoots,
-    findings: Vec<Finding>,
+    findings: Vec<Diagnostic>,
 ) -> Vec<Guarded> {
     let logs = &LiveLogs::new(startup, search, &findings);
     roots.add_by_name(logs);
@@ -162,7 +162,11 @@ pub(crate) fn check(
 }
 
 /// Returns `other_findings`, merged with the findings about the searched entries.
-fn check_tree(logs: &LiveLogs<'_>, tree: &Tree, other_findings: Vec<Finding>) -> Vec<Finding> {
+fn check_tree(
+    logs: &LiveLogs<'_>,
+    tree: &Tree,
+    other_findings: Vec<Diagnostic>,
+) -> Vec<Diagnostic> {
     let uncertain_consequence = findings::uncertain_consequence(&other_findings);
     let mut builder = FindingsBuilder::new(logs, uncertain_consequence);
     let unmatched = Unmatched {

@@ -5,8 +5,8 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::internal::diagnostics::Consequence::{self, Note};
-use krabka_format_formatter::internal::diagnostics::{Finding, Target};
+use krabka_format_formatter::internal::diagnostics::DoctorEffect::Note;
+use krabka_format_formatter::internal::diagnostics::{Diagnostic, DoctorEffect, Target};
 use krabka_format_formatter::internal::layout::{ASIDE, is_aside};
 use krabka_format_formatter::internal::partition_name::{PartitionName, PartitionState};
 
@@ -21,11 +21,11 @@ use crate::node::search::{NotRead, UnreadEntry};
 pub(super) struct Unmatched<'a, 'b> {
     pub(super) logs: &'b LiveLogs<'a>,
     /// The consequence of an entry that may hold needed records.
-    pub(super) uncertain_consequence: Consequence,
+    pub(super) uncertain_consequence: DoctorEffect,
 }
 
 impl Unmatched<'_, '_> {
-    pub(super) fn other_node(&self, inner: &Target, owner: &OtherNode) -> Option<Finding> {
+    pub(super) fn other_node(&self, inner: &Target, owner: &OtherNode) -> Option<Diagnostic> {
         // The folders of repairs have a finding of their own.
         if is_aside(inner.first_component()) {
             return None;
@@ -41,7 +41,9 @@ impl Unmatched<'_, '_> {
         } else {
             Note
         };
-        let finding = consequence.at(&inner.path(), problem::other_log_directory(owner));
+        let finding = problem::other_log_directory(owner)
+            .at_path(&inner.path())
+            .with_effect(consequence);
         Some(finding.with(is_at_risk.then(|| remedy::separate_nodes(inner, owner))))
     }
 
@@ -49,12 +51,12 @@ impl Unmatched<'_, '_> {
     pub(super) fn unowned(
         &self,
         found_files: &[FoundFile<'_>],
-        other_findings: &[Finding],
-    ) -> Vec<Finding> {
+        other_findings: &[Diagnostic],
+    ) -> Vec<Diagnostic> {
         let logs = self.logs;
         let startup = self.logs.startup;
         let strays = other_findings.iter().filter(|finding| {
-            finding.code() == Code::StrayPartition && finding.consequence() != Note
+            finding.code() == Code::StrayPartition && finding.doctor_effect() != Note
         });
         let mut reported: BTreeSet<Target> = strays
             .filter_map(|finding| startup.target_at(finding.path()?))
@@ -84,7 +86,9 @@ impl Unmatched<'_, '_> {
             } else {
                 self.uncertain_consequence
             };
-            let finding = consequence.at(&entry.path(), problem::unowned_records());
+            let finding = problem::unowned_records()
+                .at_path(&entry.path())
+                .with_effect(consequence);
             findings.push(finding.with(remedy::identify_owner()));
         }
         findings
@@ -93,7 +97,7 @@ impl Unmatched<'_, '_> {
     pub(super) fn unread(
         &self,
         UnreadEntry { entry, why: reason }: &UnreadEntry,
-    ) -> Option<Finding> {
+    ) -> Option<Diagnostic> {
         // Entries in the aside folder have already passed INV-11, and an unreadable partition has a
         // finding of its own.
         let is_partition = PartitionName::parse(&entry.entry).is_some()
@@ -108,7 +112,9 @@ impl Unmatched<'_, '_> {
         } else {
             Note
         };
-        let finding = consequence.at(&entry.path(), problem::not_searched(reason));
+        let finding = problem::not_searched(reason)
+            .at_path(&entry.path())
+            .with_effect(consequence);
         Some(finding.with(remedy::make_readable()))
     }
 

@@ -12,9 +12,8 @@ mod lost;
 use alloc::string::String;
 
 use krabka_format_formatter::features::{Feature, MetadataVersion};
-use krabka_format_formatter::internal::diagnostics::Consequence::{Degraded, Unknown};
 use krabka_format_formatter::internal::diagnostics::{
-    Detail, DirectoryFacts, Finding, UnreadReason, problems,
+    Detail, Diagnostic, DirectoryFacts, UnreadReason, declare_rules,
 };
 use krabka_format_formatter::internal::features::{
     KafkaRelease, KafkaVersion, ZeroCheckpointRecords,
@@ -31,19 +30,40 @@ use crate::remedy::directories::{
 };
 use lost::LostRecords;
 
-problems! {
-    seed_will_be_lost(origin: Detail<'_>, lost: Detail<'_>) => SeedLost,
-        "{origin}. If this node is Kafka's first leader, the cluster bootstraps without {lost}";
-    seed_was_lost(origin: Detail<'_>, lost: Detail<'_>) => SeedLost,
-        "{origin}. The cluster was bootstrapped without {lost}";
-    seed_not_logged(origin: Detail<'_>) => SeedLost,
-        "{origin}. Kafka before 4.3 does not write its features and users to the metadata log, so \
-         the nodes that join lack them";
-    seed_by_release(origin: Detail<'_>, lost: Detail<'_>) => SeedLost,
-        "{origin}. Depending on the Kafka version, the cluster may bootstrap without {lost}. Run \
-         doctor with --kafka-version to find out";
-    seed_not_read(origin: Detail<'_>) => SeedLost,
-        "{origin}. The file could not be read, so it is not known which of its records Kafka loses";
+declare_rules! {
+    fn seed_will_be_lost(origin: Detail<'_>, lost: Detail<'_>) {
+        code: SeedLost,
+        doctor: Degraded,
+        message: "{origin}. If this node is Kafka's first leader, the cluster bootstraps without \
+                  {lost}",
+    }
+
+    fn seed_was_lost(origin: Detail<'_>, lost: Detail<'_>) {
+        code: SeedLost,
+        doctor: Degraded,
+        message: "{origin}. The cluster was bootstrapped without {lost}",
+    }
+
+    fn seed_not_logged(origin: Detail<'_>) {
+        code: SeedLost,
+        doctor: Degraded,
+        message: "{origin}. Kafka before 4.3 does not write its features and users to the metadata \
+                  log, so the nodes that join lack them",
+    }
+
+    fn seed_by_release(origin: Detail<'_>, lost: Detail<'_>) {
+        code: SeedLost,
+        doctor: Unknown,
+        message: "{origin}. Depending on the Kafka version, the cluster may bootstrap without \
+                  {lost}. Run doctor with --kafka-version to find out",
+    }
+
+    fn seed_not_read(origin: Detail<'_>) {
+        code: SeedLost,
+        doctor: Unknown,
+        message: "{origin}. The file could not be read, so it is not known which of its records \
+                  Kafka loses",
+    }
 }
 
 /// The record types that remove something that a format can seed.
@@ -75,7 +95,7 @@ struct Seed<'a> {
     has_bootstrap_checkpoint: bool,
 }
 
-pub(super) fn check(startup: &Startup<'_>, facts: &DirectoryFacts) -> Option<Finding> {
+pub(super) fn check(startup: &Startup<'_>, facts: &DirectoryFacts) -> Option<Diagnostic> {
     if !may_be_first_leader(startup, facts) {
         return None;
     }
@@ -86,7 +106,7 @@ pub(super) fn check(startup: &Startup<'_>, facts: &DirectoryFacts) -> Option<Fin
     let seed = if facts.layout == Some(Layout::Krabka) && !has_bootstrap_checkpoint {
         let path = join(&facts.path, BOOTSTRAP_RECORDS);
         let Ok(records) = files.records() else {
-            return Some(Unknown.at(&path, seed_not_read(&Origin::Krabka)));
+            return Some(seed_not_read(&Origin::Krabka).at_path(&path));
         };
         let is_dynamic = startup
             .image()
@@ -142,7 +162,7 @@ fn has_default_version(startup: &Startup<'_>) -> bool {
 }
 
 impl Seed<'_> {
-    fn before_first_start(&self, kafka: Option<KafkaVersion>) -> Option<Finding> {
+    fn before_first_start(&self, kafka: Option<KafkaVersion>) -> Option<Diagnostic> {
         let origin = &self.origin;
         let default = kafka.map(|kafka| kafka.release.latest(false));
         let lost = LostRecords::with_defaults(self.records, default);
@@ -150,16 +170,16 @@ impl Seed<'_> {
         let finding = match handling {
             Some(ZeroCheckpointRecords::Logged) if self.is_in_zero_checkpoint => return None,
             Some(ZeroCheckpointRecords::LoadedLocally) if self.is_in_zero_checkpoint => {
-                Degraded.at(&self.path, seed_not_logged(origin))
+                seed_not_logged(origin).at_path(&self.path)
             }
             _ if self.has_bootstrap_checkpoint => return None,
             Some(_) if lost.is_empty() => return None,
             // Unless the user names another version, the Kafka that has formatted a disk runs on it.
             None if self.origin == Origin::LaterKafka => return None,
             None if self.is_in_zero_checkpoint || lost.is_only_metadata_version() => {
-                Unknown.at(&self.path, seed_by_release(origin, &lost))
+                seed_by_release(origin, &lost).at_path(&self.path)
             }
-            _ => Degraded.at(&self.path, seed_will_be_lost(origin, &lost)),
+            _ => seed_will_be_lost(origin, &lost).at_path(&self.path),
         };
         Some(finding.with(format_for_kafka(self.version_flag(kafka))))
     }
@@ -169,13 +189,13 @@ impl Seed<'_> {
         startup: &Startup<'_>,
         log: &LoadedLog,
         image: &ClusterImage,
-    ) -> Option<Finding> {
+    ) -> Option<Diagnostic> {
         // Other rules report an incomplete log.
         if log.lacks_beginning() || log.access_problems.has_unread_files() {
             return None;
         }
         if self.is_in_zero_checkpoint && !log.records.has_metadata_version() {
-            let finding = Degraded.at(&self.path, seed_not_logged(&self.origin));
+            let finding = seed_not_logged(&self.origin).at_path(&self.path);
             return Some(finding.with(keep_the_only_seed(self.version_flag(startup.kafka))));
         }
         let lost = LostRecords::compared_with(self.records, &image.metadata);
@@ -186,7 +206,7 @@ impl Seed<'_> {
         {
             return None;
         }
-        let finding = Degraded.at(&self.path, seed_was_lost(&self.origin, &lost));
+        let finding = seed_was_lost(&self.origin, &lost).at_path(&self.path);
         Some(finding.with(add_seed_by_hand()))
     }
 

@@ -6,10 +6,9 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use super::declare::declare_notes;
 use super::seed::SeedEffect;
-use super::{Note, logins, seed};
-use crate::Severity;
+use super::{logins, seed};
+use crate::diagnostics::{Diagnostic, FormatEffect, declare_rules};
 use crate::features::check_suffix;
 use crate::format::options::RunOptions;
 use crate::format::request::CheckedRequest;
@@ -18,58 +17,74 @@ use crate::layout::Layout;
 use crate::pasted::{self, Artifact, Field};
 use crate::shown::Refused;
 
-declare_notes! {
+declare_rules! {
     /// A new node is formatted without `--kafka-version` or `--krabka-version`. It is printed only
     /// with `--strict`, or on a terminal.
-    #[note(Warning, FormattedFor)]
-    fn formatted_for_krabka() =
-        "this format is for krabka. Apache Kafka needs --kafka-version, or it may not start, or \
-         start with other feature levels. For krabka, --krabka-version silences this warning.";
+    fn formatted_for_krabka() {
+        code: FormattedFor,
+        format: Warn,
+        message: "this format is for krabka. Apache Kafka needs --kafka-version, or it may not \
+                  start, or start with other feature levels. For krabka, --krabka-version silences \
+                  this warning.",
+    }
 
     /// The cluster id of a sole voter or an initial controller is empty, or stands for a missing value.
     /// Or that of one of several initial controllers has an invisible character. On other nodes, and
     /// for other pasted text, this is a warning.
-    #[note(Refusal, ClusterIdMalformed)]
-    fn cluster_id_malformed(id: Refused<'_>, problem: &str) =
-        "the cluster id '{id}' {problem} It is stored exactly as given, and the node then refuses \
-         any other id.";
+    fn cluster_id_malformed(id: Refused<'_>, problem: &str) {
+        code: ClusterIdMalformed,
+        format: Refuse,
+        message: "the cluster id '{id}' {problem} It is stored exactly as given, and the node then \
+                  refuses any other id.",
+    }
 
     /// An id, a path, a name or a password contains a variable or a template that nothing has
     /// expanded, or a path starts with `~`. For a cluster id, this is a warning unless the node is the
     /// sole voter or an initial controller.
-    #[note(Refusal, UnexpandedVariable)]
-    fn unexpanded(subject: &str, value: Refused<'_>) =
-        "{subject} '{value}' looks like an unexpanded variable, and is used literally. Check the \
-         quoting, and that the variable is set.";
+    fn unexpanded(subject: &str, value: Refused<'_>) {
+        code: UnexpandedVariable,
+        format: Refuse,
+        message: "{subject} '{value}' looks like an unexpanded variable, and is used literally. \
+                  Check the quoting, and that the variable is set.",
+    }
 
     /// A path, a name or a password is in quotes, contains an invisible or control character, or
     /// is a word such as `null`. For quotes around a password, this is a warning.
-    #[note(Refusal, PastedText)]
-    fn pasted_text(subject: &str, value: Refused<'_>, artifact: Artifact) =
-        "{subject} '{value}' {artifact}, and is used exactly as given. Correct the file or the \
-         variable that supplies it.";
+    fn pasted_text(subject: &str, value: Refused<'_>, artifact: Artifact) {
+        code: PastedText,
+        format: Refuse,
+        message: "{subject} '{value}' {artifact}, and is used exactly as given. Correct the file \
+                  or the variable that supplies it.",
+    }
 
     /// A path or a name includes white space and then a flag of the command.
-    #[note(Refusal, JoinedArgument)]
-    pub fn joined_argument(problem: &str) = "{problem}";
+    pub fn joined_argument(problem: &str) {
+        code: JoinedArgument,
+        format: Refuse,
+        message: "{problem}",
+    }
 
     /// `--release-version` has text after its version, such as a second version. For krabka, this is a
     /// warning.
-    #[note(Refusal, ListAsOneValue)]
-    fn several_releases(text: Refused<'_>) =
-        "--release-version '{text}' has text after its version, which has no effect. Pass only \
-         the lowest version that the nodes run.";
+    fn several_releases(text: Refused<'_>) {
+        code: ListAsOneValue,
+        format: Refuse,
+        message: "--release-version '{text}' has text after its version, which has no effect. Pass \
+                  only the lowest version that the nodes run.",
+    }
 
     /// The version is one of Confluent Server.
-    #[note(Note, UnknownProduct)]
-    fn confluent_server() =
-        "this version is Confluent Server, whose own tool writes confluent.metadata.version. This \
-         format writes Apache Kafka's metadata.version, and it is not known whether that server \
-         starts on it.";
+    fn confluent_server() {
+        code: UnknownProduct,
+        format: Note,
+        message: "this version is Confluent Server, whose own tool writes \
+                  confluent.metadata.version. This format writes Apache Kafka's metadata.version, \
+                  and it is not known whether that server starts on it.",
+    }
 }
 
 /// Returns a note if the text of a Kafka version names Confluent Server.
-pub fn note_on_product(version: &str) -> Option<Note> {
+pub fn note_on_product(version: &str) -> Option<Diagnostic> {
     let mut parts = version.trim_end().split(['-', ' ']);
     parts.any(|part| part == "ce").then(confluent_server)
 }
@@ -79,7 +94,7 @@ pub fn note_on_product(version: &str) -> Option<Note> {
 /// Only a node that founds a cluster is refused for it: any other may have to match a running one. An
 /// id in quotes works if every node has the same text, so it is never refused. An invisible character
 /// is lost when the id is copied, so only a sole voter can live with it.
-pub(super) fn check_cluster_id(request: &CheckedRequest) -> Option<Note> {
+pub(super) fn check_cluster_id(request: &CheckedRequest) -> Option<Diagnostic> {
     let text = &request.cluster_id()?.text;
     // The characters of a generated id are random, and may look like a placeholder.
     if Uuid::parse(text).is_ok() {
@@ -95,21 +110,21 @@ pub(super) fn check_cluster_id(request: &CheckedRequest) -> Option<Note> {
         _ if let Some(character) = invisible => malformed(&format!("includes {character}.")),
         Some(artifact @ Artifact::MissingValue) => malformed(&format!("{artifact}.")),
         Some(artifact @ (Artifact::Quote(_) | Artifact::Invisible(_) | Artifact::Space)) => {
-            malformed(&format!("{artifact}.")).at_most(Severity::Warning)
+            malformed(&format!("{artifact}.")).at_most(FormatEffect::Warn)
         }
         None => {
             let id = id_in_pasted_text(text)?;
             malformed(&format!(
                 "is probably {id}, with a label or a typographic dash."
             ))
-            .at_most(Severity::Warning)
+            .at_most(FormatEffect::Warn)
         }
     };
     Some(note.refusing_only_if(is_initial_controller || request.is_sole_voter()))
 }
 
 /// Checks the path of a directory that the run formats.
-pub(super) fn check_path(path: &str) -> Option<Note> {
+pub(super) fn check_path(path: &str) -> Option<Diagnostic> {
     let artifact = pasted::find(path, Field::Path)?;
     Some(artifact_warning("the path", path, artifact))
 }
@@ -119,7 +134,7 @@ pub(super) fn check_bootstrap_values(
     request: &CheckedRequest,
     options: &RunOptions,
     effect: SeedEffect,
-) -> Vec<Note> {
+) -> Vec<Diagnostic> {
     let mut warnings = Vec::new();
     // krabka's specification has no version flag, so its scripts must not get this warning.
     if request.names_no_broker() && (options.strict || options.is_interactive) {
@@ -141,14 +156,14 @@ pub(super) fn check_bootstrap_values(
 }
 
 /// Checks the voters' listener name. Their hosts are covered by `voter-without-host`.
-fn check_listener_name(request: &CheckedRequest) -> Option<Note> {
+fn check_listener_name(request: &CheckedRequest) -> Option<Diagnostic> {
     let voters = request.voters(DirectoryId(Uuid::ZERO))?;
     // All voters have the same listener name.
     let voter = voters.iter().next()?;
     check_name("the listener name", &voter.endpoint.listener)
 }
 
-fn check_credentials(request: &CheckedRequest) -> Vec<Note> {
+fn check_credentials(request: &CheckedRequest) -> Vec<Diagnostic> {
     let mut warnings = Vec::new();
     for credential in &request.seed.credentials {
         let (user, _) = credential.whose();
@@ -163,7 +178,7 @@ fn check_credentials(request: &CheckedRequest) -> Vec<Note> {
     warnings
 }
 
-fn check_acls(request: &CheckedRequest) -> Vec<Note> {
+fn check_acls(request: &CheckedRequest) -> Vec<Diagnostic> {
     let mut warnings = Vec::new();
     for specification in &request.seed.acls {
         let entry = specification.with_id(Uuid::ZERO);
@@ -192,13 +207,13 @@ fn check_acls(request: &CheckedRequest) -> Vec<Note> {
     warnings
 }
 
-fn check_name(subject: &str, value: &str) -> Option<Note> {
+fn check_name(subject: &str, value: &str) -> Option<Diagnostic> {
     let artifact = pasted::find(value, Field::Name)?;
     Some(artifact_warning(subject, value, artifact))
 }
 
 /// Creates the warning about an artifact. `shown` is the value or, for a password, the user's name.
-fn artifact_warning(subject: &str, shown: &str, artifact: Artifact) -> Note {
+fn artifact_warning(subject: &str, shown: &str, artifact: Artifact) -> Diagnostic {
     match artifact {
         Artifact::Template => unexpanded(subject, Refused(shown)),
         other => pasted_text(subject, Refused(shown), other),

@@ -3,9 +3,8 @@
 use alloc::format;
 use alloc::string::{String, ToString as _};
 
-use super::Note;
-use super::declare::declare_notes;
 use crate::Code;
+use crate::diagnostics::{Diagnostic, declare_rules};
 use crate::format::plan::{IdSource, Plan};
 use crate::format::request::{CheckedRequest, Quorum};
 use crate::ids::{ClusterId, GivenClusterId, NotAnId};
@@ -29,46 +28,57 @@ const SAMPLES: [&str; 10] = [
     "Nk018hRAQFytWskYqtQduw",
 ];
 
-declare_notes! {
+declare_rules! {
     /// The id is not written in the spelling in which it was given.
-    #[note(Note, ClusterIdRespelled)]
-    fn respelled(given: &GivenClusterId) =
-        "cluster id {} is written as {}. Kafka compares cluster ids as text: format all Kafka \
-         nodes with {1}. This node will not join nodes that kafka-storage formatted with the \
-         given text.",
-        Shown(&given.text),
-        given.id;
+    fn respelled(given: &GivenClusterId) {
+        code: ClusterIdRespelled,
+        format: Note,
+        message: "cluster id {} is written as {}. Kafka compares cluster ids as text: format all \
+                  Kafka nodes with {1}. This node will not join nodes that kafka-storage formatted \
+                  with the given text.",
+        arguments: [Shown(&given.text), given.id],
+    }
 
     /// The formatted directories spell the cluster id differently from the new ones, which
     /// stops Kafka.
-    #[note(Warning, ClusterIdRespelled)]
-    fn spelled_twice(found: &str, written: &str) =
-        "the cluster id is {found} in the formatted directories, but {written} in the new ones. \
-         Kafka does not start with two spellings: for Kafka, set cluster.id={found} in the new \
-         meta.properties files.";
+    fn spelled_twice(found: &str, written: &str) {
+        code: ClusterIdRespelled,
+        format: Warn,
+        message: "the cluster id is {found} in the formatted directories, but {written} in the new \
+                  ones. Kafka does not start with two spellings: for Kafka, set cluster.id={found} \
+                  in the new meta.properties files.",
+    }
 
     /// `--cluster-id` is missing, although the quorum has other nodes.
-    #[note(Warning, ClusterIdGenerated)]
-    pub(super) fn generated(id: Option<ClusterId>) =
-        "without --cluster-id, {}: nodes of different clusters cannot form a quorum.",
-        generated_id_advice(id);
+    pub(super) fn generated(id: Option<ClusterId>) {
+        code: ClusterIdGenerated,
+        format: Warn,
+        message: "without --cluster-id, {}: nodes of different clusters cannot form a quorum.",
+        arguments: [generated_id_advice(id)],
+    }
 
     /// A new cluster gets an id that many other clusters have.
-    #[note(Note, ClusterIdSample)]
-    fn sample(id: Shown<'_>) =
-        "cluster id {id} is a sample from documentation, so many clusters have it. For a new \
-         cluster, generate one with krabka-format random-uuid.";
+    fn sample(id: Shown<'_>) {
+        code: ClusterIdSample,
+        format: Note,
+        message: "cluster id {id} is a sample from documentation, so many clusters have it. For a \
+                  new cluster, generate one with krabka-format random-uuid.",
+    }
 
     /// A new node gets a cluster id that is not a UUID.
-    #[note(Note, ClusterIdText)]
-    fn not_a_uuid(cause: &NotAnId) =
-        "the cluster id is written as given, and every node needs the same text. If you meant a \
-         UUID: {cause}.";
+    fn not_a_uuid(cause: &NotAnId) {
+        code: ClusterIdText,
+        format: Note,
+        message: "the cluster id is written as given, and every node needs the same text. If you \
+                  meant a UUID: {cause}.",
+    }
 
     /// The id is not written in the spelling in which it was given, and the broker is krabka.
-    #[note(Note, ClusterIdRespelled)]
-    fn respelled_for_krabka(text: Shown<'_>, id: ClusterId) = "cluster id {text} is written as {id}.";
-
+    fn respelled_for_krabka(text: Shown<'_>, id: ClusterId) {
+        code: ClusterIdRespelled,
+        format: Note,
+        message: "cluster id {text} is written as {id}.",
+    }
 }
 
 fn generated_id_advice(id: Option<ClusterId>) -> String {
@@ -81,7 +91,7 @@ fn generated_id_advice(id: Option<ClusterId>) -> String {
 }
 
 /// Returns a note if the id is stored in another spelling than the given one.
-pub(super) fn check_respelling(request: &CheckedRequest) -> Option<Note> {
+pub(super) fn check_respelling(request: &CheckedRequest) -> Option<Diagnostic> {
     let given = request.cluster_id()?;
     let is_kept = request.layout() == Layout::Kafka && given.kafka_text() == given.text;
     if given.is_canonical() || is_kept || request.like_kafka_storage {
@@ -94,7 +104,7 @@ pub(super) fn check_respelling(request: &CheckedRequest) -> Option<Note> {
 }
 
 /// Returns a note if the requested id is not a UUID, which may be a typing error.
-pub(super) fn check_is_uuid(request: &CheckedRequest) -> Option<Note> {
+pub(super) fn check_is_uuid(request: &CheckedRequest) -> Option<Diagnostic> {
     let cause = request
         .cluster_id()
         .filter(|_| !request.like_kafka_storage)?
@@ -105,7 +115,7 @@ pub(super) fn check_is_uuid(request: &CheckedRequest) -> Option<Note> {
 
 /// Returns a note if the run adds directories in which the id has another spelling than in the
 /// formatted ones.
-pub(super) fn check_stored_spelling(survey: &Survey, plan: &Plan) -> Option<Note> {
+pub(super) fn check_stored_spelling(survey: &Survey, plan: &Plan) -> Option<Diagnostic> {
     let (_, first) = survey.formatted().next()?;
     let found = first.cluster_id_text();
     let differs = !plan.directories.is_empty() && found != plan.cluster_id_text;
@@ -114,18 +124,18 @@ pub(super) fn check_stored_spelling(survey: &Survey, plan: &Plan) -> Option<Note
 
 /// Returns a note if the id is generated and other nodes need it. A kept id needs no note: the run
 /// that generated the id printed the note.
-pub(super) fn check_generated(request: &CheckedRequest, plan: &Plan) -> Option<Note> {
+pub(super) fn check_generated(request: &CheckedRequest, plan: &Plan) -> Option<Diagnostic> {
     let is_generated = plan.cluster_id_source == IdSource::Generated;
     (is_generated && has_other_nodes(request)).then(|| generated(Some(plan.cluster_id)))
 }
 
 /// Returns whether this is the warning of [`check_generated`].
-pub(crate) fn names_generated_id(note: &Note) -> bool {
-    note.code == Code::ClusterIdGenerated && note.warning
+pub(crate) fn names_generated_id(note: &Diagnostic) -> bool {
+    note.code() == Code::ClusterIdGenerated && note.is_warning()
 }
 
 /// Returns the note for a run that writes no generated id. The next run would generate another.
-pub(crate) fn without_generated_id(note: Note) -> Note {
+pub(crate) fn without_generated_id(note: Diagnostic) -> Diagnostic {
     if names_generated_id(&note) {
         generated(None)
     } else {
@@ -146,7 +156,7 @@ pub(crate) fn has_other_nodes(request: &CheckedRequest) -> bool {
 
 /// Returns a note if the requested id is a sample. Does not check whether the cluster is new. An
 /// existing cluster keeps its id, and needs no note.
-pub(super) fn note_on_sample_id(request: &CheckedRequest) -> Option<Note> {
+pub(super) fn note_on_sample_id(request: &CheckedRequest) -> Option<Diagnostic> {
     let given = request.cluster_id()?;
     let id = given.id;
     if !SAMPLES.contains(&id.to_string().as_str()) {

@@ -3,9 +3,8 @@
 
 use alloc::vec::Vec;
 
-use super::Note;
-use super::declare::declare_notes;
 use crate::Code;
+use crate::diagnostics::{Diagnostic, declare_rules};
 use crate::format::consent::guards_disks;
 use crate::format::options::RunOptions;
 use crate::format::plan::Plan;
@@ -13,55 +12,73 @@ use crate::format::request::{BootstrapServers, CheckedRequest, Phase, Quorum, Ty
 use crate::ids::NodeId;
 use crate::log_directories::{FormerId, KeptContent, Survey};
 
-declare_notes! {
+declare_rules! {
     /// A node in `--replaced-nodes` becomes an initial controller again, so it votes with an empty
     /// log.
-    #[note(Refusal, ReplacedVoter)]
-    fn replaced_voter(node_id: NodeId, flag: &str) =
-        "node {node_id} is in --replaced-nodes, but {flag} gives its empty disk a vote, so it can \
-         elect a leader that lacks the cluster's metadata. Format a replacement with \
-         --no-initial-controllers, or with a --found-until in the past.";
+    fn replaced_voter(node_id: NodeId, flag: &str) {
+        code: ReplacedVoter,
+        format: Refuse,
+        message: "node {node_id} is in --replaced-nodes, but {flag} gives its empty disk a vote, \
+                  so it can elect a leader that lacks the cluster's metadata. Format a replacement \
+                  with --no-initial-controllers, or with a --found-until in the past.",
+    }
 
     /// A controller in `--replaced-nodes` gets no vote, and its configuration names no other controller.
-    #[note(Refusal, SoleVoterReplaced)]
-    fn nothing_to_join(node_id: NodeId) =
-        "node {node_id} would wait to join a quorum, but controller.quorum.bootstrap.servers names no \
-         other controller. If it is the cluster's only node, start an empty cluster: format it with \
-         --standalone, a later --found-until, and no replaced node. Otherwise, list the other \
-         controllers in that key.";
+    fn nothing_to_join(node_id: NodeId) {
+        code: SoleVoterReplaced,
+        format: Refuse,
+        message: "node {node_id} would wait to join a quorum, but \
+                  controller.quorum.bootstrap.servers names no other controller. If it is the \
+                  cluster's only node, start an empty cluster: format it with --standalone, a \
+                  later --found-until, and no replaced node. Otherwise, list the other controllers \
+                  in that key.",
+    }
 
     /// `--standalone` runs at every start without a deadline, although the configuration names other
     /// controllers.
-    #[note(Warning, FoundingUnguarded)]
-    fn founds_on_every_empty_volume() =
-        "the configuration names other controllers, but on an empty volume this command founds a new \
-         cluster with this node as its only voter. Set --found-until or KRABKA_FORMAT_FOUND_UNTIL, so \
-         that it does that only at the cluster's first start.";
+    fn founds_on_every_empty_volume() {
+        code: FoundingUnguarded,
+        format: Warn,
+        message: "the configuration names other controllers, but on an empty volume this command \
+                  founds a new cluster with this node as its only voter. Set --found-until or \
+                  KRABKA_FORMAT_FOUND_UNTIL, so that it does that only at the cluster's first \
+                  start.",
+    }
 
     /// `--replaced-nodes` cannot protect a node whose disks are all empty.
-    #[note(Note, ReplacedNodesUnguarded)]
-    fn replaced_nodes_without_deadline() =
-        "without --found-until, --replaced-nodes guards only a node that still has a used disk. A \
-         node whose disks are all empty, like this one, is formatted as a new node.";
+    fn replaced_nodes_without_deadline() {
+        code: ReplacedNodesUnguarded,
+        format: Note,
+        message: "without --found-until, --replaced-nodes guards only a node that still has a used \
+                  disk. A node whose disks are all empty, like this one, is formatted as a new \
+                  node.",
+    }
 
     /// `--replaced-nodes` still lists a node that has nothing to format.
-    #[note(Note, ReplacedNodesUnguarded)]
-    fn still_replaced(node_id: NodeId) =
-        "node {node_id} is in --replaced-nodes, so a disk that fails to mount would be formatted as a \
-         new one. Remove it from that list once it is in sync.";
+    fn still_replaced(node_id: NodeId) {
+        code: ReplacedNodesUnguarded,
+        format: Note,
+        message: "node {node_id} is in --replaced-nodes, so a disk that fails to mount would be \
+                  formatted as a new one. Remove it from that list once it is in sync.",
+    }
 
     /// A run that has nothing to format still accepts a refusal about a disk.
-    #[note(Note, DiskGuardOff)]
-    fn still_ignored(code: Code) =
-        "KRABKA_FORMAT_IGNORE or --ignore still accepts {code}, so a missing disk would not stop this \
-         node, or any other with that setting. Remove the code.";
+    fn still_ignored(code: Code) {
+        code: DiskGuardOff,
+        format: Note,
+        message: "KRABKA_FORMAT_IGNORE or --ignore still accepts {code}, so a missing disk would \
+                  not stop this node, or any other with that setting. Remove the code.",
+    }
 
     /// `--found-until` has passed, so the node is formatted to join an existing quorum.
-    #[note(Note, FoundingOver)]
-    fn joins_after_deadline(identity: &str, if_alone: &str) =
-        "--found-until has passed, so this node joins the quorum with {identity}. If it replaces a \
-         lost disk and the other nodes are down, run krabka-format quorum on their disks before it \
-         starts. If the cluster has never started{if_alone}, see krabka-format explain founding-over.";
+    fn joins_after_deadline(identity: &str, if_alone: &str) {
+        code: FoundingOver,
+        format: Note,
+        message: "--found-until has passed, so this node joins the quorum with {identity}. If it \
+                  replaces a lost disk and the other nodes are down, run krabka-format quorum on \
+                  their disks before it starts. If the cluster has never started{if_alone}, see \
+                  krabka-format explain founding-over.",
+    }
 }
 
 /// Checks that the guard against lost disks is on, and that consent fits the node's vote.
@@ -70,7 +87,7 @@ pub(super) fn check_guard(
     options: &RunOptions,
     survey: &Survey,
     plan: &Plan,
-) -> Vec<Note> {
+) -> Vec<Diagnostic> {
     let mut notes = Vec::new();
     if plan.directories.is_empty() {
         notes.extend(request.is_replaced.then(|| still_replaced(request.node_id)));
@@ -98,7 +115,7 @@ pub(super) fn check_guard(
 }
 
 /// Checks a node in `--replaced-nodes` whose metadata log directory is formatted.
-fn check_replaced_node(request: &CheckedRequest, survey: &Survey) -> Option<Note> {
+fn check_replaced_node(request: &CheckedRequest, survey: &Survey) -> Option<Diagnostic> {
     let node_id = request.node_id;
     match request.quorum {
         Quorum::Standalone(_) => Some(replaced_voter(node_id, "--standalone")),
@@ -118,7 +135,7 @@ fn check_replaced_node(request: &CheckedRequest, survey: &Survey) -> Option<Note
 }
 
 /// Explains a new metadata log directory that lacks the voters of the command.
-pub(super) fn check_joining_node(request: &CheckedRequest, survey: &Survey) -> Option<Note> {
+pub(super) fn check_joining_node(request: &CheckedRequest, survey: &Survey) -> Option<Diagnostic> {
     let if_alone = match request.phase {
         Phase::Joins(TypedVoters::OnlyItself) => ", or has no other controller",
         Phase::Joins(TypedVoters::Others) => "",

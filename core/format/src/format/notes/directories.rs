@@ -4,8 +4,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::Note;
-use super::declare::declare_notes;
+use crate::diagnostics::{Diagnostic, declare_rules};
 use crate::filesystem::{Directory, join};
 use crate::format::options::RunOptions;
 use crate::format::request::CheckedRequest;
@@ -15,34 +14,46 @@ use crate::meta_properties::MetaProperties;
 use crate::partition_name::PartitionName;
 use crate::shown::Shown;
 
-declare_notes! {
+declare_rules! {
     /// The path is one level above this node's data. Above another node's, this is a warning.
-    #[note(Refusal, LogDirectoryBelow)]
-    fn data_below(path: Shown<'_>, below: Shown<'_>) =
-        "a node's data is one level below {path}, in {below}. If that is this node, use that path: \
-         Kafka does not look for data there.";
+    fn data_below(path: Shown<'_>, below: Shown<'_>) {
+        code: LogDirectoryBelow,
+        format: Refuse,
+        message: "a node's data is one level below {path}, in {below}. If that is this node, use \
+                  that path: Kafka does not look for data there.",
+    }
 
     /// The directory contains `lost+found`, or another subdirectory that stops a broker.
-    #[note(Warning, ForeignName)]
-    fn not_a_partition(subdirectory: Shown<'_>, path: Shown<'_>) =
-        "{subdirectory} is a directory whose name is not TOPIC-PARTITION, so a broker stops. For a \
-         new disk, set log.dirs to a new subdirectory of {path}.";
+    fn not_a_partition(subdirectory: Shown<'_>, path: Shown<'_>) {
+        code: ForeignName,
+        format: Warn,
+        message: "{subdirectory} is a directory whose name is not TOPIC-PARTITION, so a broker \
+                  stops. For a new disk, set log.dirs to a new subdirectory of {path}.",
+    }
 
     /// Credentials are given for a directory that already has a metadata log.
-    #[note(Warning, CredentialsIgnored)]
-    fn credentials_beside_log(path: Shown<'_>) =
-        "the SCRAM credentials of this format have no effect, since {path} already has a metadata \
-         log. Use kafka-configs once the cluster runs.";
+    fn credentials_beside_log(path: Shown<'_>) {
+        code: CredentialsIgnored,
+        format: Warn,
+        message: "the SCRAM credentials of this format have no effect, since {path} already has a \
+                  metadata log. Use kafka-configs once the cluster runs.",
+    }
 
     /// One of the log directories cannot be read, so it is left out.
-    #[note(Warning, NotLookedAt)]
-    fn unreadable(path: Shown<'_>) =
-        "{path} cannot be read, so it is not formatted, and the node cannot use it. Fix the cause \
-         above, or remove the directory from the list.";
+    fn unreadable(path: Shown<'_>) {
+        code: NotLookedAt,
+        format: Warn,
+        message: "{path} cannot be read, so it is not formatted, and the node cannot use it. Fix \
+                  the cause above, or remove the directory from the list.",
+    }
 }
 
 /// Checks the directories of a run that formats at least one of them.
-pub(super) fn check(request: &CheckedRequest, options: &RunOptions, survey: &Survey) -> Vec<Note> {
+pub(super) fn check(
+    request: &CheckedRequest,
+    options: &RunOptions,
+    survey: &Survey,
+) -> Vec<Diagnostic> {
     let mut warnings = Vec::new();
     for (index, directory) in survey.directories.iter().enumerate() {
         // Only `kafka-storage format` formats a directory that has other entries.
@@ -72,7 +83,7 @@ fn is_of_this_node(request: &CheckedRequest, directory: &dyn Directory) -> bool 
         .is_ok_and(|stored| request.has_ids(stored.node_id(), stored.cluster_id_text()))
 }
 
-fn check_data_below(request: &CheckedRequest, directory: &SurveyedDirectory) -> Option<Note> {
+fn check_data_below(request: &CheckedRequest, directory: &SurveyedDirectory) -> Option<Diagnostic> {
     let subdirectories = &directory.subdirectories;
     let first = subdirectories.log_directory.as_ref()?;
     let is_own = |name: &&String| {
@@ -95,7 +106,7 @@ const fn holds_partitions(request: &CheckedRequest, index: usize) -> bool {
 
 /// Warns about a subdirectory that is not a partition, such as `lost+found`. A broker fails on it
 /// (`LogManager.loadLogs`).
-fn check_subdirectory_names(directory: &SurveyedDirectory) -> Option<Note> {
+fn check_subdirectory_names(directory: &SurveyedDirectory) -> Option<Diagnostic> {
     let mut names = directory.subdirectories.names.iter();
     let name = names.find(|name| {
         *name != REMOTE_INDEX_CACHE && PartitionName::parse_as_kafka(name).is_none()

@@ -3,47 +3,54 @@
 
 use alloc::vec::Vec;
 
-use super::Note;
-use super::declare::declare_notes;
+use crate::diagnostics::{Diagnostic, declare_rules};
 use crate::filesystem::split_drive;
 use crate::format::request::CheckedRequest;
 use crate::pasted::is_mistaken_for_comma;
 use crate::shown::{Refused, Shown};
 
-declare_notes! {
+declare_rules! {
     /// The path of a log directory looks like several paths.
-    #[note(Refusal, ListAsOneValue)]
-    fn several_paths(path: &str) =
-        "'{}' is treated as one log directory. Separate multiple paths with commas.",
-        Shown(path);
+    fn several_paths(path: &str) {
+        code: ListAsOneValue,
+        format: Refuse,
+        message: "'{}' is treated as one log directory. Separate multiple paths with commas.",
+        arguments: [Shown(path)],
+    }
 
     /// The principal or the resource of an ACL looks like several names.
-    #[note(Refusal, ListAsOneValue)]
-    fn several_names(number: usize, name: &str) =
-        "'{}' of --add-acl number {number} is treated as one literal name. Pass one --add-acl \
-         per name, without surrounding spaces.",
-        Refused(name);
+    fn several_names(number: usize, name: &str) {
+        code: ListAsOneValue,
+        format: Refuse,
+        message: "'{}' of --add-acl number {number} is treated as one literal name. Pass one \
+                  --add-acl per name, without surrounding spaces.",
+        arguments: [Refused(name)],
+    }
 
     /// A credential has different values for one key.
-    #[note(Refusal, KeyRepeated)]
-    fn repeated_credential_key(user: &str, key: &str) =
-        "the SCRAM credential of {} repeats '{key}', and only the last value counts. Give each \
-         credential its own --add-scram, or its own line in the file.",
-        Refused(user);
+    fn repeated_credential_key(user: &str, key: &str) {
+        code: KeyRepeated,
+        format: Refuse,
+        message: "the SCRAM credential of {} repeats '{key}', and only the last value counts. Give \
+                  each credential its own --add-scram, or its own line in the file.",
+        arguments: [Refused(user)],
+    }
 
     /// An ACL has different values for one key.
-    #[note(Refusal, KeyRepeated)]
-    fn repeated_entry_key(number: usize, key: &str) =
-        "--add-acl number {number} repeats '{key}', and only the last value counts. Pass one \
-         --add-acl per value.";
+    fn repeated_entry_key(number: usize, key: &str) {
+        code: KeyRepeated,
+        format: Refuse,
+        message: "--add-acl number {number} repeats '{key}', and only the last value counts. Pass \
+                  one --add-acl per value.",
+    }
 }
 
-pub(super) fn check_path(path: &str) -> Option<Note> {
+pub(super) fn check_path(path: &str) -> Option<Diagnostic> {
     looks_like_paths(path).then(|| several_paths(path))
 }
 
 /// Checks the credentials and ACLs of a request. The notes are in print order.
-pub(super) fn check_users(request: &CheckedRequest) -> Vec<Note> {
+pub(super) fn check_users(request: &CheckedRequest) -> Vec<Diagnostic> {
     let mut notes = Vec::new();
     for credential in &request.seed().credentials {
         if let Some(key) = credential.repeated_key() {

@@ -2,8 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::Note;
-use super::declare::declare_notes;
+use crate::diagnostics::{Diagnostic, declare_rules};
 use crate::format::request::CheckedRequest;
 use crate::ids::Uuid;
 use crate::layout::Layout;
@@ -28,29 +27,36 @@ const OTHER_ATTRIBUTES: [&str; 9] = [
     "DNQUALIFIER",
 ];
 
-declare_notes! {
+declare_rules! {
     /// The name of a SCRAM user for Apache Kafka is not ASCII.
-    #[note(Refusal, CredentialUnusable)]
-    fn name_not_ascii(user: Refused<'_>) =
-        "user '{user}' cannot log in: Kafka's SASL server accepts only ASCII names. Choose another \
-         name.";
+    fn name_not_ascii(user: Refused<'_>) {
+        code: CredentialUnusable,
+        format: Refuse,
+        message: "user '{user}' cannot log in: Kafka's SASL server accepts only ASCII names. \
+                  Choose another name.",
+    }
 
     /// A salted password does not have the length of its mechanism's hash.
-    #[note(Refusal, CredentialUnusable)]
-    fn salted_password_length(user: Refused<'_>, mechanism: &str, length: usize, expected: usize) =
-        "user '{user}' cannot log in: a salted password for {mechanism} has {expected} bytes, but \
-         this one has {length}. Check the mechanism, or give the password itself.";
+    fn salted_password_length(user: Refused<'_>, mechanism: &str, length: usize, expected: usize) {
+        code: CredentialUnusable,
+        format: Refuse,
+        message: "user '{user}' cannot log in: a salted password for {mechanism} has {expected} \
+                  bytes, but this one has {length}. Check the mechanism, or give the password \
+                  itself.",
+    }
 
     /// The principal of an ACL is an X.500 name in another spelling than Kafka's.
-    #[note(Note, PrincipalSpelling)]
-    fn principal_spelling(principal: Refused<'_>, number: usize) =
-        "the principal '{principal}' of --add-acl number {number} matches no certificate, unless \
-         ssl.principal.mapping.rules produces that spelling. Kafka spells a subject as in RFC 2253, \
-         such as CN=orders.";
+    fn principal_spelling(principal: Refused<'_>, number: usize) {
+        code: PrincipalSpelling,
+        format: Note,
+        message: "the principal '{principal}' of --add-acl number {number} matches no certificate, \
+                  unless ssl.principal.mapping.rules produces that spelling. Kafka spells a \
+                  subject as in RFC 2253, such as CN=orders.",
+    }
 }
 
 /// Warns about each credential with which no client can log in.
-pub(super) fn check_credentials(request: &CheckedRequest) -> Vec<Note> {
+pub(super) fn check_credentials(request: &CheckedRequest) -> Vec<Diagnostic> {
     let mut warnings = Vec::new();
     for credential in &request.seed.credentials {
         let (user, mechanism) = credential.whose();
@@ -78,7 +84,7 @@ pub(super) fn check_credentials(request: &CheckedRequest) -> Vec<Note> {
 }
 
 /// Notes each principal that looks like the subject of a certificate, but not as Kafka spells it.
-pub(super) fn check_principals(request: &CheckedRequest) -> Vec<Note> {
+pub(super) fn check_principals(request: &CheckedRequest) -> Vec<Diagnostic> {
     let mut notes = Vec::new();
     for (number, specification) in (1..).zip(&request.seed.acls) {
         let principal = specification.with_id(Uuid::ZERO).principal;

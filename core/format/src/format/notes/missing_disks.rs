@@ -5,10 +5,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::Note;
-use super::declare::declare_notes;
 use crate::Code;
-use crate::diagnostics::{DirectoryFacts, Finding, MetadataLogState, NodeFacts};
+use crate::diagnostics::{
+    Diagnostic, DirectoryFacts, FormatEffect, MetadataLogState, NodeFacts, declare_rules,
+};
 use crate::format::disk_proof::{NoDiskMissing, Unproven};
 use crate::format::request::CheckedRequest;
 use crate::ids::{DirectoryId, NodeId};
@@ -21,66 +21,86 @@ use crate::shown::Shown;
 const MOUNT_THE_METADATA_DISK: &str =
     "Mount the disk that has the metadata log, or correct the paths.";
 
-declare_notes! {
+declare_rules! {
     /// A node that has run gets a new directory, and nothing proves that no disk is missing. Or a
     /// controller has a data directory, but its metadata log directory is empty. `--replaced-nodes`
     /// accepts it.
-    #[note(Refusal, NewDirectory)]
-    fn new_directory(path: Shown<'_>, past: &str, reason: &str, for_krabka: &str) =
-        "{path} is not formatted, but {past}. Its disk may not be mounted, and {reason}.{for_krabka}";
+    fn new_directory(path: Shown<'_>, past: &str, reason: &str, for_krabka: &str) {
+        code: NewDirectory,
+        format: Refuse,
+        message: "{path} is not formatted, but {past}. Its disk may not be mounted, and \
+                  {reason}.{for_krabka}",
+    }
 
     /// A node gets a new directory, and lacks one that it has registered. `--replaced-nodes` accepts it.
-    #[note(Refusal, DiskMissing)]
-    fn directory_missing(path: Shown<'_>, id: DirectoryId) =
-        "{path} is not formatted, and the node lacks its disk with directory id {id}. That disk may not \
-         be mounted.";
+    fn directory_missing(path: Shown<'_>, id: DirectoryId) {
+        code: DiskMissing,
+        format: Refuse,
+        message: "{path} is not formatted, and the node lacks its disk with directory id {id}. \
+                  That disk may not be mounted.",
+    }
 
     /// A node gets a new directory, and lacks one of its replicas. `--replaced-nodes` accepts it.
-    #[note(Refusal, PartitionMissing)]
-    fn replica_missing(path: Shown<'_>, partition: Shown<'_>) =
-        "{path} is not formatted, and the node lacks its replica of {partition}. The disk with that \
-         replica may not be mounted.";
+    fn replica_missing(path: Shown<'_>, partition: Shown<'_>) {
+        code: PartitionMissing,
+        format: Refuse,
+        message: "{path} is not formatted, and the node lacks its replica of {partition}. The disk \
+                  with that replica may not be mounted.",
+    }
 
     /// A directory has lost its `meta.properties`, and the metadata log does not show its id.
-    #[note(Warning, DirectoryIdChanged)]
-    fn former_id_unknown(path: Shown<'_>) =
-        "{path} has lost its meta.properties, and gets a new directory id since the old one is not \
-         known. If you have the old file, put it back. Otherwise, run krabka-format doctor afterwards.";
+    fn former_id_unknown(path: Shown<'_>) {
+        code: DirectoryIdChanged,
+        format: Warn,
+        message: "{path} has lost its meta.properties, and gets a new directory id since the old \
+                  one is not known. If you have the old file, put it back. Otherwise, run \
+                  krabka-format doctor afterwards.",
+    }
 
     /// A sole voter gets a new metadata log directory, although its other directories hold partitions.
-    #[note(Refusal, NewClusterBesidePartitions)]
-    fn new_cluster_beside_partitions(problem: &str, if_lost: &str) =
-        "{problem}. {MOUNT_THE_METADATA_DISK}{if_lost}";
+    fn new_cluster_beside_partitions(problem: &str, if_lost: &str) {
+        code: NewClusterBesidePartitions,
+        format: Refuse,
+        message: "{problem}. {MOUNT_THE_METADATA_DISK}{if_lost}",
+    }
 
     /// A sole voter that has already run has no metadata log. On any other node, this is a warning.
-    #[note(Refusal, MetadataLogMissing)]
-    fn sole_voter_without_log(problem: &str, if_lost: &str) =
-        "{problem}. This node is the only voter, so it starts an empty cluster that serves none of the \
-         old partitions. {MOUNT_THE_METADATA_DISK}{if_lost}";
+    fn sole_voter_without_log(problem: &str, if_lost: &str) {
+        code: MetadataLogMissing,
+        format: Refuse,
+        message: "{problem}. This node is the only voter, so it starts an empty cluster that \
+                  serves none of the old partitions. {MOUNT_THE_METADATA_DISK}{if_lost}",
+    }
 
     /// An initial controller that has already run gets a new metadata log directory, and so votes with
     /// an empty log.
-    #[note(Refusal, ReplacedVoter)]
-    fn voter_without_log(past: &str, node_id: NodeId, path: Shown<'_>) =
-        "{past}, but --initial-controllers gives its empty metadata log directory {path} a vote, so \
-         node {node_id} can elect a leader that lacks the cluster's metadata. Mount its disk. If that \
-         is lost, it needs --replaced-nodes, and either --no-initial-controllers in place of that list, \
-         or a --found-until in the past.";
+    fn voter_without_log(past: &str, node_id: NodeId, path: Shown<'_>) {
+        code: ReplacedVoter,
+        format: Refuse,
+        message: "{past}, but --initial-controllers gives its empty metadata log directory {path} \
+                  a vote, so node {node_id} can elect a leader that lacks the cluster's metadata. \
+                  Mount its disk. If that is lost, it needs --replaced-nodes, and either \
+                  --no-initial-controllers in place of that list, or a --found-until in the past.",
+    }
 
     /// One of several controllers gets a new metadata log, although its old one is in a data directory.
     /// With `--replaced-nodes`, this is a warning.
-    #[note(Refusal, MetadataLogElsewhere)]
-    fn voter_log_left_behind(path: Shown<'_>, old: Shown<'_>) =
-        "this controller would start with an empty metadata log in {path}, although its log is in \
-         {old}. Mount the disks as before, or set metadata.log.dir={old}.";
+    fn voter_log_left_behind(path: Shown<'_>, old: Shown<'_>) {
+        code: MetadataLogElsewhere,
+        format: Refuse,
+        message: "this controller would start with an empty metadata log in {path}, although its \
+                  log is in {old}. Mount the disks as before, or set metadata.log.dir={old}.",
+    }
 
     /// The only voter's metadata log is in a data directory, and its metadata log directory has none.
     /// This also refuses a rerun.
-    #[note(Refusal, SoleVoterLogElsewhere)]
-    fn only_log_left_behind(old: Shown<'_>, path: Shown<'_>, advice: &str) =
-        "the only voter has its metadata log in {old}, but its metadata log directory is {path}. No \
-         node starts that way, and no other voter has a copy. Keep that log: {advice}, or mount the \
-         disks as before.";
+    fn only_log_left_behind(old: Shown<'_>, path: Shown<'_>, advice: &str) {
+        code: SoleVoterLogElsewhere,
+        format: Refuse,
+        message: "the only voter has its metadata log in {old}, but its metadata log directory is \
+                  {path}. No node starts that way, and no other voter has a copy. Keep that log: \
+                  {advice}, or mount the disks as before.",
+    }
 }
 
 /// Returns the warnings about the new directories of a node that has run. `orphans` is the finding
@@ -90,13 +110,15 @@ pub(super) fn check(
     survey: &Survey,
     node: &NodeFacts,
     proof: Result<&NoDiskMissing, &Unproven>,
-    orphans: Option<Finding>,
-) -> Vec<Note> {
+    orphans: Option<Diagnostic>,
+) -> Vec<Diagnostic> {
     let past = describe_past(request, survey, node);
     let of_vote = check_only_log(request, survey, node)
         .or_else(|| check_vote(request, survey, past.as_deref(), orphans));
     // `--replaced-nodes` alone is no cure for a voter's metadata log.
-    let has_own_refusal = of_vote.as_ref().is_some_and(|note| note.refusal);
+    let has_own_refusal = of_vote
+        .as_ref()
+        .is_some_and(|note| note.format_effect() == FormatEffect::Refuse);
     let mut notes = Vec::new();
     if let Some(past) = &past {
         let directories = survey.directories.iter().enumerate();
@@ -145,7 +167,11 @@ fn beside_lost_metadata_directory(node: &NodeFacts) -> Option<&DirectoryFacts> {
 
 /// Checks that the only voter keeps its metadata log. The directory need not be new: Strimzi moves the
 /// log to any volume, and deletes the old one once the format has succeeded.
-fn check_only_log(request: &CheckedRequest, survey: &Survey, node: &NodeFacts) -> Option<Note> {
+fn check_only_log(
+    request: &CheckedRequest,
+    survey: &Survey,
+    node: &NodeFacts,
+) -> Option<Diagnostic> {
     let (metadata, data) = survey.directories.split_first()?;
     let (metadata_facts, data_facts) = node.directories.split_first()?;
     let old = if metadata.is_new() {
@@ -171,8 +197,8 @@ fn check_directory(
     index: usize,
     directory: &SurveyedDirectory,
     proof: Result<&NoDiskMissing, &Unproven>,
-    unproven: &dyn Fn(&str) -> Note,
-) -> Option<Note> {
+    unproven: &dyn Fn(&str) -> Diagnostic,
+) -> Option<Diagnostic> {
     let path = Shown(&directory.path);
     let reason = match proof {
         Ok(_) => None,
@@ -205,11 +231,11 @@ fn check_vote(
     request: &CheckedRequest,
     survey: &Survey,
     past: Option<&str>,
-    orphans: Option<Finding>,
-) -> Option<Note> {
+    orphans: Option<Diagnostic>,
+) -> Option<Diagnostic> {
     let (metadata, data) = survey.directories.split_first()?;
     if !metadata.is_new() || metadata.kept == Some(KeptContent::MetadataLog) {
-        return orphans.map(Note::from);
+        return orphans;
     }
     let path = Shown(&metadata.path);
     if let Some(old) = data.iter().find(|it| it.may_hold_written_log()) {
@@ -235,6 +261,6 @@ fn check_vote(
             Some(sole_voter_without_log(&problem, if_lost))
         }
         (_, Some(past)) if has_vote => Some(voter_without_log(past, request.node_id, path)),
-        (orphans, _) => orphans.map(Note::from),
+        (orphans, _) => orphans,
     }
 }

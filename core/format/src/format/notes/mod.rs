@@ -1,10 +1,9 @@
 //! The notes of a run, one for each cause. A note tells the user something to check or to
-//! do. It changes neither the exit code nor the files that are written, unless its severity
+//! do. It changes neither the exit code nor the files that are written, unless its rule
 //! refuses the run. Most runs print no notes.
 //!
 //! | module | owns |
 //! |---|---|
-//! | `declare`, `catalog` | how a note gets its code and severity, and the list of all notes |
 //! | `on_request` | the notes that need only the request |
 //! | `on_survey` | the notes about the stored `meta.properties` |
 //! | `on_plan` | the notes that also need the survey and the plan |
@@ -18,31 +17,25 @@
 //! | `differences` | the comparison of a request with a formatted directory |
 //! | `name_list` | a list of names in a message |
 
-use crate::Note;
-
-mod arguments;
-mod catalog;
-mod cluster_id;
-mod deadline;
-mod declare;
-mod differences;
-mod directories;
-mod lists;
-mod logins;
-mod missing_disks;
-mod mounts;
+pub(crate) mod arguments;
+pub(crate) mod cluster_id;
+pub(crate) mod deadline;
+pub(crate) mod differences;
+pub(crate) mod directories;
+pub(crate) mod lists;
+pub(crate) mod logins;
+pub(crate) mod missing_disks;
+pub(crate) mod mounts;
 mod name_list;
-mod on_plan;
-mod on_refusal;
-mod on_request;
-mod on_survey;
-mod permissions;
-mod seed;
-mod voters;
+pub(crate) mod on_plan;
+pub(crate) mod on_refusal;
+pub(crate) mod on_request;
+pub(crate) mod on_survey;
+pub(crate) mod permissions;
+pub(crate) mod seed;
+pub(crate) mod voters;
 
 pub use arguments::{joined_argument, note_on_product};
-pub use catalog::declared_warnings;
-pub use declare::Declaration;
 pub(super) use on_plan::{directories_not_synced, review_plan};
 pub use on_refusal::note_on_refusal;
 pub use on_refusal::{note_on_later_krabka, note_on_refused_text, note_on_syntax};

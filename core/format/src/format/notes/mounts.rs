@@ -3,21 +3,22 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::Note;
-use super::declare::declare_notes;
-use crate::diagnostics::{Finding, mounts};
+use crate::diagnostics::{Diagnostic, declare_rules, mounts};
 use crate::filesystem::{Filesystem, UnmountedVolume};
 use crate::log_directories::Survey;
 
-declare_notes! {
+declare_rules! {
     /// `/etc/fstab` or a systemd mount unit declares a volume for a new log directory, and it is not
     /// mounted. For a formatted directory, and for a `noauto` entry, this is a warning.
-    #[note(Refusal, VolumeNotMounted)]
-    fn volume_not_mounted(finding: &Finding) = "{finding}";
+    fn volume_not_mounted(finding: &Diagnostic) {
+        code: VolumeNotMounted,
+        format: Refuse,
+        message: "{finding}",
+    }
 }
 
 /// Checks every directory, since one that was formatted below a mount point hides the node's data.
-pub(super) fn check(survey: &Survey, filesystem: &dyn Filesystem) -> Vec<Note> {
+pub(super) fn check(survey: &Survey, filesystem: &dyn Filesystem) -> Vec<Diagnostic> {
     let paths: Vec<String> = survey
         .directories
         .iter()

@@ -4,17 +4,18 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use super::declare::declare_notes;
 use super::differences::Passwords;
 use super::name_list::NameList;
 use super::seed::SeedEffect;
 use super::{
-    Note, Outcomes, arguments, cluster_id, deadline, differences, directories, missing_disks,
-    mounts,
+    Outcomes, arguments, cluster_id, deadline, differences, directories, missing_disks, mounts,
 };
 use crate::Code;
 use crate::diagnostics::partitions::{self, TopicSource};
-use crate::diagnostics::{Consequence, Depth, MetadataLogState, NodeFacts, bootstrap, placement};
+use crate::diagnostics::{
+    Depth, Diagnostic, DoctorEffect, MetadataLogState, NodeFacts, bootstrap, declare_rules,
+    placement,
+};
 use crate::filesystem::{Filesystem, Readers, join};
 use crate::format::deferred::NeededFor;
 use crate::format::disk_proof::{NoDiskMissing, Unproven};
@@ -28,79 +29,106 @@ use crate::log_directories::{
 use crate::seed::ScramFileError;
 use crate::shown::{Shown, noun};
 
-declare_notes! {
+declare_rules! {
     /// A data directory holds a metadata log, which stops the node.
-    #[note(Warning, MetadataLogElsewhere)]
-    fn metadata_log_elsewhere(log: &MisplacedLog) = "{log}";
+    fn metadata_log_elsewhere(log: &MisplacedLog) {
+        code: MetadataLogElsewhere,
+        format: Warn,
+        message: "{log}",
+    }
 
     /// Two paths lead to the same directory, which stops a broker.
-    #[note(Warning, LogDirectorySpelledTwice)]
-    fn log_directory_spelled_twice(first: &str, second: &str) =
-        "{} and {} are the same log directory. A broker does not start with both \
-         spellings: use only one in log.dirs and metadata.log.dir.",
-        Shown(first),
-        Shown(second);
+    fn log_directory_spelled_twice(first: &str, second: &str) {
+        code: LogDirectorySpelledTwice,
+        format: Warn,
+        message: "{} and {} are the same log directory. A broker does not start with both \
+                  spellings: use only one in log.dirs and metadata.log.dir.",
+        arguments: [Shown(first), Shown(second)],
+    }
 
     /// All readable directories are formatted already, but others cannot be read.
-    #[note(Note, NotLookedAt)]
-    fn not_looked_at(paths: &[String]) =
-        "{} cannot be read, so it is not known whether {} formatted.",
-        NameList(paths),
-        noun(paths.len(), "it is", "they are");
+    fn not_looked_at(paths: &[String]) {
+        code: NotLookedAt,
+        format: Note,
+        message: "{} cannot be read, so it is not known whether {} formatted.",
+        arguments: [NameList(paths), noun(paths.len(), "it is", "they are")],
+    }
 
     /// The path is inside a log directory of the same node that is not part of this run. Inside
     /// another node's, this is a warning.
-    #[note(Refusal, InsideLogDirectory)]
-    fn inside_log_directory(outer: &EnclosingLogDirectory) =
-        "a directory to be formatted is inside {1}, {0}. A Kafka broker on {1} does not \
-         start if a subdirectory is not a partition. A node on the new directory starts empty: \
-         to keep the existing data, use {1} itself.",
-        outer.node_id
-            .map_or("a node's log directory".into(), |id| format!("a log directory of node {id}")),
-        Shown(&outer.path);
+    fn inside_log_directory(outer: &EnclosingLogDirectory) {
+        code: InsideLogDirectory,
+        format: Refuse,
+        message: "a directory to be formatted is inside {1}, {0}. A Kafka broker on {1} does not \
+                  start if a subdirectory is not a partition. A node on the new directory starts \
+                  empty: to keep the existing data, use {1} itself.",
+        arguments: [
+            outer.node_id
+                .map_or("a node's log directory".into(), |id| format!("a log directory of node {id}")),
+            Shown(&outer.path),
+        ],
+    }
 
     /// The run writes credentials, and the platform cannot set the mode of a file.
-    #[note(Note, ModesNotSet)]
-    fn modes_not_set() =
-        "file modes cannot be set here, so other users may be able to read the credentials in the \
-         metadata log directory. Start the runtime with umask 077. A pod cannot set a umask: mount \
-         the volume only in containers that may read credentials, or format with the native image.";
+    fn modes_not_set() {
+        code: ModesNotSet,
+        format: Note,
+        message: "file modes cannot be set here, so other users may be able to read the \
+                  credentials in the metadata log directory. Start the runtime with umask 077. A \
+                  pod cannot set a umask: mount the volume only in containers that may read \
+                  credentials, or format with the native image.",
+    }
 
     /// Every user can read SCRAM keys that are on the disk already. This must stop no restart.
-    #[note(Note, CredentialsExposed)]
-    fn keys_readable(path: &str) =
-        "every user can read the SCRAM keys in {}. If the node's user owns it, run chmod o-rwx on it.",
-        Shown(path);
+    fn keys_readable(path: &str) {
+        code: CredentialsExposed,
+        format: Note,
+        message: "every user can read the SCRAM keys in {}. If the node's user owns it, run chmod \
+                  o-rwx on it.",
+        arguments: [Shown(path)],
+    }
 
     /// A directory was not synced. Either the platform cannot sync directories, or this user
     /// may not open the directory.
-    #[note(Note, DirectoriesNotSynced)]
-    pub(crate) fn directories_not_synced() =
-        "directories cannot be synced here. The files are synced, but a power failure can undo \
-         recent renames.";
+    pub(crate) fn directories_not_synced() {
+        code: DirectoriesNotSynced,
+        format: Note,
+        message: "directories cannot be synced here. The files are synced, but a power failure can \
+                  undo recent renames.",
+    }
 
     /// A rerun has an invalid value, but does not need it.
-    #[note(Note, RefusalWaived)]
-    fn invalid_value(error: Shown<'_>, reason: &str) =
-        "{error}. Continuing, since {reason} already formatted. An empty one would be refused.";
+    fn invalid_value(error: Shown<'_>, reason: &str) {
+        code: RefusalWaived,
+        format: Note,
+        message: "{error}. Continuing, since {reason} already formatted. An empty one would be \
+                  refused.",
+    }
 
     /// A node that joins after `--found-until` has an invalid credential or ACL, but does not need it.
-    #[note(Note, RefusalWaived)]
-    fn invalid_user(error: Shown<'_>) =
-        "{error}. Continuing, since --found-until has passed: the node gets its users from the cluster.";
+    fn invalid_user(error: Shown<'_>) {
+        code: RefusalWaived,
+        format: Note,
+        message: "{error}. Continuing, since --found-until has passed: the node gets its users \
+                  from the cluster.",
+    }
 
     /// A WASI runtime has preopened only `.` for an absolute log directory.
-    #[note(Refusal, RelativePreopen)]
-    fn relative_preopen(path: Shown<'_>) =
-        "the runtime has preopened only '.' for {path}, so the files go to .{path}. Preopen the \
-         absolute directory instead, or use a relative log directory.";
+    fn relative_preopen(path: Shown<'_>) {
+        code: RelativePreopen,
+        format: Refuse,
+        message: "the runtime has preopened only '.' for {path}, so the files go to .{path}. \
+                  Preopen the absolute directory instead, or use a relative log directory.",
+    }
 
     /// A node that only joins is formatted for an older Kafka than it runs.
-    #[note(Note, NewerFormat)]
-    fn joiner_of_newer_kafka(version: &str) =
-        "the node's Kafka is newer than this program knows, so it is formatted with \
-         metadata.version {version}. That is safe: a node that joins takes the feature levels from \
-         its cluster.";
+    fn joiner_of_newer_kafka(version: &str) {
+        code: NewerFormat,
+        format: Note,
+        message: "the node's Kafka is newer than this program knows, so it is formatted with \
+                  metadata.version {version}. That is safe: a node that joins takes the feature \
+                  levels from its cluster.",
+    }
 }
 
 /// Returns all notes of a run on its plan, in the order in which they are printed.
@@ -111,7 +139,7 @@ pub(crate) fn review_plan(
     plan: &Plan,
     proof: Result<&NoDiskMissing, &Unproven>,
     filesystem: &dyn Filesystem,
-) -> Vec<Note> {
+) -> Vec<Diagnostic> {
     let node = NodeFacts::observe(survey, Depth::Seed);
     // Once a node has run, its passwords are in the metadata log, where they may have changed.
     let metadata = node.directories.first();
@@ -134,9 +162,9 @@ pub(crate) fn review_plan(
     let of_disks = missing_disks::check(request, survey, &node, proof, orphans);
     let mut of_node = check_resulting_node(request, survey, plan, &node, passwords);
     // A refusal of a misplaced log has said more than the warning about it.
-    let is_misplaced_log = |note: &Note| {
+    let is_misplaced_log = |note: &Diagnostic| {
         matches!(
-            note.code,
+            note.code(),
             Code::MetadataLogElsewhere | Code::SoleVoterLogElsewhere
         )
     };
@@ -153,7 +181,7 @@ pub(crate) fn review_plan(
 }
 
 /// Reads no segment, so that a restart stays fast. Only `doctor` sees the keys of later users.
-fn add_readable_keys(notes: &mut Vec<Note>, survey: &Survey, node: &NodeFacts) {
+fn add_readable_keys(notes: &mut Vec<Diagnostic>, survey: &Survey, node: &NodeFacts) {
     let handle = survey
         .directories
         .first()
@@ -174,7 +202,7 @@ fn check_writes(
     options: &RunOptions,
     survey: &Survey,
     plan: &Plan,
-) -> Vec<Note> {
+) -> Vec<Diagnostic> {
     let mut notes = Vec::new();
     if plan.directories.is_empty() {
         return notes;
@@ -203,7 +231,7 @@ fn check_resulting_node(
     plan: &Plan,
     node: &NodeFacts,
     passwords: Passwords,
-) -> Vec<Note> {
+) -> Vec<Diagnostic> {
     let mut notes = check_values(request, survey, plan);
     notes.extend(check_directories(request, survey, plan, node));
     notes.extend(differences::compare_with_disk(request, node, passwords));
@@ -211,7 +239,7 @@ fn check_resulting_node(
     notes
 }
 
-fn check_values(request: &CheckedRequest, survey: &Survey, plan: &Plan) -> Vec<Note> {
+fn check_values(request: &CheckedRequest, survey: &Survey, plan: &Plan) -> Vec<Diagnostic> {
     let mut notes = Vec::new();
     for value in &request.deferred.values {
         let error = error_text(&value.error);
@@ -262,7 +290,7 @@ fn check_directories(
     survey: &Survey,
     plan: &Plan,
     node: &NodeFacts,
-) -> Vec<Note> {
+) -> Vec<Diagnostic> {
     let mut notes = Vec::new();
     notes.extend(
         placement::misplaced_log(node)
@@ -272,27 +300,27 @@ fn check_directories(
     notes.extend(check_duplicate_paths(survey));
     notes.extend(check_enclosing_directories(request, survey));
     notes.extend(check_unreadable(plan));
-    notes.extend(placement::check_symlinks(survey).map(Note::from));
-    notes.extend(placement::check_kept_content(survey).map(Note::from));
+    notes.extend(placement::check_symlinks(survey));
+    notes.extend(placement::check_kept_content(survey));
     notes
 }
 
 /// Adds the findings of the rules that a format shares with `info` and `doctor`.
-fn add_findings(notes: &mut Vec<Note>, node: &NodeFacts) {
+fn add_findings(notes: &mut Vec<Diagnostic>, node: &NodeFacts) {
     // An earlier note on the placement takes precedence, since it also considers the request.
     let placement = placement::check(node).filter(|finding| {
-        finding.consequence() != Consequence::Note
-            && notes.iter().all(|note| note.code != finding.code())
+        finding.doctor_effect() != DoctorEffect::Note
+            && notes.iter().all(|note| note.code() != finding.code())
     });
     let files = node.directories.iter().take(1).flat_map(bootstrap::check);
     let findings = files
         .filter(|finding| finding.code() != Code::TooLarge)
         .chain(placement);
-    notes.extend(findings.map(Note::from));
+    notes.extend(findings);
 }
 
 /// Returns a note if the plan has a file or a directory for credentials, but the platform cannot set file modes.
-fn check_file_modes(plan: &Plan, filesystem: &dyn Filesystem) -> Option<Note> {
+fn check_file_modes(plan: &Plan, filesystem: &dyn Filesystem) -> Option<Diagnostic> {
     let mut files = plan.directories.iter().flat_map(|planned| &planned.files);
     let mut logs = plan.directories.iter().map(|planned| planned.metadata_log);
     let has_credentials = files.any(|file| file.readers == Readers::Owner)
@@ -318,7 +346,7 @@ fn planned_log(request: &CheckedRequest, survey: &Survey, plan: &Plan) -> Option
 }
 
 /// Returns a note for each log directory that contains a directory that the run formats.
-fn check_enclosing_directories(request: &CheckedRequest, survey: &Survey) -> Vec<Note> {
+fn check_enclosing_directories(request: &CheckedRequest, survey: &Survey) -> Vec<Diagnostic> {
     let note = |outer: EnclosingLogDirectory| {
         let ids = outer.node_id.zip(outer.cluster_id.as_deref());
         let is_own = ids.is_some_and(|(node_id, cluster_id)| request.has_ids(node_id, cluster_id));
@@ -329,7 +357,7 @@ fn check_enclosing_directories(request: &CheckedRequest, survey: &Survey) -> Vec
 
 /// Returns a note for each log directory that was given in two spellings. krabka's broker treats
 /// them as one directory, but Kafka's broker does not.
-fn check_duplicate_paths(survey: &Survey) -> impl Iterator<Item = Note> {
+fn check_duplicate_paths(survey: &Survey) -> impl Iterator<Item = Diagnostic> {
     survey.directories.iter().filter_map(|directory| {
         Some(log_directory_spelled_twice(
             &directory.path,
@@ -341,6 +369,6 @@ fn check_duplicate_paths(survey: &Survey) -> impl Iterator<Item = Note> {
 /// Returns a note if the run has nothing to format, but some directories cannot be read. Without
 /// this note, the last line of the run would only say, as in Kafka, that all log directories are
 /// formatted.
-fn check_unreadable(plan: &Plan) -> Option<Note> {
+fn check_unreadable(plan: &Plan) -> Option<Diagnostic> {
     (plan.directories.is_empty() && !plan.ignored.is_empty()).then(|| not_looked_at(&plan.ignored))
 }

@@ -4,8 +4,7 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::Note;
-use super::declare::declare_notes;
+use crate::diagnostics::{Diagnostic, declare_rules};
 use crate::features::{self, Feature, FeatureError, KafkaRelease, KrabkaRelease, MetadataVersion};
 use crate::filesystem::ErrorKind;
 use crate::format::error::FormatError;
@@ -16,76 +15,104 @@ use crate::seed::{AclError, ScramError, ScramFileError, ScramFileFault};
 use crate::shown::{Refused, Shown, looks_like_a_credential};
 use crate::voters::{VoterError, first_malformed_voter};
 
-declare_notes! {
+declare_rules! {
     /// A later krabka accepts the refused release or feature level.
-    #[note(Note, StableInLaterKrabka)]
-    fn stable_in_later_krabka() =
-        "this format is for krabka: for Apache Kafka, pass --kafka-version. This level is stable in \
-         krabka {} and later. If all nodes run such a version, set --krabka-version or \
-         KRABKA_VERSION.",
-        KrabkaRelease::V1_2;
+    fn stable_in_later_krabka() {
+        code: StableInLaterKrabka,
+        format: Note,
+        message: "this format is for krabka: for Apache Kafka, pass --kafka-version. This level is \
+                  stable in krabka {} and later. If all nodes run such a version, set \
+                  --krabka-version or KRABKA_VERSION.",
+        arguments: [KrabkaRelease::V1_2],
+    }
 
     /// A voter lacks its directory id.
-    #[note(Note, RefusedValue)]
-    fn voter_without_directory_id() =
-        "each voter needs a directory id, as in ID@HOST:PORT:DIRECTORY_ID. krabka-format \
-         initial-controllers generates the list.";
+    fn voter_without_directory_id() {
+        code: RefusedValue,
+        format: Note,
+        message: "each voter needs a directory id, as in ID@HOST:PORT:DIRECTORY_ID. krabka-format \
+                  initial-controllers generates the list.",
+    }
 
     /// A value that is shown.
-    #[note(Note, RefusedValue)]
-    fn refused_value(flag: &str, value: &str) =
-        "the refused value is '{}' of {flag}.", Refused(value);
+    fn refused_value(flag: &str, value: &str) {
+        code: RefusedValue,
+        format: Note,
+        message: "the refused value is '{}' of {flag}.",
+        arguments: [Refused(value)],
+    }
 
     /// A value that may hold a secret. Only its position among the values of the flag is
     /// shown.
-    #[note(Note, RefusedValue)]
-    fn refused_position(flag: &str, number: usize) =
-        "the refused value is number {number} of {flag}.";
+    fn refused_position(flag: &str, number: usize) {
+        code: RefusedValue,
+        format: Note,
+        message: "the refused value is number {number} of {flag}.",
+    }
 
     /// A value that is not stable yet.
-    #[note(Note, RefusedUnstableValue)]
-    fn unstable(flag: &str, value: &str) =
-        "{flag} {} is not stable yet. --unstable-feature-versions-enable allows it: check that \
-         the nodes accept it too.",
-        Refused(value);
+    fn unstable(flag: &str, value: &str) {
+        code: RefusedUnstableValue,
+        format: Note,
+        message: "{flag} {} is not stable yet. --unstable-feature-versions-enable allows it: check \
+                  that the nodes accept it too.",
+        arguments: [Refused(value)],
+    }
 
     /// A value that needs a later release.
-    #[note(Note, RefusedForTheRelease)]
-    fn needs_release(what: &str, release: MetadataVersion) =
-        "{} needs --release-version {release} or later.", Shown(what);
+    fn needs_release(what: &str, release: MetadataVersion) {
+        code: RefusedForTheRelease,
+        format: Note,
+        message: "{} needs --release-version {release} or later.",
+        arguments: [Shown(what)],
+    }
 
     /// A value that the Kafka of `--kafka-version` does not have.
-    #[note(Note, RefusedValue)]
-    fn not_of_kafka(flag: &str, value: &str, release: &str) =
-        "Kafka {release} (--kafka-version) does not support {flag} {}.",
-        Refused(value);
+    fn not_of_kafka(flag: &str, value: &str, release: &str) {
+        code: RefusedValue,
+        format: Note,
+        message: "Kafka {release} (--kafka-version) does not support {flag} {}.",
+        arguments: [Refused(value)],
+    }
 
     /// The correct syntax of a refused value.
-    #[note(Note, RefusedValue)]
-    fn syntax(example: &str) = "{example}";
+    fn syntax(example: &str) {
+        code: RefusedValue,
+        format: Note,
+        message: "{example}",
+    }
 
     /// The values that are accepted in place of a refused one.
-    #[note(Note, RefusedValue)]
-    fn valid_values(list: &str) = "the valid values are {list}.";
+    fn valid_values(list: &str) {
+        code: RefusedValue,
+        format: Note,
+        message: "the valid values are {list}.",
+    }
 
     /// The limit of a refused file.
-    #[note(Note, RefusedValue)]
-    fn file_limit(mebibytes: usize) = "a credentials file may have at most {mebibytes} MiB.";
+    fn file_limit(mebibytes: usize) {
+        code: RefusedValue,
+        format: Note,
+        message: "a credentials file may have at most {mebibytes} MiB.",
+    }
 
     /// A refused value has a character that the user cannot see.
-    #[note(Note, RefusedValue)]
-    fn invisible(character: NamedCharacter) = "the refused value includes {character}.";
+    fn invisible(character: NamedCharacter) {
+        code: RefusedValue,
+        format: Note,
+        message: "the refused value includes {character}.",
+    }
 }
 
 /// Returns a note if the text of a refused value has a character that the user cannot see. The text
 /// may be a secret.
-pub fn note_on_refused_text(text: &str) -> Option<Note> {
+pub fn note_on_refused_text(text: &str) -> Option<Diagnostic> {
     pasted::invisible_character(text).map(invisible)
 }
 
 /// Returns the note on refused settings, or on refused credentials and access control
 /// entries. Returns `None` for other errors: most of their texts name the flag.
-pub fn note_on_refusal(settings: &RawSettings, error: &FormatError) -> Option<Note> {
+pub fn note_on_refusal(settings: &RawSettings, error: &FormatError) -> Option<Diagnostic> {
     match error {
         FormatError::Feature(error) => refused_feature(settings, error),
         FormatError::Voters(_) => refused_initial_controllers(settings),
@@ -98,7 +125,7 @@ pub fn note_on_refusal(settings: &RawSettings, error: &FormatError) -> Option<No
 
 /// Returns the correct syntax, if Kafka's message only names a missing colon or equals sign, or the
 /// limit that a credentials file exceeds.
-pub fn note_on_syntax(error: &FormatError, max_file_bytes: usize) -> Option<Note> {
+pub fn note_on_syntax(error: &FormatError, max_file_bytes: usize) -> Option<Diagnostic> {
     match error {
         FormatError::Voters(VoterError::NoColonAfterPort) => Some(voter_without_directory_id()),
         FormatError::ScramFile(error) if error.fault.kind == ErrorKind::FileTooLarge => {
@@ -146,7 +173,7 @@ fn scram_example(error: &FormatError) -> Option<&'static str> {
 }
 
 /// Returns the note on refused features that a later krabka would accept.
-pub fn note_on_later_krabka(settings: &RawSettings, error: &FormatError) -> Option<Note> {
+pub fn note_on_later_krabka(settings: &RawSettings, error: &FormatError) -> Option<Diagnostic> {
     if settings.layout != Layout::Krabka || !matches!(error, FormatError::Feature(_)) {
         return None;
     }
@@ -163,7 +190,7 @@ struct RefusedArgument {
 }
 
 /// Describes the argument behind a feature error, and what would make it acceptable.
-fn refused_feature(settings: &RawSettings, error: &FeatureError) -> Option<Note> {
+fn refused_feature(settings: &RawSettings, error: &FeatureError) -> Option<Diagnostic> {
     let RefusedArgument {
         flag,
         value,
@@ -254,7 +281,7 @@ fn refusing_kafka(settings: &RawSettings) -> Option<KafkaRelease> {
 
 /// Returns the voter that cannot be parsed, or the whole list if each voter can be parsed. A list
 /// that looks like a credential is not split, since credentials have commas too.
-fn refused_initial_controllers(settings: &RawSettings) -> Option<Note> {
+fn refused_initial_controllers(settings: &RawSettings) -> Option<Diagnostic> {
     let QuorumSettings::InitialControllers(list) = &settings.quorum else {
         return None;
     };

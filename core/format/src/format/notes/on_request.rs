@@ -2,37 +2,43 @@
 
 use alloc::vec::Vec;
 
-use super::declare::declare_notes;
 use super::seed::SeedEffect;
-use super::{Note, cluster_id, lists, logins, seed, voters};
+use super::{cluster_id, lists, logins, seed, voters};
+use crate::diagnostics::{Diagnostic, declare_rules};
 use crate::format::request::CheckedRequest;
 use crate::log_directories::SurveyedDirectory;
 use crate::shown::Shown;
 use crate::voters::{Endpoint, ListenerName};
 
-declare_notes! {
+declare_rules! {
     /// The quorum mode does not record the address of the controller listener.
-    #[note(Note, ControllerListenerUnused)]
-    fn controller_listener_unused(endpoint: &Endpoint) =
-        "--controller-listener {endpoint} has no effect without --standalone. Omit it, or pass \
-         --standalone if this node is the only voter.";
+    fn controller_listener_unused(endpoint: &Endpoint) {
+        code: ControllerListenerUnused,
+        format: Note,
+        message: "--controller-listener {endpoint} has no effect without --standalone. Omit it, or \
+                  pass --standalone if this node is the only voter.",
+    }
 
     /// The quorum mode does not record the name of the controller listener.
-    #[note(Note, ControllerListenerNameUnused)]
-    fn controller_listener_name_unused(name: &ListenerName) =
-        "--controller-listener-name {} has no effect, since no voter is recorded. Omit it, or \
-         pass --standalone or --initial-controllers.",
-        Shown(name.as_str());
+    fn controller_listener_name_unused(name: &ListenerName) {
+        code: ControllerListenerNameUnused,
+        format: Note,
+        message: "--controller-listener-name {} has no effect, since no voter is recorded. Omit \
+                  it, or pass --standalone or --initial-controllers.",
+        arguments: [Shown(name.as_str())],
+    }
 
     /// Every user of the machine can read the file of credentials.
-    #[note(Note, ScramFileExposed)]
-    pub fn scram_file_exposed(path: &str) =
-        "every user of this machine can read the credentials in {}. Run chmod 600 on it.",
-        Shown(path);
+    pub fn scram_file_exposed(path: &str) {
+        code: ScramFileExposed,
+        format: Note,
+        message: "every user of this machine can read the credentials in {}. Run chmod 600 on it.",
+        arguments: [Shown(path)],
+    }
 }
 
 /// Returns the notes on a valid request for new directories, in the order in which they are printed.
-pub fn notes_on_request(request: &CheckedRequest) -> Vec<Note> {
+pub fn notes_on_request(request: &CheckedRequest) -> Vec<Diagnostic> {
     collect(request, SeedEffect::of(request, None), &|_| true)
 }
 
@@ -41,7 +47,7 @@ pub fn notes_on_request(request: &CheckedRequest) -> Vec<Note> {
 pub(crate) fn notes_on_stored_values(
     request: &CheckedRequest,
     directories: &[SurveyedDirectory],
-) -> Vec<Note> {
+) -> Vec<Diagnostic> {
     let effect = SeedEffect::of(request, directories.first());
     collect(request, effect, &|path| {
         let directory = directories.iter().find(|it| it.path == path);
@@ -53,11 +59,11 @@ fn collect(
     request: &CheckedRequest,
     effect: SeedEffect,
     is_new: &dyn Fn(&str) -> bool,
-) -> Vec<Note> {
+) -> Vec<Diagnostic> {
     let paths = request.log_directories();
     // Only the metadata log directory stores voters, credentials and ACLs.
     let stores_values = paths.first().is_some_and(|path| is_new(path));
-    let limit = |note: Note| note.refusing_only_if(stores_values);
+    let limit = |note: Diagnostic| note.refusing_only_if(stores_values);
     let mut notes = Vec::new();
     notes.extend(cluster_id::check_respelling(request));
     notes.extend(cluster_id::check_is_uuid(request));
@@ -80,7 +86,7 @@ fn collect(
 
 /// Returns a note if the given address or name of the controller listener has no effect. An
 /// address that `--initial-controllers` also has for this node needs no note.
-fn check_controller_listener(request: &CheckedRequest) -> Option<Note> {
+fn check_controller_listener(request: &CheckedRequest) -> Option<Diagnostic> {
     let Some(endpoint) = &request.unrecorded_endpoint else {
         let name = request.unrecorded_listener_name.as_ref()?;
         return Some(controller_listener_name_unused(name));

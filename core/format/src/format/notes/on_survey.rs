@@ -2,39 +2,49 @@
 
 use alloc::vec::Vec;
 
-use super::Note;
-use super::declare::declare_notes;
 use crate::diagnostics::partitions::warn_against_removal;
-use crate::diagnostics::{Depth, NodeFacts, never_joined};
+use crate::diagnostics::{Depth, Diagnostic, NodeFacts, declare_rules, never_joined};
 use crate::format::request::CheckedRequest;
 use crate::log_directories::{EnsembleError, State, Survey, SurveyedDirectory};
 use crate::shown::Shown;
 
-declare_notes! {
+declare_rules! {
     /// A newer Kafka has written a `meta.properties`.
-    #[note(Note, NewerFormat)]
-    fn newer_version(path: Shown<'_>, outcome: &str) =
-        "{path} has a newer version of meta.properties than this program knows. {outcome}";
+    fn newer_version(path: Shown<'_>, outcome: &str) {
+        code: NewerFormat,
+        format: Note,
+        message: "{path} has a newer version of meta.properties than this program knows. {outcome}",
+    }
 
     /// The next step after the refusal of a stored cluster id.
-    #[note(Note, RefusedValue)]
-    fn other_cluster_id() =
-        "check the mounts and --cluster-id. If this is the node's disk, pass the stored id. Do not \
-         edit or delete meta.properties.";
+    fn other_cluster_id() {
+        code: RefusedValue,
+        format: Note,
+        message: "check the mounts and --cluster-id. If this is the node's disk, pass the stored \
+                  id. Do not edit or delete meta.properties.",
+    }
 
     /// The next step after the refusal of a stored id, on a node that has never joined a cluster.
-    #[note(Note, RefusedValue)]
-    fn never_joined_cluster(advice: &str) = "check the mounts and the ids. {advice}";
+    fn never_joined_cluster(advice: &str) {
+        code: RefusedValue,
+        format: Note,
+        message: "check the mounts and the ids. {advice}",
+    }
 
     /// The next step after the refusal of a stored node id.
-    #[note(Note, RefusedValue)]
-    fn other_node_id() =
-        "check the mounts and the node id. Do not remove data, although Kafka's message suggests \
-         it: this may be another node's disk.";
+    fn other_node_id() {
+        code: RefusedValue,
+        format: Note,
+        message: "check the mounts and the node id. Do not remove data, although Kafka's message \
+                  suggests it: this may be another node's disk.",
+    }
 }
 
 /// Returns a note for each directory whose `meta.properties` has a newer version.
-pub(crate) fn notes_on_newer_versions(request: &CheckedRequest, survey: &Survey) -> Vec<Note> {
+pub(crate) fn notes_on_newer_versions(
+    request: &CheckedRequest,
+    survey: &Survey,
+) -> Vec<Diagnostic> {
     let note = |directory: &SurveyedDirectory| {
         let outcome = match directory.state {
             State::Formatted(_) => "Only its ids are checked.",
@@ -61,7 +71,7 @@ pub(crate) fn note_on_id_mismatch(
     error: &EnsembleError,
     request: &CheckedRequest,
     survey: &Survey,
-) -> Option<Note> {
+) -> Option<Diagnostic> {
     let node = NodeFacts::observe(survey, Depth::Names);
     // A directory that is not formatted may be the mount point of the disk with the node's data.
     let is_complete = node.formatted().count() == node.directories.len();
@@ -76,7 +86,7 @@ pub(crate) fn note_on_id_mismatch(
             Some(format_again.unwrap_or_else(other_cluster_id))
         }
         EnsembleError::NodeId { .. } => format_again
-            .or_else(|| warn_against_removal(&node).map(Note::from))
+            .or_else(|| warn_against_removal(&node))
             .or_else(|| Some(other_node_id())),
         EnsembleError::ReservedDirectoryId { .. } | EnsembleError::DuplicateDirectoryId { .. } => {
             None

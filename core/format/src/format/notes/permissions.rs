@@ -5,71 +5,94 @@
 
 use alloc::vec::Vec;
 
-use super::Note;
-use super::declare::declare_notes;
+use crate::diagnostics::{Diagnostic, declare_rules};
 use crate::filesystem::{EntryPermissions, Opened, Owner, Users, Volume, VolumeOwner};
 use crate::format::new_entries::NewEntries;
 use crate::format::plan::{Plan, PlannedDirectory};
 use crate::log_directories::{State, Survey, SurveyedDirectory};
 use crate::shown::Shown;
 
-declare_notes! {
+declare_rules! {
     /// A log directory is set up for a user or a group, but no user other than root can use all of
     /// them after this format.
-    #[note(Warning, OwnerMismatch)]
-    fn owner_mismatch(path: Shown<'_>, users: Users, other: Shown<'_>, owner: VolumeOwner) =
-        "only {users} can use the new files of {path}, but {other} is set up for {owner}. Create \
-         {path} for the node's user and format as that user, or chown -R it before the node starts.";
+    fn owner_mismatch(path: Shown<'_>, users: Users, other: Shown<'_>, owner: VolumeOwner) {
+        code: OwnerMismatch,
+        format: Warn,
+        message: "only {users} can use the new files of {path}, but {other} is set up for {owner}. \
+                  Create {path} for the node's user and format as that user, or chown -R it before \
+                  the node starts.",
+    }
 
     /// The new entries belong to a user whom their own modes lock out.
-    #[note(Warning, OwnerMismatch)]
-    fn owner_locked_out(path: Shown<'_>, owner: Users) =
-        "the new entries of {path} belong to {owner}, but their modes do not let that user use them. \
-         Format with a umask such as 022 or 077, or correct the default ACL or the mount options.";
+    fn owner_locked_out(path: Shown<'_>, owner: Users) {
+        code: OwnerMismatch,
+        format: Warn,
+        message: "the new entries of {path} belong to {owner}, but their modes do not let that \
+                  user use them. Format with a umask such as 022 or 077, or correct the default \
+                  ACL or the mount options.",
+    }
 
     /// The node's user cannot change the modes of its own files, so Kafka writes no snapshot.
-    #[note(Warning, ModesUnchangeable)]
-    fn modes_unchangeable(path: Shown<'_>, user: Users) =
-        "{user} cannot change the modes of its new files in {path}, so Kafka cannot write snapshots \
-         of the metadata log there. On SMB, set the mount option uid= to the node's user.";
+    fn modes_unchangeable(path: Shown<'_>, user: Users) {
+        code: ModesUnchangeable,
+        format: Warn,
+        message: "{user} cannot change the modes of its new files in {path}, so Kafka cannot write \
+                  snapshots of the metadata log there. On SMB, set the mount option uid= to the \
+                  node's user.",
+    }
 
     /// The new files do not get the volume's owner, but a user who may write the volume can use
     /// them.
-    #[note(Note, OtherOwner)]
-    fn other_owner(path: Shown<'_>, users: Users, volume: Shown<'_>, owner: VolumeOwner) =
-        "the new files of {path} belong to {users}, although {volume} is set up for {owner}.";
+    fn other_owner(path: Shown<'_>, users: Users, volume: Shown<'_>, owner: VolumeOwner) {
+        code: OtherOwner,
+        format: Note,
+        message: "the new files of {path} belong to {users}, although {volume} is set up for \
+                  {owner}.",
+    }
 
     /// Root keeps the new files, since the volume's owner may stand for any unmapped user.
-    #[note(Note, OtherOwner)]
-    fn overflow_owner(path: Shown<'_>, volume: Shown<'_>, user: u32) =
-        "the new files of {path} belong to root, although {volume} shows user {user}: a user \
-         namespace shows that id for every unmapped owner. If the node runs as user {user}, format \
-         as that user.";
+    fn overflow_owner(path: Shown<'_>, volume: Shown<'_>, user: u32) {
+        code: OtherOwner,
+        format: Note,
+        message: "the new files of {path} belong to root, although {volume} shows user {user}: a \
+                  user namespace shows that id for every unmapped owner. If the node runs as user \
+                  {user}, format as that user.",
+    }
 
     /// Root gives the new files away.
-    #[note(Note, NewOwner)]
-    fn new_owner(path: Shown<'_>, user: u32, group: u32, volume: Shown<'_>) =
-        "root gives the new files of {path} to user {user} and group {group}, because of the owner \
-         of {volume}.";
+    fn new_owner(path: Shown<'_>, user: u32, group: u32, volume: Shown<'_>) {
+        code: NewOwner,
+        format: Note,
+        message: "root gives the new files of {path} to user {user} and group {group}, because of \
+                  the owner of {volume}.",
+    }
 
     /// A user owns a symbolic link on the path, but not the directory in which root creates entries.
-    #[note(Refusal, ForeignLink)]
-    pub fn foreign_link(path: Shown<'_>, user: u32) =
-        "{path} leads through a symbolic link of user {user} into a directory of someone else, so \
-         that user chooses where root writes. Use the link's target, or give the link to root.";
+    pub fn foreign_link(path: Shown<'_>, user: u32) {
+        code: ForeignLink,
+        format: Refuse,
+        message: "{path} leads through a symbolic link of user {user} into a directory of someone \
+                  else, so that user chooses where root writes. Use the link's target, or give the \
+                  link to root.",
+    }
 
     /// Everybody may read the credentials.
-    #[note(Note, CredentialsExposed)]
-    fn credentials_exposed(path: Shown<'_>) =
-        "every user who can reach {path} can read the credentials in it. To prevent this, give that \
-         directory to the node's user with mode 700: on SMB, with the mount options uid= and dir_mode=.";
+    fn credentials_exposed(path: Shown<'_>) {
+        code: CredentialsExposed,
+        format: Note,
+        message: "every user who can reach {path} can read the credentials in it. To prevent this, \
+                  give that directory to the node's user with mode 700: on SMB, with the mount \
+                  options uid= and dir_mode=.",
+    }
 
     /// Root keeps the files with credentials for itself. Kafka's tool lets everybody read them, so a
     /// later `chown` of the directory alone is enough there.
-    #[note(Note, CredentialsRootOnly)]
-    fn credentials_root_only(path: Shown<'_>) =
-        "only root can read the credentials in {path}. If the node runs as another user, chown -R \
-         that directory before the node starts.";
+    fn credentials_root_only(path: Shown<'_>) {
+        code: CredentialsRootOnly,
+        format: Note,
+        message: "only root can read the credentials in {path}. If the node runs as another user, \
+                  chown -R that directory before the node starts.",
+    }
 }
 
 /// The log directories as a run leaves them, as far as their permissions are known.
@@ -181,14 +204,14 @@ impl NewDirectory<'_> {
         matches!(self.file_owner(), Users::One(_)) && entries.any(|entry| !entry.owner_may_use)
     }
 
-    fn check_link(&self) -> Option<Note> {
+    fn check_link(&self) -> Option<Diagnostic> {
         let user = self.location.volume.foreign_link_owner?;
         Some(foreign_link(self.location.path(), user))
     }
 
     /// Only its owner may change the mode of a file. So a refusal says nothing about the node if the
     /// file belongs to a third user, as whom the node may run.
-    fn check_mode_change(&self) -> Option<Note> {
+    fn check_mode_change(&self) -> Option<Diagnostic> {
         let process_user = Users::of(self.location.volume.process_user);
         let owner = Users::of(self.entries.owner.user);
         let has_no_third_user = owner == process_user || owner == Users::Root;
@@ -196,7 +219,7 @@ impl NewDirectory<'_> {
             .then(|| modes_unchangeable(self.location.path(), process_user))
     }
 
-    fn check_credentials(&self) -> impl Iterator<Item = Note> {
+    fn check_credentials(&self) -> impl Iterator<Item = Diagnostic> {
         let path = self.location.path();
         let of_log = self.entries.private_log.map(|log| log.other_users);
         let readers = [self.entries.credential_readers(), of_log];
@@ -207,7 +230,7 @@ impl NewDirectory<'_> {
         exposed.into_iter().chain(root_only)
     }
 
-    fn check_other_owner(&self) -> Option<Note> {
+    fn check_other_owner(&self) -> Option<Diagnostic> {
         let Location { volume, .. } = self.location;
         let path = self.location.path();
         let volume_path = self.location.volume_path();
@@ -223,7 +246,7 @@ impl NewDirectory<'_> {
         is_surprising.then(|| other_owner(path, file_owner, volume_path, owner))
     }
 
-    fn describe_new_owner(&self) -> Option<Note> {
+    fn describe_new_owner(&self) -> Option<Diagnostic> {
         let Owner { user, group } = self.accepted_owner()?;
         let location = &self.location;
         Some(new_owner(
@@ -265,14 +288,14 @@ impl<'a> Outcomes<'a> {
     }
 
     /// Returns the reasons why the node would not work, or why root should not write.
-    pub(in crate::format) fn warnings(&self) -> Vec<Note> {
+    pub(in crate::format) fn warnings(&self) -> Vec<Diagnostic> {
         let links = self.new.iter().filter_map(NewDirectory::check_link);
         let modes = self.new.iter().filter_map(NewDirectory::check_mode_change);
         links.chain(self.check_common_user()).chain(modes).collect()
     }
 
     /// Returns the notes on owners and readers.
-    pub(in crate::format) fn notes(&self) -> Vec<Note> {
+    pub(in crate::format) fn notes(&self) -> Vec<Diagnostic> {
         let new = || self.new.iter();
         let mut notes = Vec::new();
         // The warning has said more about the owners.
@@ -292,7 +315,7 @@ impl<'a> Outcomes<'a> {
     }
 
     /// Warns about the first new directory that leaves no user who can use all directories.
-    fn check_common_user(&self) -> Option<Note> {
+    fn check_common_user(&self) -> Option<Diagnostic> {
         let mut common = Users::Everybody;
         let mut single_user = None;
         let mut narrow = |location: &Location<'a>, users: Users| {

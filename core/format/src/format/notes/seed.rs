@@ -4,8 +4,7 @@ use alloc::format;
 use alloc::vec::Vec;
 use core::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
-use super::Note;
-use super::declare::declare_notes;
+use crate::diagnostics::{Diagnostic, declare_rules};
 use crate::format::options::RunOptions;
 use crate::format::request::{CheckedRequest, Quorum, ScramUse};
 use crate::ids::Uuid;
@@ -27,93 +26,124 @@ const MAX_TOPIC_LENGTH: usize = 249;
 
 const ANY_ADDRESS: &str = "a client's IP address, or * for all clients";
 
-declare_notes! {
+declare_rules! {
     /// A credential is for a user without a name.
-    #[note(Refusal, CredentialWithoutUser)]
-    fn no_user() =
-        "a SCRAM credential has an empty user name, so no client can use it. Set name=USER.";
+    fn no_user() {
+        code: CredentialWithoutUser,
+        format: Refuse,
+        message: "a SCRAM credential has an empty user name, so no client can use it. Set \
+                  name=USER.",
+    }
 
     /// The principal of an ACL has no type.
-    #[note(Refusal, PrincipalWithoutType)]
-    fn no_principal_type(number: usize, principal: &str) =
-        "the principal '{}' of --add-acl number {number} has no type, and Kafka's authorizer \
-         fails on it. Use TYPE:NAME, such as User:alice.",
-        Shown(principal);
+    fn no_principal_type(number: usize, principal: &str) {
+        code: PrincipalWithoutType,
+        format: Refuse,
+        message: "the principal '{}' of --add-acl number {number} has no type, and Kafka's \
+                  authorizer fails on it. Use TYPE:NAME, such as User:alice.",
+        arguments: [Shown(principal)],
+    }
 
     /// The host of an ACL is neither `*` nor a client's IP address as Java spells it.
-    #[note(Refusal, EntryForNoHost)]
-    fn no_client_address(number: usize, host: &str, spelled: Option<&str>) =
-        "the host '{}' of --add-acl number {number} matches no client. Use {}.",
-        Shown(host),
-        spelled.map_or(ANY_ADDRESS.into(), |ip| format!("{ip}, as Kafka spells it"));
+    fn no_client_address(number: usize, host: &str, spelled: Option<&str>) {
+        code: EntryForNoHost,
+        format: Refuse,
+        message: "the host '{}' of --add-acl number {number} matches no client. Use {}.",
+        arguments: [
+            Shown(host),
+            spelled.map_or(ANY_ADDRESS.into(), |ip| format!("{ip}, as Kafka spells it")),
+        ],
+    }
 
     /// The host of an ACL is an address range, which matches no client before Kafka 4.4
     /// (KIP-1276).
-    #[note(Refusal, EntryForAddressRange)]
-    fn address_range(number: usize, host: &str) =
-        "the host '{}' of --add-acl number {number} is an address range, which matches no client \
-         before Kafka 4.4. Use single addresses, or * for all clients.",
-        Shown(host);
+    fn address_range(number: usize, host: &str) {
+        code: EntryForAddressRange,
+        format: Refuse,
+        message: "the host '{}' of --add-acl number {number} is an address range, which matches no \
+                  client before Kafka 4.4. Use single addresses, or * for all clients.",
+        arguments: [Shown(host)],
+    }
 
     /// The resource of an ACL has an empty name, which matches everything as a prefix, and
     /// otherwise nothing.
-    #[note(Refusal, EntryWithoutResource)]
-    fn no_resource(number: usize, pattern_type: PatternType) =
-        "the resource of --add-acl number {number} has no name, so it matches {}. Use a name, or \
-         * for all resources of the type.",
-        if pattern_type == PatternType::Literal { "nothing" } else { "every resource of the type" };
+    fn no_resource(number: usize, pattern_type: PatternType) {
+        code: EntryWithoutResource,
+        format: Refuse,
+        message: "the resource of --add-acl number {number} has no name, so it matches {}. Use a \
+                  name, or * for all resources of the type.",
+        arguments: [
+            if pattern_type == PatternType::Literal { "nothing" } else { "every resource of the type" },
+        ],
+    }
 
     /// An ACL names a cluster other than `kafka-cluster`.
-    #[note(Refusal, EntryForNoCluster)]
-    fn other_cluster(number: usize, name: &str) =
-        "the resource 'Cluster:{}' of --add-acl number {number} has no effect. Use \
-         Cluster:{CLUSTER}, whatever the cluster id.",
-        Shown(name);
+    fn other_cluster(number: usize, name: &str) {
+        code: EntryForNoCluster,
+        format: Refuse,
+        message: "the resource 'Cluster:{}' of --add-acl number {number} has no effect. Use \
+                  Cluster:{CLUSTER}, whatever the cluster id.",
+        arguments: [Shown(name)],
+    }
 
     /// The principal of an ACL has an empty name, spells `User` in another case, or has a `*` that
     /// is no wildcard.
-    #[note(Refusal, EntryForNoPrincipal)]
-    fn no_principal(principal: Refused<'_>, number: usize) =
-        "the principal '{principal}' of --add-acl number {number} matches no client. Use User:NAME, \
-         or User:* for all users.";
+    fn no_principal(principal: Refused<'_>, number: usize) {
+        code: EntryForNoPrincipal,
+        format: Refuse,
+        message: "the principal '{principal}' of --add-acl number {number} matches no client. Use \
+                  User:NAME, or User:* for all users.",
+    }
 
     /// An ACL names a topic or a prefix that no topic can have, such as `orders*`.
-    #[note(Refusal, EntryForNoTopic)]
-    fn no_topic(name: Refused<'_>, number: usize) =
-        "the resource '{name}' of --add-acl number {number} matches no topic: topic names have only \
-         letters, digits, '.', '_' and '-'. Use Topic:PREFIX:Prefixed for a prefix, or Topic:* for \
-         all topics.";
+    fn no_topic(name: Refused<'_>, number: usize) {
+        code: EntryForNoTopic,
+        format: Refuse,
+        message: "the resource '{name}' of --add-acl number {number} matches no topic: topic names \
+                  have only letters, digits, '.', '_' and '-'. Use Topic:PREFIX:Prefixed for a \
+                  prefix, or Topic:* for all topics.",
+    }
 
     /// An ACL has a `*` in the name or the prefix of a group or a transactional id.
-    #[note(Refusal, LiteralWildcard)]
-    fn literal_wildcard(name: Refused<'_>, number: usize, kind: ResourceType) =
-        "the resource '{name}' of --add-acl number {number} matches only names that contain a *. Use \
-         {kind:?}:PREFIX:Prefixed for a prefix, or {kind:?}:* for all.";
+    fn literal_wildcard(name: Refused<'_>, number: usize, kind: ResourceType) {
+        code: LiteralWildcard,
+        format: Refuse,
+        message: "the resource '{name}' of --add-acl number {number} matches only names that \
+                  contain a *. Use {kind:?}:PREFIX:Prefixed for a prefix, or {kind:?}:* for all.",
+    }
 
     /// An ACL names a topic that is `.`, `..`, or longer than any topic name.
-    #[note(Refusal, EntryForNoTopic)]
-    fn reserved_topic(number: usize) =
-        "the resource of --add-acl number {number} matches no topic: a topic name has at most \
-         {MAX_TOPIC_LENGTH} characters, and is neither '.' nor '..'.";
+    fn reserved_topic(number: usize) {
+        code: EntryForNoTopic,
+        format: Refuse,
+        message: "the resource of --add-acl number {number} matches no topic: a topic name has at \
+                  most {MAX_TOPIC_LENGTH} characters, and is neither '.' nor '..'.",
+    }
 
     /// An ACL has an operation that the named Kafka lacks.
-    #[note(Refusal, EntryForNoOperation)]
-    fn no_operation(number: usize, release: &str) =
-        "Kafka {release} lacks the operation TwoPhaseCommit of --add-acl number {number}, and cannot \
-         list its ACLs with that entry. Remove it.";
+    fn no_operation(number: usize, release: &str) {
+        code: EntryForNoOperation,
+        format: Refuse,
+        message: "Kafka {release} lacks the operation TwoPhaseCommit of --add-acl number {number}, \
+                  and cannot list its ACLs with that entry. Remove it.",
+    }
 
     /// A later credential replaces an earlier one of the same user.
-    #[note(Refusal, CredentialsIgnored)]
-    fn credential_replaced(user: Shown<'_>, mechanism: &str) =
-        "user '{user}' has several {mechanism} credentials, and only the last one takes effect. \
-         Remove the others.";
+    fn credential_replaced(user: Shown<'_>, mechanism: &str) {
+        code: CredentialsIgnored,
+        format: Refuse,
+        message: "user '{user}' has several {mechanism} credentials, and only the last one takes \
+                  effect. Remove the others.",
+    }
 
     /// Credentials or ACLs are given to a node that is not an initial controller.
-    #[note(Warning, CredentialsIgnored)]
-    fn not_an_initial_controller() =
-        "the SCRAM credentials and ACLs of this format have no effect: a cluster takes them only \
-         from its initial controllers. Pass them on those nodes, or use kafka-configs and \
-         kafka-acls once the cluster runs.";
+    fn not_an_initial_controller() {
+        code: CredentialsIgnored,
+        format: Warn,
+        message: "the SCRAM credentials and ACLs of this format have no effect: a cluster takes \
+                  them only from its initial controllers. Pass them on those nodes, or use \
+                  kafka-configs and kafka-acls once the cluster runs.",
+    }
 }
 
 /// Whether the credentials and ACLs of a format can reach the cluster.
@@ -135,14 +165,14 @@ impl SeedEffect {
     }
 
     /// Lowers the refusals of values without effect to warnings. Scripts pass one list to every role.
-    pub(super) fn limit(self, notes: Vec<Note>) -> Vec<Note> {
-        let limit = |note: Note| note.refusing_only_if(self == Self::MayApply);
+    pub(super) fn limit(self, notes: Vec<Diagnostic>) -> Vec<Diagnostic> {
+        let limit = |note: Diagnostic| note.refusing_only_if(self == Self::MayApply);
         notes.into_iter().map(limit).collect()
     }
 }
 
 /// Checks each credential and ACL of a request. The notes are in print order.
-pub(super) fn check(request: &CheckedRequest) -> Vec<Note> {
+pub(super) fn check(request: &CheckedRequest) -> Vec<Diagnostic> {
     let mut notes = Vec::new();
     let seed = request.seed();
     if seed
@@ -170,7 +200,10 @@ pub(super) fn check(request: &CheckedRequest) -> Vec<Note> {
 }
 
 /// Returns the warnings about credentials and ACLs that never reach the cluster.
-pub(super) fn check_ignored_users(request: &CheckedRequest, options: &RunOptions) -> Vec<Note> {
+pub(super) fn check_ignored_users(
+    request: &CheckedRequest,
+    options: &RunOptions,
+) -> Vec<Diagnostic> {
     let mut warnings = Vec::new();
     let effective = request.seed.counting_credentials();
     for credential in &request.seed.credentials {
@@ -203,7 +236,7 @@ fn check_operation(
     number: usize,
     operation: AclOperation,
     request: &CheckedRequest,
-) -> Option<Note> {
+) -> Option<Diagnostic> {
     let kafka = request.feature_settings.kafka?;
     (operation == AclOperation::TwoPhaseCommit && !kafka.node().has_two_phase_commit)
         .then(|| no_operation(number, kafka.name()))
@@ -211,7 +244,7 @@ fn check_operation(
 
 /// Warns about a principal that matches no client. The authorizer compares its type and its name as
 /// text (`KafkaPrincipal`).
-fn check_principal(number: usize, principal: &str) -> Option<Note> {
+fn check_principal(number: usize, principal: &str) -> Option<Diagnostic> {
     let Some((kind, name)) = principal.split_once(':') else {
         return Some(no_principal_type(number, principal));
     };
@@ -222,7 +255,7 @@ fn check_principal(number: usize, principal: &str) -> Option<Note> {
         .then(|| no_principal(Refused(principal), number))
 }
 
-fn check_host(number: usize, host: &str, request: &CheckedRequest) -> Option<Note> {
+fn check_host(number: usize, host: &str, request: &CheckedRequest) -> Option<Diagnostic> {
     if !is_cidr_range(host) {
         return check_client_address(number, host);
     }
@@ -233,7 +266,7 @@ fn check_host(number: usize, host: &str, request: &CheckedRequest) -> Option<Not
     (!has_ranges).then(|| address_range(number, host))
 }
 
-fn check_resource(number: usize, entry: &AccessControlEntry) -> Option<Note> {
+fn check_resource(number: usize, entry: &AccessControlEntry) -> Option<Diagnostic> {
     if entry.resource_name.is_empty() {
         return Some(no_resource(number, entry.pattern_type));
     }
@@ -244,7 +277,7 @@ fn check_resource(number: usize, entry: &AccessControlEntry) -> Option<Note> {
 
 /// Warns about a name that no resource can have, or is meant to have. `*` is a wildcard only as a
 /// whole literal name (`StandardAuthorizerData`).
-fn check_resource_name(number: usize, entry: &AccessControlEntry) -> Option<Note> {
+fn check_resource_name(number: usize, entry: &AccessControlEntry) -> Option<Diagnostic> {
     let name = entry.resource_name.as_str();
     let is_literal = entry.pattern_type == PatternType::Literal;
     if name == "*" && is_literal || entry.resource_type == ResourceType::Cluster {
@@ -280,7 +313,7 @@ fn is_cidr_range(host: &str) -> bool {
 
 /// Returns a note if the host of an entry matches no client. Kafka's authorizer compares
 /// addresses as text.
-fn check_client_address(number: usize, host: &str) -> Option<Note> {
+fn check_client_address(number: usize, host: &str) -> Option<Diagnostic> {
     let spelled = recorded_host(host);
     let is_address = match spelled.split_once('%') {
         None => spelled.parse().is_ok_and(can_be_client),

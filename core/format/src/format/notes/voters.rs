@@ -6,85 +6,102 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use super::Note;
-use super::declare::declare_notes;
 use super::name_list::NameList;
 use crate::Code;
+use crate::diagnostics::{Diagnostic, FormatEffect, declare_rules};
 use crate::format::request::{CheckedRequest, Quorum};
 use crate::ids::{DirectoryId, NodeId};
 use crate::layout::Layout;
 use crate::log_directories::AllowedParents;
-use crate::note::Severity;
 use crate::shown::Shown;
 use crate::voters::reachability::Destination;
 use crate::voters::{Endpoint, Voter, VoterSet, is_own_machine, is_valid_host, recorded_host};
 
-declare_notes! {
+declare_rules! {
     /// Several voters have the same directory id, with which only one of them can register as a
     /// broker. This is a warning if the node may be only a controller.
-    #[note(Refusal, VotersSameDirectoryId)]
-    fn same_directory_id(voters: &[String], directory_id: DirectoryId) =
-        "voters {} of --initial-controllers have the same directory id {directory_id}. Use each \
-         voter's own id.",
-        NameList(voters);
+    fn same_directory_id(voters: &[String], directory_id: DirectoryId) {
+        code: VotersSameDirectoryId,
+        format: Refuse,
+        message: "voters {} of --initial-controllers have the same directory id {directory_id}. \
+                  Use each voter's own id.",
+        arguments: [NameList(voters)],
+    }
 
     /// Several voters have the same address.
-    #[note(Refusal, VotersSameAddress)]
-    fn same_address(voters: &[String], endpoint: &Endpoint) =
-        "voters {} of --initial-controllers have the same address {endpoint}. Use each \
-         controller's own address.",
-        NameList(voters);
+    fn same_address(voters: &[String], endpoint: &Endpoint) {
+        code: VotersSameAddress,
+        format: Refuse,
+        message: "voters {} of --initial-controllers have the same address {endpoint}. Use each \
+                  controller's own address.",
+        arguments: [NameList(voters)],
+    }
 
     /// `kafka-storage format` has several `--initial-controllers` with different voters.
-    #[note(Refusal, VoterListRepeated)]
-    fn lists_differ() =
-        "--initial-controllers is given several times with different voters, and only the last one \
-         counts. Pass all voters in one comma-separated list.";
+    fn lists_differ() {
+        code: VoterListRepeated,
+        format: Refuse,
+        message: "--initial-controllers is given several times with different voters, and only the \
+                  last one counts. Pass all voters in one comma-separated list.",
+    }
 
     /// This node is not one of the voters.
-    #[note(Note, VotersWithoutThisNode)]
-    fn not_a_voter(node_id: NodeId) =
-        "node {node_id} is not in --initial-controllers. Add it, or pass \
-         --no-initial-controllers if it is a broker or joins the quorum later.";
+    fn not_a_voter(node_id: NodeId) {
+        code: VotersWithoutThisNode,
+        format: Note,
+        message: "node {node_id} is not in --initial-controllers. Add it, or pass \
+                  --no-initial-controllers if it is a broker or joins the quorum later.",
+    }
 
     /// A voter has a local address such as `localhost`, although this node is not the only
     /// voter.
-    #[note(Note, VotersOnOwnMachine)]
-    fn own_machine(voters: &[String]) =
-        "--initial-controllers has {}. Other machines cannot reach such an address. Unless all \
-         nodes run on one machine, use hosts that every node can resolve.",
-        NameList(voters);
+    fn own_machine(voters: &[String]) {
+        code: VotersOnOwnMachine,
+        format: Note,
+        message: "--initial-controllers has {}. Other machines cannot reach such an address. \
+                  Unless all nodes run on one machine, use hosts that every node can resolve.",
+        arguments: [NameList(voters)],
+    }
 
     /// The host of a voter is neither a host name nor an IP address. With one voter, this is a
     /// warning.
-    #[note(Refusal, VoterWithoutHost)]
-    fn no_host(flag: &str, node_id: i32, host: &str) =
-        "voter {node_id} of {flag} has the host '{}', which is neither a host name nor an IP \
-         address. No node can reach it: correct the host.",
-        Shown(host);
+    fn no_host(flag: &str, node_id: i32, host: &str) {
+        code: VoterWithoutHost,
+        format: Refuse,
+        message: "voter {node_id} of {flag} has the host '{}', which is neither a host name nor an \
+                  IP address. No node can reach it: correct the host.",
+        arguments: [Shown(host)],
+    }
 
     /// The port of a voter is 0. With one voter, this is a warning.
-    #[note(Refusal, VoterWithoutPort)]
-    fn no_port(node_id: i32) =
-        "voter {node_id} of --initial-controllers has port 0. Use the port that its controller \
-         listens on.";
+    fn no_port(node_id: i32) {
+        code: VoterWithoutPort,
+        format: Refuse,
+        message: "voter {node_id} of --initial-controllers has port 0. Use the port that its \
+                  controller listens on.",
+    }
 
     /// `--initial-controllers` has this node's address under another node id.
-    #[note(Refusal, AddressOfOtherVoter)]
-    fn address_of_other_voter(other: i32, address: &Destination, node_id: NodeId) =
-        "voter {other} of --initial-controllers has {address}, which is the address of this node, \
-         node {node_id}. Give each voter the node id of the controller at its address.";
+    fn address_of_other_voter(other: i32, address: &Destination, node_id: NodeId) {
+        code: AddressOfOtherVoter,
+        format: Refuse,
+        message: "voter {other} of --initial-controllers has {address}, which is the address of \
+                  this node, node {node_id}. Give each voter the node id of the controller at its \
+                  address.",
+    }
 
     /// The host of a voter is an IPv4 address with fewer than four parts. With one voter, this is a
     /// warning.
-    #[note(Refusal, VoterWithoutHost)]
-    fn short_address(host: Shown<'_>, recorded: &str) =
-        "--initial-controllers has the host '{host}', which Kafka reads as {recorded}. Write all four \
-         parts of the address.";
+    fn short_address(host: Shown<'_>, recorded: &str) {
+        code: VoterWithoutHost,
+        format: Refuse,
+        message: "--initial-controllers has the host '{host}', which Kafka reads as {recorded}. \
+                  Write all four parts of the address.",
+    }
 }
 
 /// Returns the notes about the voters of a request, in the order in which they are printed.
-pub(super) fn check(request: &CheckedRequest) -> Vec<Note> {
+pub(super) fn check(request: &CheckedRequest) -> Vec<Diagnostic> {
     let notes = check_quorum(request).into_iter();
     notes
         .map(|note| {
@@ -95,17 +112,17 @@ pub(super) fn check(request: &CheckedRequest) -> Vec<Note> {
 }
 
 /// Returns whether a mistake in the voters is certain to need a new format on this node.
-fn is_certain(note: &Note, request: &CheckedRequest) -> bool {
-    if note.code == Code::VotersSameDirectoryId {
+fn is_certain(note: &Diagnostic, request: &CheckedRequest) -> bool {
+    if note.code() == Code::VotersSameDirectoryId {
         // A format with flags for Kafka does not know whether the node is a broker.
         return request.like_kafka_storage || request.layout == Layout::Krabka;
     }
     // A sole voter elects itself, and then records the address of its own listener. But it may be alone
     // only because the other voters were overridden.
-    note.code == Code::VoterListRepeated || !request.is_sole_voter()
+    note.code() == Code::VoterListRepeated || !request.is_sole_voter()
 }
 
-fn check_quorum(request: &CheckedRequest) -> Vec<Note> {
+fn check_quorum(request: &CheckedRequest) -> Vec<Diagnostic> {
     match request.quorum() {
         Quorum::Static | Quorum::NoInitialControllers => Vec::new(),
         Quorum::Standalone(endpoint) => {
@@ -121,7 +138,7 @@ fn check_quorum(request: &CheckedRequest) -> Vec<Note> {
     }
 }
 
-fn check_list(voters: &VoterSet, request: &CheckedRequest) -> Vec<Note> {
+fn check_list(voters: &VoterSet, request: &CheckedRequest) -> Vec<Diagnostic> {
     let mut notes = check_initial_controllers(voters, request);
     notes.extend(request.has_overridden_voters.then(lists_differ));
     notes.extend(check_own_address(voters, request));
@@ -132,14 +149,14 @@ fn check_list(voters: &VoterSet, request: &CheckedRequest) -> Vec<Note> {
     // the controllers' own formats can tell whether the list does harm (INV-16).
     if request.is_known_broker() && request.listed_voter().is_none() {
         let notes = notes.into_iter();
-        return notes.map(|note| note.at_most(Severity::Note)).collect();
+        return notes.map(|note| note.at_most(FormatEffect::Note)).collect();
     }
     notes
 }
 
 /// Finds this node's address under another id. If its own entry has that address too, the two
 /// voters are reported as [`same_address`].
-fn check_own_address(voters: &VoterSet, request: &CheckedRequest) -> Option<Note> {
+fn check_own_address(voters: &VoterSet, request: &CheckedRequest) -> Option<Diagnostic> {
     let own = request.own_address.as_ref()?;
     let has_own_address =
         |voter: &Voter| Destination::new(&voter.endpoint.host, voter.endpoint.port) == *own;
@@ -151,11 +168,11 @@ fn check_own_address(voters: &VoterSet, request: &CheckedRequest) -> Option<Note
     // A controller that is not in the list may have taken over the address of a retired voter.
     Some(match request.listed_voter() {
         Some(_) => note,
-        None => note.at_most(Severity::Note),
+        None => note.at_most(FormatEffect::Note),
     })
 }
 
-fn check_initial_controllers(voters: &VoterSet, request: &CheckedRequest) -> Vec<Note> {
+fn check_initial_controllers(voters: &VoterSet, request: &CheckedRequest) -> Vec<Diagnostic> {
     let node_id = request.node_id();
     let mut notes = Vec::new();
     // Scripts pass one list to all nodes. A node that is known to be a broker does not belong in
@@ -170,7 +187,7 @@ fn check_initial_controllers(voters: &VoterSet, request: &CheckedRequest) -> Vec
         notes.push(match request.nesting.outer {
             AllowedParents::None if request.listed_voter().is_some() => note,
             AllowedParents::None | AllowedParents::Metadata | AllowedParents::All => {
-                note.at_most(Severity::Note)
+                note.at_most(FormatEffect::Note)
             }
         });
     }
@@ -212,7 +229,7 @@ fn node_ids(voters: &[&Voter]) -> Vec<String> {
 
 /// Returns a note if voters have an address such as `localhost`. A node that is the only voter may
 /// have such an address.
-fn check_local_addresses(voters: &VoterSet, node_id: NodeId) -> Option<Note> {
+fn check_local_addresses(voters: &VoterSet, node_id: NodeId) -> Option<Diagnostic> {
     let local_voters: Vec<String> = voters
         .iter()
         .filter(|voter| is_own_machine(&voter.endpoint.host))
@@ -222,6 +239,6 @@ fn check_local_addresses(voters: &VoterSet, node_id: NodeId) -> Option<Note> {
     (others.next().is_some() && !local_voters.is_empty()).then(|| own_machine(&local_voters))
 }
 
-fn check_host(flag: &'static str, node_id: i32, endpoint: &Endpoint) -> Option<Note> {
+fn check_host(flag: &'static str, node_id: i32, endpoint: &Endpoint) -> Option<Diagnostic> {
     (!is_valid_host(&endpoint.host)).then(|| no_host(flag, node_id, &endpoint.host))
 }

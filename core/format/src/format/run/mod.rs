@@ -21,6 +21,7 @@ use super::plan::{Plan, plan};
 use super::platform::{Event, Platform};
 use super::report::{FailedRun, Report, RunResult};
 use super::request::{CheckedRequest, ScramUse};
+use crate::diagnostics::Diagnostic;
 use crate::filesystem::Durability;
 use crate::layout::Layout;
 use crate::log_directories::{
@@ -69,13 +70,15 @@ pub struct Run<'a> {
     #[debug(skip)]
     emit: &'a mut dyn FnMut(Event<'_>),
     report: Report,
+    /// What the run has reported so far. The report has a view of each.
+    diagnostics: Vec<Diagnostic>,
     /// The lock that would stop the real run. A dry run shows its plan before it ends with this
     /// error.
     lock_conflict: Option<SurveyError>,
     unreadable_metadata: Option<Unreadable>,
     /// The warning that names a generated cluster id. It waits until the id is about to be published,
     /// since one that is never written must not be given to other nodes.
-    generated_id: Option<Note>,
+    generated_id: Option<Diagnostic>,
     /// Without it, a node that has run gets a directory only with consent (INV-18).
     proof: Result<NoDiskMissing, Unproven>,
     /// The consent that a refusal about a disk offers.
@@ -91,7 +94,7 @@ impl<'a> Run<'a> {
         emit: &'a mut dyn FnMut(Event<'_>),
     ) -> Self {
         for note in &options.notes {
-            emit(Event::Note(note));
+            emit(Event::Note(&note.into()));
         }
         Self::after_input_notes(request, options, platform, emit)
     }
@@ -109,13 +112,14 @@ impl<'a> Run<'a> {
             request.to_mut().is_replaced = true;
         }
         let mut report = Report::new(&request, options.dry_run);
-        report.add_notes_before(&options.notes);
+        report.add_notes_before(&Vec::from_iter(options.notes.iter().map(Note::from)));
         Self {
             consent: Consent::new(request.node_id, platform),
             request,
             options,
             emit,
             report,
+            diagnostics: options.notes.clone(),
             lock_conflict: None,
             unreadable_metadata: None,
             generated_id: None,
@@ -141,12 +145,12 @@ impl<'a> Run<'a> {
         {
             self.request.to_mut().drop_users();
         }
-        let (cluster_id_notes, other_notes): (Vec<Note>, Vec<Note>) =
+        let (cluster_id_notes, other_notes): (Vec<Diagnostic>, Vec<Diagnostic>) =
             notes_on_stored_values(&self.request, directories)
                 .into_iter()
                 .partition(|note| {
                     self.request.layout == Layout::Kafka
-                        && matches!(note.code, Code::ClusterIdRespelled | Code::ClusterIdText)
+                        && matches!(note.code(), Code::ClusterIdRespelled | Code::ClusterIdText)
                 });
         self.emit_notes(other_notes);
 
@@ -232,7 +236,7 @@ impl<'a> Run<'a> {
         plan: &Plan,
         survey: &Survey,
         platform: &dyn Platform,
-    ) -> Vec<Note> {
+    ) -> Vec<Diagnostic> {
         review_plan(
             &self.request,
             self.options,
@@ -251,7 +255,7 @@ impl<'a> Run<'a> {
         &mut self,
         plan: &Plan,
         survey: &Survey,
-        mut notes: Vec<Note>,
+        mut notes: Vec<Diagnostic>,
         platform: &dyn Platform,
     ) -> Result<(), FormatError> {
         if !plan.directories.is_empty() {
@@ -263,7 +267,7 @@ impl<'a> Run<'a> {
                 (self.request).require_replaced_node(survey, self.options, platform)
         {
             // These say why the proof is missing. The other notes concern a plan that is void.
-            notes.retain(|note| is_about_disk(note.code));
+            notes.retain(|note| is_about_disk(note.code()));
             self.emit_notes(notes);
             return Err(refusal);
         }
@@ -319,6 +323,11 @@ impl<'a> Run<'a> {
         Ok(())
     }
 
+    /// Returns what the run has reported so far.
+    pub fn diagnostics(&self) -> &[Diagnostic] {
+        &self.diagnostics
+    }
+
     /// Ends the run with the result of its steps.
     ///
     /// # Errors
@@ -337,39 +346,41 @@ impl<'a> Run<'a> {
         }
     }
 
-    fn emit_notes(&mut self, notes: impl IntoIterator<Item = Note>) {
+    fn emit_notes(&mut self, notes: impl IntoIterator<Item = Diagnostic>) {
         for note in notes {
-            self.report.add_note(&note);
-            (self.emit)(Event::Note(&note));
+            let view = Note::from(&note);
+            self.report.add_note(&view);
+            (self.emit)(Event::Note(&view));
+            self.diagnostics.push(note);
         }
     }
 
     /// Returns whether a note refuses the run even with `--replaced-nodes`, which must then not be offered.
-    fn refuses_any_consent(&self, note: &Note) -> bool {
+    fn refuses_any_consent(&self, note: &Diagnostic) -> bool {
         matches!(
-            note.code,
+            note.code(),
             Code::VolumeNotMounted | Code::SoleVoterLogElsewhere
-        ) && self.options.refuses(note.code, note.severity())
+        ) && self.options.refuses(note)
     }
 
     /// Refuses a run that would write despite a warning, among the reported ones or the `new` ones.
     fn require_consent(
         &self,
         plan: &Plan,
-        new: &[Note],
+        new: &[Diagnostic],
         is_staged: bool,
     ) -> Result<(), FormatError> {
-        let notes = self.report.notes.iter().chain(new);
+        let notes = self.diagnostics.iter().chain(new);
         // No node starts with a misplaced log, so this one refusal blocks no restart.
         let notes = notes.filter(|note| {
-            !plan.directories.is_empty() || note.code == Code::SoleVoterLogElsewhere
+            !plan.directories.is_empty() || note.code() == Code::SoleVoterLogElsewhere
         });
         let is_replaced = self.request.is_replaced;
         let codes = self.options.unaccepted(is_replaced, notes.clone());
         if codes.is_empty() {
             return Ok(());
         }
-        let mut refusing = notes.filter(|note| codes.contains(&note.code));
+        let mut refusing = notes.filter(|note| codes.contains(&note.code()));
         let offers_consent = !is_replaced
             && refusing.clone().any(asks_for_consent)
             && !refusing.any(|note| self.refuses_any_consent(note));

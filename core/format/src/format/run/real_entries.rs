@@ -72,7 +72,7 @@ impl Run<'_> {
         }
         let mut warnings = outcomes.warnings();
         // An earlier warning with the same code has been printed and accepted.
-        warnings.retain(|new| self.report.notes.iter().all(|old| old.code != new.code));
+        warnings.retain(|new| self.diagnostics.iter().all(|old| old.code() != new.code()));
         let verdict = self.require_consent(plan, &warnings, true);
         self.emit_notes(warnings);
         verdict

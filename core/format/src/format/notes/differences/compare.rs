@@ -12,11 +12,9 @@ use super::{
     other_listener_name, other_voters, static_quorum,
 };
 use crate::Code;
-use crate::diagnostics::other_product;
+use crate::diagnostics::{Diagnostic, declare_rules, other_product};
 use crate::diagnostics::{DirectoryFacts, NodeFacts};
 use crate::features::Feature;
-use crate::format::notes::Note;
-use crate::format::notes::declare::declare_notes;
 use crate::format::request::{CheckedRequest, Quorum};
 use crate::format::seed::Seed;
 use crate::ids::DirectoryId;
@@ -25,13 +23,15 @@ use crate::records::MetadataRecord;
 use crate::shown::Shown;
 use crate::voters::Voter;
 
-declare_notes! {
+declare_rules! {
     /// The request has credentials, ACLs or records, but the metadata log directory is already
     /// formatted, and its bootstrap records are unknown.
-    #[note(Note, SeedWithoutEffect)]
-    fn seed_without_effect() =
-        "the metadata log directory is already formatted, so the given credentials, ACLs and \
-         records have no effect.";
+    fn seed_without_effect() {
+        code: SeedWithoutEffect,
+        format: Note,
+        message: "the metadata log directory is already formatted, so the given credentials, ACLs \
+                  and records have no effect.",
+    }
 }
 
 /// Returns the notes on a metadata log directory that is formatted already, in the order in
@@ -40,13 +40,13 @@ pub(in crate::format::notes) fn compare_with_disk(
     request: &CheckedRequest,
     node: &NodeFacts,
     passwords: Passwords,
-) -> Vec<Note> {
+) -> Vec<Diagnostic> {
     let first = node.directories.first();
     let Some((metadata, properties)) = first.zip(first.and_then(DirectoryFacts::properties)) else {
         return Vec::new();
     };
     let directory_id = properties.directory_id();
-    let mut differences: Vec<Note> = compare_directory_id(request, directory_id)
+    let mut differences: Vec<Diagnostic> = compare_directory_id(request, directory_id)
         .into_iter()
         .collect();
     let requested = RequestedValues::new(request, directory_id);
@@ -61,20 +61,20 @@ pub(in crate::format::notes) fn compare_with_disk(
         differences.push(data_directory());
     }
     let path = Shown(&metadata.path);
-    let to_note = |mut difference: Note| {
+    let with_path = |mut difference: Diagnostic| {
         let advice = reformat_advice(&difference, node);
-        difference.message = format!("{path} was formatted {difference}{advice}");
+        difference.set_text(format!("{path} was formatted {difference}{advice}"));
         difference
     };
-    let notes = differences.into_iter().map(to_note);
+    let notes = differences.into_iter().map(with_path);
     notes
         .chain(is_seed_unknown.then(seed_without_effect))
         .collect()
 }
 
 /// Says whether the directory may be formatted again. Each sentence begins with a space.
-fn reformat_advice(difference: &Note, node: &NodeFacts) -> &'static str {
-    if difference.code == Code::VotersDiffer && node.has_started_without_data() {
+fn reformat_advice(difference: &Diagnostic, node: &NodeFacts) -> &'static str {
+    if difference.code() == Code::VotersDiffer && node.has_started_without_data() {
         " The node has started, but its metadata log has no record yet. If no node of this cluster \
          has ever served clients, stop all nodes, move their log directories aside, and format them \
          again with the correct voters."
@@ -136,12 +136,15 @@ impl<'a> RequestedValues<'a> {
     }
 }
 
-fn compare_directory_id(request: &CheckedRequest, found: Option<DirectoryId>) -> Option<Note> {
+fn compare_directory_id(
+    request: &CheckedRequest,
+    found: Option<DirectoryId>,
+) -> Option<Diagnostic> {
     let asked = request.listed_directory_id()?;
     (found != Some(asked)).then(|| other_directory_id(request.node_id(), found, asked))
 }
 
-fn compare_layout(asked: Layout, found: Option<Layout>) -> Option<Note> {
+fn compare_layout(asked: Layout, found: Option<Layout>) -> Option<Diagnostic> {
     let found = found.filter(|found| *found != asked)?;
     Some(other_layout(found))
 }
@@ -151,7 +154,7 @@ fn compare_bootstrap_files(
     requested: &RequestedValues<'_>,
     directory: &DirectoryFacts,
     passwords: Passwords,
-) -> Vec<Note> {
+) -> Vec<Diagnostic> {
     let mut differences = Vec::new();
     // If a broker has run here, the metadata log may have been lost, so its absence proves nothing.
     let may_be_lost = directory.broker_data.is_some() && !directory.has_log_files();
@@ -164,8 +167,8 @@ fn compare_bootstrap_files(
         .filter(|_| !may_be_lost)
     {
         let difference = compare_voters(requested.voters.as_deref(), voters);
-        let is_default = |difference: &Note| {
-            difference.code == Code::ListenerNameDiffers && !request.has_listener_name
+        let is_default = |difference: &Diagnostic| {
+            difference.code() == Code::ListenerNameDiffers && !request.has_listener_name
         };
         differences.extend(difference.filter(|difference| !is_default(difference)));
         if let Ok(records) = directory.bootstrap.records() {
@@ -198,7 +201,7 @@ fn compare_bootstrap_files(
     differences
 }
 
-fn compare_voters(asked: Option<&[Voter]>, found: &[Voter]) -> Option<Note> {
+fn compare_voters(asked: Option<&[Voter]>, found: &[Voter]) -> Option<Diagnostic> {
     let asked = asked?;
     let key = |voter: &Voter| (voter.node_id, voter.directory_id, voter.endpoint.address());
     let found_keys: BTreeSet<_> = found.iter().map(key).collect();
@@ -232,7 +235,7 @@ fn compare_feature_levels(
     request: &CheckedRequest,
     asked: &[Feature],
     records: &[MetadataRecord],
-) -> Vec<Note> {
+) -> Vec<Diagnostic> {
     // Confluent Server keeps its metadata version in a feature of its own, with other levels.
     if records.iter().any(other_product::sets_its_feature) {
         return Vec::new();

@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{no_access_control_entries, no_credentials, no_records, other_credentials};
-use crate::Note;
+use crate::diagnostics::Diagnostic;
 use crate::format::caller_records;
 use crate::format::seed::Seed;
 use crate::ids::Uuid;
@@ -25,7 +25,7 @@ pub(super) fn compare_seed(
     requested: &Seed,
     stored: &[MetadataRecord],
     passwords: Passwords,
-) -> Vec<Note> {
+) -> Vec<Diagnostic> {
     let mut differences = compare_credentials(requested, stored, passwords);
     if requested.acls.is_empty() && requested.records.is_empty() {
         return differences;
@@ -67,7 +67,7 @@ fn compare_credentials(
     requested: &Seed,
     stored: &[MetadataRecord],
     passwords: Passwords,
-) -> Vec<Note> {
+) -> Vec<Diagnostic> {
     let credentials = stored.iter().filter_map(|record| match record {
         MetadataRecord::ScramCredential(it) => Some(((it.user.as_str(), it.mechanism), it)),
         _ => None,

@@ -1,14 +1,13 @@
-//! The source location of a setting: a line of a file, an environment variable or an override.
+//! Where a diagnostic is: in a configuration, or on a node's disks.
 
+use alloc::string::String;
 use alloc::sync::Arc;
 use core::fmt;
 
-use krabka_format_formatter::internal::shown::Shown;
+use crate::shown::Shown;
 
-use crate::mask::Masked;
-
-/// The location of a finding about a configuration. Locations sort in the order in which their
-/// settings are applied.
+/// The location of a diagnostic. Those in a configuration sort in the order in which their settings are
+/// applied.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Place {
     /// The environment as a whole: a default of the image, or a key that no variable sets.
@@ -20,12 +19,29 @@ pub enum Place {
         /// Its position in the environment.
         position: usize,
         /// Its name.
-        name: Arc<str>,
+        name: InputName,
     },
     /// An `--override`.
     Override,
     /// A line of a command that has no file, such as one in a container's start script.
     Numbered(usize),
+    /// A file or a directory of a node. The message is `PATH TEXT`.
+    Path(String),
+    /// A log directory, whose files the text names. The message is `DIRECTORY: TEXT`.
+    Directory(String),
+    /// A file or a directory of a node that the text itself names.
+    Mentioned(String),
+    /// The text stands alone.
+    Nowhere,
+}
+
+/// A name from the user's files, which may hold a secret. It displays with that masked.
+#[derive(derive_more::Debug, derive_more::Display, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[debug("{masked}")]
+#[display("{masked}")]
+pub struct InputName {
+    pub text: Arc<str>,
+    pub masked: String,
 }
 
 /// A line of a file, optionally narrowed to a service and a key.
@@ -35,7 +51,7 @@ pub struct FileLine {
     /// The number of the line, from 1.
     pub number: usize,
     /// The service of a compose file. Several services may share a line.
-    pub service: Option<Arc<str>>,
+    pub service: Option<InputName>,
     /// The key or the variable whose value the finding refers to.
     pub key: Option<Arc<str>>,
 }
@@ -60,14 +76,27 @@ impl Place {
     pub const fn number(&self) -> usize {
         match self {
             Self::Line(FileLine { number, .. }) | Self::Numbered(number) => *number,
-            Self::Defaults | Self::Variable { .. } | Self::Override => 1,
+            Self::Defaults
+            | Self::Variable { .. }
+            | Self::Override
+            | Self::Path(_)
+            | Self::Directory(_)
+            | Self::Mentioned(_)
+            | Self::Nowhere => 1,
         }
     }
 
     pub const fn in_file(&self) -> Option<&FileLine> {
         match self {
             Self::Line(line) => Some(line),
-            Self::Defaults | Self::Variable { .. } | Self::Override | Self::Numbered(_) => None,
+            Self::Defaults
+            | Self::Variable { .. }
+            | Self::Override
+            | Self::Numbered(_)
+            | Self::Path(_)
+            | Self::Directory(_)
+            | Self::Mentioned(_)
+            | Self::Nowhere => None,
         }
     }
 
@@ -91,12 +120,30 @@ impl Place {
         place
     }
 
-    #[must_use]
-    pub fn in_service(mut self, service: Option<&Arc<str>>) -> Self {
-        if let Self::Line(line) = &mut self {
-            line.service = service.cloned();
+    pub(super) fn path_on_disk(&self) -> Option<&str> {
+        match self {
+            Self::Path(path) | Self::Directory(path) | Self::Mentioned(path) => Some(path),
+            Self::Defaults
+            | Self::Line(_)
+            | Self::Variable { .. }
+            | Self::Override
+            | Self::Numbered(_)
+            | Self::Nowhere => None,
         }
-        self
+    }
+
+    /// Returns what stands between the place and the text of a message.
+    pub(super) const fn separator(&self) -> &'static str {
+        match self {
+            Self::Mentioned(_) | Self::Nowhere => "",
+            Self::Path(_) => " ",
+            Self::Defaults
+            | Self::Line(_)
+            | Self::Variable { .. }
+            | Self::Override
+            | Self::Numbered(_)
+            | Self::Directory(_) => ": ",
+        }
     }
 }
 
@@ -107,13 +154,15 @@ impl fmt::Display for Place {
             Self::Line(line) => {
                 write!(f, "{}:{}", Shown(&line.path), line.number)?;
                 match &line.service {
-                    Some(service) => write!(f, " ({})", Masked(service)),
+                    Some(service) => write!(f, " ({service})"),
                     None => Ok(()),
                 }
             }
-            Self::Variable { name, .. } => Masked(name).fmt(f),
+            Self::Variable { name, .. } => name.fmt(f),
             Self::Override => f.write_str("--override"),
             Self::Numbered(number) => write!(f, "line {number}"),
+            Self::Path(path) | Self::Directory(path) => Shown(path).fmt(f),
+            Self::Mentioned(_) | Self::Nowhere => Ok(()),
         }
     }
 }

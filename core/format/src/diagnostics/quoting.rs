@@ -3,9 +3,7 @@
 use alloc::string::String;
 use core::fmt;
 
-use krabka_format_formatter::internal::mask::HIDDEN;
-
-use super::known::is_known;
+use crate::mask::HIDDEN;
 
 /// The delimiter around a quoted part. Escaping removes control characters, so input cannot contain
 /// it.
@@ -28,7 +26,7 @@ impl<T: fmt::Display> fmt::Display for Quoted<T> {
 pub struct MarkedMessage(String);
 
 impl MarkedMessage {
-    pub(crate) const fn new(marked: String) -> Self {
+    pub(super) const fn new(marked: String) -> Self {
         Self(marked)
     }
 
@@ -53,13 +51,12 @@ impl MarkedMessage {
         Self(marked)
     }
 
-    /// Returns the message with its quoted parts hidden, except for known key names and the parts
-    /// that `is_public` accepts.
+    /// Returns the message with its quoted parts hidden, except for those that `is_public` accepts.
     pub fn without_values(&self, is_public: impl Fn(&str) -> bool) -> String {
         let mut text = String::new();
         let mut is_quoted = false;
         for part in self.0.split(MARK) {
-            let is_shown = !is_quoted || is_known(part) || is_public(part);
+            let is_shown = !is_quoted || is_public(part);
             text.push_str(if is_shown { part } else { HIDDEN });
             is_quoted = !is_quoted;
         }

@@ -1,0 +1,50 @@
+//! Lists the rules of this crate.
+
+use krabka_format_formatter::internal::diagnostics::register;
+
+// One line for each file that uses `declare_rules!`. If several rules predict the same log line, the
+// first has the likeliest code. `raft` therefore comes before `files` and `segments`.
+register! {
+    includes: [krabka_format_formatter::internal::REGISTRY, krabka_format_config::registry::REGISTRY],
+    rules: [
+        crate::startup::bootstrap_agreement,
+        crate::diagnostics::identity,
+        crate::cluster::brokers,
+        crate::cluster::logs,
+        crate::cluster::nodes,
+        crate::cluster::outdated,
+        crate::cluster::leader_risks,
+        crate::cluster::report,
+        crate::startup::replica_inventory,
+        crate::startup::cleaner,
+        crate::startup::controller,
+        crate::startup::directories,
+        crate::startup::gaps,
+        crate::startup::krabka,
+        crate::startup::krabka::log,
+        crate::startup::krabka::metadata_log,
+        crate::startup::krabka::partitions,
+        crate::startup::directory_identity,
+        crate::startup::migration,
+        crate::startup::newer_format,
+        crate::startup::raft,
+        crate::startup::files,
+        crate::startup::release,
+        crate::startup::restored,
+        crate::startup::seed,
+        crate::startup::segments,
+        crate::startup::settings,
+        crate::startup::stored_quorum,
+        crate::startup::strays,
+        crate::startup::transactions,
+        crate::startup::unclean_stop,
+        crate::startup::voters,
+        crate::startup::misplaced_records::problems,
+        crate::doctor::before_format,
+        crate::startup::dropped_disks,
+        crate::startup::emptied_metadata,
+        crate::startup::leader_epochs,
+        crate::startup::stale_disks,
+        crate::startup::start_offsets,
+    ],
+}
