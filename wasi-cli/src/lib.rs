@@ -3,7 +3,7 @@
 //!
 //! A *form* is one way to run the program: as the native binary, as a `.wasm` (the *guest*) in a
 //! WASI runtime, or with `--sandbox`, where the native binary is the guest's *host*. Each form
-//! calls [`execute`] with its own [`System`](krabka_format_command::system::Form). Before a sandboxed format, the host calls
+//! calls [`execute`] with its own [`System`](krabka_format_command::system::System). Before a sandboxed format, the host calls
 //! [`prepare_for_sandbox`].
 //!
 //! The format command and the console are in `krabka-format-command`. This crate is internal:
@@ -11,6 +11,7 @@
 
 mod command_line;
 mod commands;
+pub mod explanations;
 mod invocation;
 mod kafka_arguments;
 pub mod kafka_storage;
@@ -26,7 +27,7 @@ pub use commands::config_files::{ConfiguredDirectories, WithDirectories};
 pub use commands::doctor::DoctorInvocation;
 pub use commands::doctor::examine_node;
 pub use commands::dump::DumpInvocation;
-pub use commands::features::FeatureQuestion;
+pub use commands::features::FeatureQuery;
 pub use commands::format::prepare_for_sandbox;
 pub use commands::info::InfoInvocation;
 pub use commands::quorum::QuorumInvocation;

@@ -52,6 +52,7 @@ pub mod compose;
 mod container;
 pub mod deployment;
 pub mod discovery;
+mod explanations;
 pub mod format_command;
 mod harmless_fields;
 mod kubernetes;

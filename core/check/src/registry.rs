@@ -98,6 +98,9 @@ register! {
         crate::shell::builtins,
         crate::shell::processes,
     ],
+    explanations: [
+        crate::explanations,
+    ],
 }
 
 const RULES_PAGE_HEADER: &str = "\

@@ -37,6 +37,7 @@ extern crate std;
 
 pub mod cluster;
 pub mod definitions;
+mod explanations;
 pub mod finding;
 pub mod image_table;
 pub mod images;

@@ -59,6 +59,9 @@ register! {
         crate::properties::values::validator,
         crate::properties::values::startup,
     ],
+    explanations: [
+        crate::explanations,
+    ],
 }
 
 /// Returns the advice of a diagnostic's rule, unless its message already includes a help text.

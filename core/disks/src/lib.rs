@@ -42,7 +42,7 @@ mod cluster;
 mod diagnostics;
 pub mod doctor;
 pub mod dump;
-pub mod explain;
+mod explanations;
 pub mod info;
 mod metadata_log;
 mod node;

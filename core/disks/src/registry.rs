@@ -40,11 +40,17 @@ register! {
         crate::startup::unclean_stop,
         crate::startup::voters,
         crate::startup::misplaced_records::problems,
-        crate::doctor::before_format,
+        crate::diagnostics::preview,
         crate::startup::dropped_disks,
         crate::startup::emptied_metadata,
         crate::startup::leader_epochs,
         crate::startup::stale_disks,
         crate::startup::start_offsets,
+    ],
+    explanations: [
+        crate::explanations::dump,
+        crate::explanations::repair,
+        crate::explanations::restore,
+        crate::explanations::server_log,
     ],
 }

@@ -63,6 +63,7 @@ extern crate std;
 
 mod append;
 pub mod boot;
+#[expect(missing_docs, reason = "only `Code` is public")]
 mod code;
 #[cfg(feature = "conformance")]
 pub mod conformance;

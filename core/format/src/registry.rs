@@ -29,4 +29,9 @@ register! {
         crate::format::notes::seed,
         crate::format::notes::voters,
     ],
+    explanations: [
+        crate::code::explanations::command_line,
+        crate::code::explanations::log_directories,
+        crate::code::explanations::machine,
+    ],
 }

@@ -35,7 +35,7 @@ pub(crate) fn the_flag_reference_is_current() {
 pub(crate) fn every_code_is_explained() {
     let document = text(Path::new("docs/reference/codes.md"));
     assert!(
-        document == krabka_format_disks::explain::troubleshooting(),
+        document == krabka_format_cli::explanations::page(),
         "run make reference"
     );
     assert!(

@@ -1,16 +1,16 @@
 //! `krabka-format explain`: prints the meaning of a code or a rule, and how to fix it.
 
 use clap::Parser;
-use krabka_format_check::registry::{REGISTRY, code_named};
+use krabka_format_check::registry::code_named;
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::finish;
 use krabka_format_command::names;
-use krabka_format_disks::explain::explanation;
 use krabka_format_formatter::internal::diagnostics::{CheckEffect, Declaration, RefusalCase};
 use krabka_format_formatter::{Code, ExitCode};
 use serde::Serialize;
 
 use super::json_result::print_json;
+use crate::explanations::{REGISTRY, Section};
 use crate::render;
 
 /// The arguments of `explain`.
@@ -68,7 +68,7 @@ pub(crate) fn run_rule(explanation: &Declaration, console: &mut dyn Console) -> 
 
 /// Prints the explanation of a code, and returns the exit code.
 pub(crate) fn run(code: Code, console: &mut dyn Console) -> ExitCode {
-    if let Some(explanation) = explanation(code) {
+    if let Some(explanation) = REGISTRY.explanation(code) {
         let lines = render::code_explanation(code, &explanation, console.screen());
         console.print_all(&lines);
     }
@@ -97,12 +97,12 @@ enum Explained<'a> {
 pub(crate) fn run_json(subject: &Subject, console: &mut dyn Console) -> ExitCode {
     let explained = match subject {
         Subject::Code(code) => {
-            let texts = explanation(*code);
+            let texts = REGISTRY.explanation(*code);
             Explained::Code {
                 code: *code,
                 meaning: texts.map_or("", |texts| texts.meaning),
-                advice: texts.map_or("", |texts| texts.help),
-                context: texts.map_or("", |texts| texts.introduction),
+                advice: texts.map_or("", |texts| texts.advice),
+                context: texts.map_or("", |texts| Section::of(*code, &texts).introduction),
             }
         }
         Subject::Rule(explained) => Explained::Rule {

@@ -76,7 +76,7 @@ pub(crate) struct FeatureDependenciesArguments {
 
 /// One invocation of `version-mapping` or `feature-dependencies`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum FeatureQuestion {
+pub enum FeatureQuery {
     /// The levels of this release, or of the latest stable release.
     Levels(Option<String>),
     /// The dependencies of these levels.
@@ -100,58 +100,56 @@ pub enum FeatureQuestion {
 }
 
 impl VersionMappingArguments {
-    pub(crate) fn options(&self) -> FeatureQuestion {
+    pub(crate) fn options(&self) -> FeatureQuery {
         let release = self.release_version.clone();
         match &self.kafka_version {
             Some(Kafka {
                 why_not_known: Some(refusal),
                 ..
-            }) if release.is_none() => FeatureQuestion::Refused(refusal.clone()),
-            Some(kafka) => FeatureQuestion::KafkaLevels {
+            }) if release.is_none() => FeatureQuery::Refused(refusal.clone()),
+            Some(kafka) => FeatureQuery::KafkaLevels {
                 kafka: kafka.dialect.release,
                 release,
             },
-            None => FeatureQuestion::Levels(release),
+            None => FeatureQuery::Levels(release),
         }
     }
 }
 
 impl FeatureDependenciesArguments {
-    pub(crate) fn options(&self) -> FeatureQuestion {
+    pub(crate) fn options(&self) -> FeatureQuery {
         let features = self.feature.clone();
         match &self.kafka_version {
-            Some(kafka) => FeatureQuestion::KafkaDependencies {
+            Some(kafka) => FeatureQuery::KafkaDependencies {
                 kafka: kafka.dialect.release,
                 features,
             },
-            None => FeatureQuestion::Dependencies(features),
+            None => FeatureQuery::Dependencies(features),
         }
     }
 }
 
 /// Prints the answer or the error as text, and returns the exit code.
-pub(crate) fn run(options: &FeatureQuestion, console: &mut dyn Console) -> ExitCode {
+pub(crate) fn run(options: &FeatureQuery, console: &mut dyn Console) -> ExitCode {
     print(options, false, console)
         .unwrap_or_else(|refusal| finish_with_error(refusal.code(), &refusal.text(), console))
 }
 
 pub(super) fn print(
-    options: &FeatureQuestion,
+    options: &FeatureQuery,
     is_json: bool,
     console: &mut dyn Console,
 ) -> Result<ExitCode, Diagnostic> {
     match options {
-        FeatureQuestion::Refused(refusal) => Err(refusal.clone()),
-        FeatureQuestion::Levels(release) => {
-            print_levels(None, release.as_deref(), is_json, console)
-        }
-        FeatureQuestion::KafkaLevels { kafka, release } => {
+        FeatureQuery::Refused(refusal) => Err(refusal.clone()),
+        FeatureQuery::Levels(release) => print_levels(None, release.as_deref(), is_json, console),
+        FeatureQuery::KafkaLevels { kafka, release } => {
             print_levels(Some(*kafka), release.as_deref(), is_json, console)
         }
-        FeatureQuestion::Dependencies(features) => {
+        FeatureQuery::Dependencies(features) => {
             print_dependencies(None, features.iter().map(String::as_str), is_json, console)
         }
-        FeatureQuestion::KafkaDependencies { kafka, features } => {
+        FeatureQuery::KafkaDependencies { kafka, features } => {
             let features = features.iter().map(String::as_str);
             print_dependencies(Some(*kafka), features, is_json, console)
         }

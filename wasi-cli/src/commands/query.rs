@@ -6,7 +6,7 @@ use krabka_format_command::system::System;
 use krabka_format_formatter::ExitCode;
 
 use super::explain::{self, Subject};
-use super::features::{self, FeatureQuestion};
+use super::features::{self, FeatureQuery};
 use super::random_uuid;
 use crate::render;
 
@@ -14,7 +14,7 @@ use crate::render;
 #[derive(Debug, Clone)]
 pub(crate) enum Query {
     RandomUuid(u16),
-    Features(FeatureQuestion),
+    Features(FeatureQuery),
     Explain(Subject),
 }
 

@@ -4,14 +4,14 @@ use std::collections::BTreeSet;
 
 use krabka_format_check::report::Finding;
 use krabka_format_command::render::Screen;
-use krabka_format_disks::explain::Explanation;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::internal::diagnostics::{
-    CheckEffect, Declaration, FormatEffect, RefusalCase,
+    CheckEffect, Declaration, Explanation, FormatEffect, RefusalCase,
 };
 
 use super::Line;
 use super::wrap::wrap_escaped;
+use crate::explanations::Section;
 
 /// The page that lists all codes. The links in explanations are relative to it.
 const CATALOGUE: &str = "docs/reference/codes.md";
@@ -24,14 +24,17 @@ pub(crate) fn code_explanation(
 ) -> Vec<Line> {
     let mut paragraphs = vec![
         format!("{code}: {}", explanation.meaning),
-        format!("What to do: {}", explanation.help),
+        format!("What to do: {}", explanation.advice),
     ];
     let others = explanation.codes.iter().filter(|other| **other != code);
     let others: Vec<&str> = others.map(|other| other.name()).collect();
     if !others.is_empty() {
         paragraphs.push(format!("This also applies to {}.", others.join(", ")));
     }
-    paragraphs.push(format!("See \"{}\" in {CATALOGUE}.", explanation.title));
+    paragraphs.push(format!(
+        "See \"{}\" in {CATALOGUE}.",
+        Section::of(code, explanation).title
+    ));
     page(&paragraphs, screen)
 }
 

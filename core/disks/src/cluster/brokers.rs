@@ -17,6 +17,10 @@ declare_rules! {
         message: "the log registers {brokers}, whose disks were not passed or have no metadata. A \
                   broker that starts on an empty disk can become a leader, and the other replicas \
                   then drop their records",
+        meaning: "A note: the disk of a registered broker was not passed, or is empty. Starting \
+                  the broker with an empty disk can erase the other replicas.",
+        advice: "Pass the broker's disk or report too. If the disk is lost, [restore the \
+                 cluster](../guide/restore.md) before the broker starts.",
     }
 }
 

@@ -27,6 +27,11 @@ declare_rules! {
         doctor: ByState,
         message: "node {node} has lost records of {partitions}, or has damaged ones. It could \
                   lead, and the other replicas would then drop theirs",
+        meaning: "A shorter, corrupt or empty replica could become leader, and the other replicas \
+                  would be truncated. With `leader-lacks-records`, the disks show that records \
+                  were lost.",
+        advice: "Do not start any node. Run `restore`.",
+        also_explains: [ReplicasDiffer],
     }
 
     fn shorter_leader(node: i32, partitions: &str) {

@@ -57,6 +57,10 @@ declare_rules! {
         doctor: Fails,
         message: "{first} and {second} have different initial controllers: they were bootstrapped \
                   as separate clusters, for example by two runs with --standalone",
+        meaning: "The nodes were bootstrapped with different voters, have no voter in common, or \
+                  share no committed records.",
+        advice: "Do not start these nodes together. Run `quorum` only on the disks of the cluster \
+                 that has the data.",
     }
 
     fn no_common_voter(first: Detail<'_>, second: Detail<'_>) {
@@ -71,6 +75,10 @@ declare_rules! {
         doctor: Fails,
         message: "{first} and {second} have different records at offset {offset} in epoch {epoch}. \
                   Raft does not notice that, so their metadata stays different",
+        meaning: "Two logs have different records at the same offset and epoch, or the most \
+                  up-to-date one lacks committed records.",
+        advice: "Do not start these nodes. Copy the disks, and compare their metadata with `dump \
+                 --state`.",
     }
 
     fn unconfirmed_tail(node: Detail<'_>, offset: i64, best: Detail<'_>) {
@@ -78,6 +86,10 @@ declare_rules! {
         doctor: Note,
         message: "{node} has extra records from offset {offset} on, and nothing shows that they \
                   were committed. A leader with the log of {best} truncates them",
+        meaning: "A note: these records are truncated once the node with the most up-to-date log \
+                  leads. There is no evidence that they were committed.",
+        advice: "Pass the disks of all voters: another disk may show that the records were \
+                 committed.",
     }
 
     fn committed_log_replaced(node: Detail<'_>, best: Detail<'_>) {
@@ -102,6 +114,9 @@ declare_rules! {
         message: "the observer {observer} is ahead of {voter}, the most up-to-date of the \
                   inspected voters. No inspected voter has its records from offset {offset} on. \
                   The disks do not show whether all of them were committed",
+        meaning: "A note: an observer has records that none of the inspected voters has.",
+        advice: "Pass the disks of all voters. If they are lost, [a restore](../guide/restore.md) \
+                 can use the observer's log.",
     }
 
     fn restores_differ(first: Detail<'_>, second: Detail<'_>) {
@@ -110,6 +125,11 @@ declare_rules! {
         message: "{first} and {second} have different restored logs, from two plans or two \
                   krabka-format releases. One would erase what the cluster acknowledges with the \
                   other",
+        meaning: "Two nodes have different restored logs. One would erase what the cluster has \
+                  acknowledged with the other.",
+        advice: "If no node has started, restore all nodes again with the same plan and \
+                 krabka-format release. Otherwise, run `quorum` only on the disks of the cluster \
+                 that has run.",
     }
 
     fn majority_without_records(voters: &str, best: Detail<'_>) {
@@ -117,6 +137,10 @@ declare_rules! {
         doctor: Fails,
         message: "voters {voters} have no records, and are a majority. They can elect one of \
                   themselves, which erases or contradicts the log of {best}",
+        meaning: "The voters with empty logs can elect a leader among themselves. Do not start \
+                  them.",
+        advice: "[Restore the cluster](../guide/restore.md) from the voters that have records: see \
+                 `restore --help`.",
     }
 }
 

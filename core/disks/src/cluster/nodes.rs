@@ -24,6 +24,8 @@ declare_rules! {
         code: NodeRunning,
         doctor: Note,
         message: "{node} is running, so its row is out of date",
+        meaning: "A node has locked the directories.",
+        advice: "Stop the node, keep it from restarting, and run the command again.",
     }
 
     fn row_incomplete(path: Shown<'_>, end: i64) {
@@ -31,6 +33,9 @@ declare_rules! {
         doctor: Degraded,
         message: "{path} is damaged, unreadable or incomplete. Its row covers the log up to offset \
                   {end}",
+        meaning: "Some files of the directory are damaged, or were not read.",
+        advice: "The lines before this message name the files.",
+        also_explains: [FilesNotRead],
     }
 }
 

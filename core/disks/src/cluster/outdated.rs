@@ -21,6 +21,9 @@ declare_rules! {
         message: "voters {voters} are a majority, and lack committed records that {witness} has \
                   before offset {offset}. They are backups or old disks. Their leader would \
                   truncate the logs of the other nodes",
+        meaning: "A majority of the voters lacks records that another node has, as happens with \
+                  backups or old disks. They would elect a leader without those records.",
+        advice: "Do not start any node. Run `restore`, which uses the most recent log.",
     }
 
     fn behind_own_records(voters: &str, witness: Detail<'_>) {

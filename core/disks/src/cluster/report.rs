@@ -23,6 +23,9 @@ declare_rules! {
         code: ReportUnusable,
         doctor: Unknown,
         message: "is not a directory, and cannot be used as the report of a node: {why}",
+        meaning: "A report is corrupt, too large, or not the output of `quorum --json` for one \
+                  node in a supported format.",
+        advice: "Run `quorum --json` on that node again, with this krabka-format release.",
     }
 }
 

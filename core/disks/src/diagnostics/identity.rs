@@ -42,6 +42,10 @@ declare_rules! {
         code: RestoreUnfinished,
         doctor: Fails,
         message: "holds the files of an interrupted restore, so the metadata log may be incomplete",
+        meaning: "`--restore-from` of 0.9.0 or earlier was interrupted, so the directory may have \
+                  only a part of the log. No node has run on it.",
+        advice: "Keep all nodes stopped. Move its contents out of the log directories, and run \
+                 `restore` on all nodes.",
     }
 
     pub(crate) fn no_directory() {

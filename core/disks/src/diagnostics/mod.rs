@@ -4,6 +4,7 @@
 mod effects;
 pub(crate) mod identity;
 mod parser_exception;
+pub(crate) mod preview;
 
 pub(crate) use effects::{Effects, OfflineRole};
 pub(crate) use parser_exception::ParserException;

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::Filesystem;
 use krabka_format_formatter::internal::diagnostics::{
-    Depth, Diagnostic, DirectoryFacts, DoctorEffect, FormatEffect, NodeFacts, declare_rules,
+    Depth, Diagnostic, DirectoryFacts, DoctorEffect, FormatEffect, NodeFacts,
 };
 use krabka_format_formatter::internal::format::{DiskEvidence, Plan, Unproven};
 use krabka_format_formatter::internal::log_directories::{DirectoryHistory, Survey};
@@ -13,18 +13,10 @@ use krabka_format_formatter::internal::log_directories::{DirectoryHistory, Surve
 use super::examination::{Effect, Entry};
 use super::preview::Preview;
 use super::{DoctorOptions, OpenLinked, assumptions, examine};
+use crate::diagnostics::preview::no_preview;
 use crate::metadata_log::Output;
 use crate::node::{NodeFiles, NodeOnDisk, OpenNode, ReplayScope};
 use crate::startup::{Startup, disk_evidence};
-
-declare_rules! {
-    /// `doctor` cannot examine the planned result.
-    fn no_preview() {
-        code: NotChecked,
-        format: Warn,
-        message: "doctor cannot preview this format. Run kafka-storage doctor afterwards.",
-    }
-}
 
 /// The plan of a format, and what the format has reported about its input.
 #[derive(Debug, Clone, Copy)]

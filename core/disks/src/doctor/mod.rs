@@ -6,7 +6,7 @@
 //! node from its log output.
 
 mod assumptions;
-pub(crate) mod before_format;
+mod before_format;
 mod cluster_facts;
 mod collect;
 mod configuration;

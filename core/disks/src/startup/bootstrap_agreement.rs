@@ -22,12 +22,19 @@ declare_rules! {
         code: NotCompared,
         doctor: Note,
         message: "the bootstrap records are too long to be compared",
+        meaning: "The bootstrap records are too large to be compared with each other.",
+        advice: "No action is needed: `dump --verify` verifies each file by itself.",
     }
 
     fn manifest_of_other_cluster(stored: Shown<'_>, manifest: &str, named: Shown<'_>) {
         code: FilesDisagree,
         doctor: Degraded,
         message: "meta.properties has cluster id {stored}, but {manifest} has {named}",
+        meaning: "The files in a directory are inconsistent, or a file or some records are \
+                  missing.",
+        advice: "The message names the first difference. If the node cannot vote, set \
+                 `directory.id` in `meta.properties` to the directory id that the message has for \
+                 the voter.",
     }
 
     fn record_differs(manifest: &str, records: &str, index: usize, record: &str) {

@@ -27,6 +27,9 @@ declare_rules! {
         message: "has an entry for {partition}, which is not in this log directory. {release} log \
                   cleaner crashes {when}, and compaction stops for all topics",
         logs: "Duplicate key",
+        meaning: "A `cleaner-offset-checkpoint` lists a partition of another log directory. This \
+                  crashes the log cleaner in Kafka 4.1 and later.",
+        advice: "Run the command that `doctor` prints.",
     }
 }
 

@@ -32,6 +32,11 @@ declare_rules! {
         code: BootstrapRecords,
         doctor: Unknown,
         message: "was not read: {why}",
+        meaning: "`bootstrap.records.bin` or `bootstrap.json` cannot be decoded. In `info`, the \
+                  file can also be a corrupt checkpoint, or a file that no formatter wrote.",
+        advice: "No node reads `bootstrap.json`. For the other files, format a new directory with \
+                 the same flags and ids, move the old bootstrap files away, and put the new ones \
+                 in their place.",
     }
 
     fn bootstrap_refused() {

@@ -41,6 +41,15 @@ declare_rules! {
         doctor: Fails,
         message: "is a directory whose name is not TOPIC-PARTITION, so a broker stops",
         logs: "is not in the form of topic-partition",
+        meaning: "Kafka stops at startup on a name that it cannot parse. Either a subdirectory of \
+                  a log directory, such as `lost+found` or a backup, is not named TOPIC-PARTITION, \
+                  or a file in a partition has one of Kafka's extensions but no offset in its \
+                  name.",
+        advice: "Do not delete the entry: it may contain records. Run `doctor` on the log \
+                 directories, then the `repair` command that it prints, which searches the entry \
+                 for records before moving it. fsck recreates `lost+found`, so on new nodes point \
+                 `log.dirs` at a subdirectory of the mount. Do not just change `log.dirs` on a \
+                 node that has data: it would start empty.",
     }
 
     fn directory_for_the_marker() {
@@ -66,6 +75,12 @@ declare_rules! {
         code: OffsetCheckpoint,
         doctor: ByState,
         message: "is damaged",
+        meaning: "An offset checkpoint, `leader-epoch-checkpoint`, `partition.metadata` or \
+                  `quorum-state` is corrupt, missing or incomplete.",
+        advice: "Run the command that `doctor` prints. For a voter's `quorum-state`, follow the \
+                 printed steps: the file records the node's vote. After a restore, `restore \
+                 verify` prints how to delete records again that have come back.",
+        also_explains: [EpochCheckpoint, PartitionMetadata, QuorumState],
     }
 
     fn start_offsets_missing() {
@@ -130,6 +145,10 @@ declare_rules! {
         code: NoAccess,
         doctor: ByState,
         message: "cannot be read or written by the user that runs the node",
+        meaning: "The node's user cannot read or write a file or directory, for example because \
+                  root created it.",
+        advice: "`chown` it to the node's user, and run `doctor` as that user.",
+        also_explains: [OwnedByRoot],
     }
 
     fn denied_to_the_owner(owner: u32) {

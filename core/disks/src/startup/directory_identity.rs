@@ -38,6 +38,8 @@ declare_rules! {
         doctor: ByState,
         message: "is damaged: {cause}",
         logs: "Error while reading meta.properties file",
+        meaning: "A broker does not start with this `meta.properties`.",
+        advice: "The message has the reason.",
     }
 
     fn marker_without_id(cause: Detail<'_>) {
@@ -73,6 +75,11 @@ declare_rules! {
         doctor: Fails,
         message: "has {found}, but the latest voter set has {voter} for this node. No leader is \
                   elected, so the node never serves",
+        meaning: "The directory id differs from the id in the latest voter set, or in the \
+                  partition assignments.",
+        advice: "If this is the original disk, run the command that `doctor` prints to restore the \
+                 previous id. For a new disk, `quorum` prints the steps.",
+        also_explains: [DirectoryIdChanged],
     }
 
     fn not_a_voter(found: Detail<'_>, voter: Uuid) {
@@ -94,6 +101,8 @@ declare_rules! {
         doctor: ByState,
         message: "has the directory id with which broker {other} has registered. The controller \
                   refuses it for broker {own}, so the node never serves",
+        meaning: "Another broker has registered this directory id.",
+        advice: "Set `node.id` to its previous value. For a new node, use new, empty directories.",
     }
 }
 

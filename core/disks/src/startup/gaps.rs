@@ -55,6 +55,9 @@ declare_rules! {
         doctor: ByState,
         message: "has segments from offset {first} on, but its leader epochs begin at {log_start}, \
                   where retention has left the log. Kafka would serve the expired records again",
+        meaning: "A partition has segments from before its first leader epoch, which retention had \
+                  already deleted. Kafka would serve their records again.",
+        advice: "If they came from a backup, move them out of the log directory, and keep them.",
     }
 
     fn overlap(begin: i64, end: i64) {

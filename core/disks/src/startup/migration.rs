@@ -18,6 +18,12 @@ declare_rules! {
         message: "shows that the cluster waits for a migration from ZooKeeper, because its first \
                   leader had zookeeper.metadata.migration.enable. Until the migration has run, \
                   Kafka 3.x refuses this node's broker, and the node stops",
+        meaning: "A ZooKeeper broker's directory has partitions, and there is no metadata log. A \
+                  KRaft node renames them to `-stray`. Or the controllers wait for a migration \
+                  from ZooKeeper, and refuse every KRaft broker.",
+        advice: "Migrate the cluster with Kafka 3.9. Ignore the note if the controllers have the \
+                 migrated metadata. If there is nothing to migrate, remove \
+                 `zookeeper.metadata.migration.enable`, and format new directories.",
     }
 
     fn undefined_state(number: i8) {

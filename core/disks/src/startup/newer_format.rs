@@ -13,6 +13,10 @@ declare_rules! {
         doctor: Unknown,
         message: "has a newer format version than this krabka-format release supports. Only a \
                   newer Kafka can read it",
+        meaning: "A file or a record has a newer version or type than this program knows. A [newer \
+                  Kafka](../guide/diagnose.md#a-kafka-newer-than-krabka-format) may have written \
+                  it. The verdict of `doctor` is then `unknown`.",
+        advice: "Keep the file. Use a newer krabka-format, or `doctor --ignore newer-format`.",
     }
 
     fn newer_records(why: Detail<'_>) {

@@ -58,6 +58,11 @@ declare_rules! {
         doctor: Fails,
         message: "is the latest snapshot, and is damaged: {fault}. The node stops, or never serves",
         logs: "Record is corrupt",
+        meaning: "Metadata records are missing: a snapshot is corrupt or missing, or the metadata \
+                  log is truncated or has a gap.",
+        advice: "Follow the finding's [steps](../guide/restore.md#a-lost-or-damaged-disk). If all \
+                 nodes are stopped, [restore the cluster](../guide/restore.md).",
+        also_explains: [SnapshotMissing, MetadataLogCut, MetadataLogGap],
     }
 
     fn snapshot_unusable(fault: &str) {
@@ -86,6 +91,10 @@ declare_rules! {
         message: "cannot be loaded: the batch at offset {due} has base offset {found} and magic \
                   {magic}. The node stops",
         logs: "Split operation is only permitted",
+        meaning: "With `--state`: a record [contradicts earlier \
+                  records](dump.md#conflicting-records), and Kafka cannot replay it.",
+        advice: "Run `dump --state` on the other controllers. Check that the snapshot and the \
+                 segments are from the same node.",
     }
 
     fn batch_header_invalid(due: i64, found: i64, magic: i8) {

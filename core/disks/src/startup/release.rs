@@ -36,6 +36,12 @@ declare_rules! {
         doctor: ByState,
         message: "has {level}, which Kafka {kafka} does not support. The node stops, or never \
                   serves",
+        meaning: "The Kafka version in `--kafka-version` \
+                  [rejects](../guide/diagnose.md#before-an-upgrade-or-a-downgrade) a feature \
+                  level, a metadata record or a stored setting.",
+        advice: "Stay on the Kafka version that last ran, and follow the finding's steps on that \
+                 version.",
+        also_explains: [RecordNotSupported, SettingRefused],
     }
 
     fn level_too_old(level: &str, kafka: &str) {

@@ -37,6 +37,12 @@ declare_rules! {
         message: "ends at offset {end}, and {other} is the same partition and ends at {other_end}. \
                   A broker stops",
         logs: "Duplicate log directories",
+        meaning: "The node has two copies of a partition, which stops Kafka, or of which Kafka \
+                  keeps the shorter one. Or the metadata does not assign the partition to this \
+                  node, so Kafka does not serve it.",
+        advice: "If `doctor` prints a command, run it: it keeps the copy with all records. Do not \
+                 delete either copy.",
+        also_explains: [StrayPartition],
     }
 
     fn future_beside_live() {
@@ -72,6 +78,12 @@ declare_rules! {
         code: PartitionMissing,
         doctor: ByState,
         message: "is missing. The node recreates it, without records",
+        meaning: "A replica, or its whole log directory, is missing. As a note: a partition may \
+                  have been left behind when a disk was drained by hand.",
+        advice: "Check the mounts and `log.dirs`. If the data is permanently lost, [keep the node \
+                 down](../guide/restore.md#a-lost-or-damaged-disk) until other brokers lead its \
+                 partitions.",
+        also_explains: [DiskMissing],
     }
 
     fn missing_after(end: i64) {
@@ -100,6 +112,9 @@ declare_rules! {
         doctor: Degraded,
         message: "is a hard link to {other}. The two partitions would overwrite each other's new \
                   records",
+        meaning: "The empty last segments of two partitions are hard links to one file.",
+        advice: "Run the command that `doctor` prints. Exclude log directories from tools that \
+                 deduplicate files with hard links.",
     }
 }
 

@@ -14,6 +14,9 @@ declare_rules! {
         doctor: Note,
         message: "was restored, and the node has not started since. It lacks {replicas}, and \
                   cannot lead them. It fetches each from its leader; {leaderless} have no leader",
+        meaning: "A note: a restored node has not started yet, and has no partitions. The restored \
+                  metadata does not let it lead any partition.",
+        advice: "No action is needed.",
     }
 
     fn cleanup_suspended(topics: Detail<'_>, example: Detail<'_>) {
@@ -21,6 +24,9 @@ declare_rules! {
         doctor: Note,
         message: "has metadata in which a restore has suspended retention or compaction of \
                   {topics}, such as {example}. Disks fill until the topics are released",
+        meaning: "A restore has suspended retention and compaction, because the restored settings \
+                  may be out of date. Disks fill meanwhile.",
+        advice: "Review the settings, and run `finish.sh --release`.",
     }
 }
 

@@ -54,6 +54,11 @@ declare_rules! {
         doctor: Note,
         message: "is damaged at offset {offset}: {fault}. Kafka truncates the log there. No \
                   checkpoint is beyond that offset",
+        meaning: "A batch is corrupt. Kafka either truncates the log there at startup, or does not \
+                  notice the corruption.",
+        advice: "Copy the disk, and follow the finding. With other replicas, [keep the node \
+                 down](../guide/restore.md#a-lost-or-damaged-disk) until they lead.",
+        also_explains: [DamagedBatch],
     }
 
     fn cut_at_torn_end(offset: i64, fault: Detail<'_>) {
@@ -74,6 +79,10 @@ declare_rules! {
         doctor: Degraded,
         message: "ends inside a batch. After a clean shutdown, Kafka does not truncate that batch: \
                   it acknowledges writes after the batch, and loses them",
+        meaning: "The last batch of a partition is truncated, but the log directory has \
+                  `.kafka_cleanshutdown`. Kafka acknowledges writes after the truncated batch, and \
+                  loses them.",
+        advice: "Move `.kafka_cleanshutdown` out of the log directory before the node starts.",
     }
 
     fn unreadable_after_shutdown(offset: i64, fault: Detail<'_>) {
@@ -88,6 +97,8 @@ declare_rules! {
         code: WrongIndex,
         doctor: ByState,
         message: "does not match its segment. A broker stops",
+        meaning: "An index does not match its segment.",
+        advice: "Run the command that `doctor` prints. Kafka then rebuilds the index.",
     }
 
     fn index_hides_records() {

@@ -36,6 +36,11 @@ declare_rules! {
         doctor: ByState,
         message: "is from an earlier run of the broker: {evidence}. Any records written to it \
                   since are missing, and deleted ones are back",
+        meaning: "A partition is stale, ends before its recorded end offset, has missing or \
+                  overlapping segments, or has a log start offset beyond its end.",
+        advice: "Follow the finding. With other replicas, [keep the node \
+                 down](../guide/restore.md#a-lost-or-damaged-disk) until they lead.",
+        also_explains: [RecordsMissing, SegmentsOverlap, StartBeyondEnd],
     }
 
     fn stale_metadata(evidence: &str) {

@@ -46,6 +46,10 @@ declare_rules! {
         message: "is served from offset {start}, but its first leader epoch begins at offset \
                   {offset}. If the records in between were deleted, as just before a kill, Kafka \
                   serves them again",
+        meaning: "A partition has records before its first leader epoch. Either they were deleted \
+                  just before a kill, and Kafka serves them again, or the epochs were rebuilt.",
+        advice: "Start the node. If the records were deleted, delete them again with \
+                 `kafka-delete-records`. Otherwise, pass `--ignore deleted-records-return`.",
     }
 }
 

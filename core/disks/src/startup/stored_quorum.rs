@@ -45,6 +45,9 @@ declare_rules! {
         message: "is the log of a static quorum, but controller.quorum.voters is not set. This \
                   node is then not a voter, and the quorum has no other voter",
         logs: "unable to register with the controller quorum",
+        meaning: "`doctor`: the disk belongs to a static quorum, but the configuration has only \
+                  bootstrap servers.",
+        advice: "Restore the previous `controller.quorum.voters`.",
     }
 
     fn voters_not_configured() {
@@ -61,6 +64,10 @@ declare_rules! {
         message: "has this voter at {stored}, but the configuration has {configured}, and none of \
                   its bootstrap servers is in the log. The voters elect a leader only if a \
                   majority is reachable at the addresses in the log",
+        meaning: "`doctor`: the configured controller addresses of a dynamic quorum differ from \
+                  those in the metadata log.",
+        advice: "Give the controllers their former addresses, or [restore the \
+                 cluster](../guide/restore.md) with `--new-addresses`.",
     }
 }
 

@@ -71,6 +71,9 @@ declare_rules! {
         doctor: ByState,
         message: "has {content} of the topic {topic}. Kafka has marked the directory as stray, and \
                   neither serves nor deletes it. {reason}",
+        meaning: "An earlier start has renamed a partition to `-stray`. Its records are still \
+                  there.",
+        advice: "Keep the directory. If its records can be restored, `doctor` prints the command.",
     }
 }
 

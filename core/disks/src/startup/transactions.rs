@@ -21,6 +21,9 @@ declare_rules! {
         doctor: Degraded,
         message: "is missing or lacks the aborted transaction at offsets {first} to {last}. \
                   Consumers with read_committed get aborted records",
+        meaning: "A transaction index is missing or incomplete, so consumers with `read_committed` \
+                  get aborted records.",
+        advice: "Run the command that `doctor` prints before consumers read the partition.",
     }
 }
 

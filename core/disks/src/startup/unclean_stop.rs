@@ -13,6 +13,8 @@ declare_rules! {
         doctor: Note,
         message: "was not shut down cleanly. Only the other replicas show whether it has lost its \
                   last records",
+        meaning: "A broker with replicas was killed, or has lost power.",
+        advice: "If all nodes are stopped, run `quorum` on all their disks.",
     }
 }
 

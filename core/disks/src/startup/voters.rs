@@ -18,6 +18,8 @@ declare_rules! {
         message: "the configuration has the voters {configured}, but this node last ran with \
                   {stored}. Voters without this log can elect a leader among themselves. They then \
                   start another cluster, and the topics of this one are lost",
+        meaning: "`controller.quorum.voters` differs from the voters that the node last ran with.",
+        advice: "Restore the previous `controller.quorum.voters`. Do not delete `quorum-state`.",
     }
 }
 

@@ -33,6 +33,10 @@ declare_rules! {
         code: TooLarge,
         doctor: Note,
         message: "is too large to check: krabka-format dump shows its records",
+        meaning: "The file is too large to be held in memory, or `--state` needs a snapshot that \
+                  is longer than `--max-bytes`.",
+        advice: "Check the path, or raise `--max-bytes`. If `info` names a file with bootstrap \
+                 records, no action is needed: `dump` shows the records.",
     }
 
     fn bootstrap_unusual() {
@@ -52,6 +56,10 @@ declare_rules! {
         doctor: ByState,
         message: "has no VotersRecord, so a krabka controller cannot start from it. A broker-only \
                   node is fine",
+        meaning: "An older krabka-format release wrote the zero checkpoint for \
+                  `--no-initial-controllers`. A krabka controller does not start from it; a \
+                  broker-only node does.",
+        advice: "Replace the bootstrap files as the message says.",
     }
 
     fn zero_checkpoint_missing(log: &str, checkpoint: &str) {

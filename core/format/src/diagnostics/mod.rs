@@ -38,3 +38,5 @@ pub use registry::{Registry, register};
 pub use remedy::{Action, Condition, Remedy, ReturnedRecords, Transfer};
 pub use rule::{Declaration, Detail, DoctorColumn, Rule, declare_rules};
 pub use target::Target;
+
+pub use crate::code::{Explanation, Subject};

@@ -12,6 +12,8 @@ declare_rules! {
         code: UnknownProduct,
         doctor: ByState,
         message: "was written by Confluent Server, a product that krabka-format does not know",
+        meaning: "The node is Confluent Server, which has metadata of its own. It is not tested.",
+        advice: "Use that product's own tools.",
     }
 }
 

@@ -20,6 +20,8 @@ declare_rules! {
         code: HoldsData,
         doctor: Note,
         message: "these log directories may hold the only copy of a node's data",
+        meaning: "The directories belong to another node, and may hold its data.",
+        advice: "Do not delete the directories.",
     }
 
     fn new_cluster(partitions: Detail<'_>, metadata: Shown<'_>, effect: &str) {

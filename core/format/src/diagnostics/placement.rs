@@ -29,6 +29,10 @@ declare_rules! {
         doctor: Degraded,
         message: "was formatted as a data directory, but {data} has the bootstrap records: \
                   {advice}.",
+        meaning: "The metadata log directory was formatted like a data directory: it has no \
+                  feature levels, voters or credentials, so its node would start with defaults.",
+        advice: "If the metadata log is in another directory, pass that as `--metadata-log-dir`. \
+                 Otherwise, keep this directory, and format new ones.",
     }
 
     fn like_a_data_directory() {
@@ -42,6 +46,8 @@ declare_rules! {
         code: ForeignKept,
         doctor: Note,
         message: "has other entries, which are kept.",
+        meaning: "The directory was formatted although it contains other files, which were kept.",
+        advice: "Check the path. `doctor -c` says whether the node starts.",
     }
 
     fn log_kept() {

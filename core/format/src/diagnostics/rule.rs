@@ -4,7 +4,7 @@ use alloc::string::String;
 use core::fmt::Display;
 
 use super::effect::{CheckEffect, DoctorEffect, FormatEffect, RefusalCase};
-use crate::Code;
+use crate::code::{Code, Explanation};
 
 /// Declares the rules of a file. Each becomes a function that returns a
 /// [`Diagnostic`](super::Diagnostic). List the file in its crate's `registry.rs`.
@@ -231,6 +231,15 @@ pub struct Declaration {
 }
 
 impl Declaration {
+    /// Returns the explanation that the rule has for its code, if any. It is Markdown.
+    pub(super) fn explanation(&self) -> Option<Explanation> {
+        Some(Explanation {
+            codes: self.explained_codes,
+            meaning: self.meaning?,
+            advice: self.advice?,
+        })
+    }
+
     /// Returns what a named rule reports.
     pub fn readable_meaning(&self) -> String {
         with_readable_placeholders(self.meaning.unwrap_or(self.message))

@@ -22,6 +22,9 @@ declare_rules! {
         format: Note,
         message: "this format creates a SCRAM user, but no listener uses SASL, so clients connect \
                   without that login. Set the protocol SASL_SSL or SASL_PLAINTEXT.",
+        meaning: "The format creates a SCRAM user, but no listener of this broker asks for a \
+                  login.",
+        advice: "Give the clients' listener the protocol `SASL_SSL` or `SASL_PLAINTEXT`.",
     }
 }
 

@@ -7,9 +7,9 @@ use alloc::vec::Vec;
 use krabka_format_formatter::Code;
 use memchr::{memmem, memrchr_iter};
 
+use super::causes::{CauseKind, Program};
 use super::line::{Level, Line};
 use super::matcher::{Matcher, Pattern};
-use crate::explain::causes::{CauseKind, Program};
 
 /// The maximum number of bytes to quote on each side of a match.
 const MAX_QUOTED_BYTES: usize = 1024;

@@ -11,7 +11,7 @@ use aho_corasick::automaton::Automaton;
 use aho_corasick::dfa::DFA;
 use aho_corasick::nfa::contiguous::NFA;
 
-use crate::explain::causes::{self, Cause, MARKS, Mark, Program, VERSION_PREFIXES};
+use super::causes::{self, Cause, MARKS, Mark, Program, VERSION_PREFIXES};
 
 /// The program that a string in a log points to, from the weakest evidence to the strongest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

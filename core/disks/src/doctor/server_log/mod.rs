@@ -1,7 +1,7 @@
 //! Finds the cause of a failed start in the output of Kafka, its start script and the JVM.
 //!
 //! A log of any size is read once, in constant memory. Only a Loki export is held in memory. The
-//! known causes and their patterns are in `explain::causes`.
+//! known causes and their patterns are in `causes`.
 //!
 //! | file | job |
 //! |---|---|
@@ -15,6 +15,7 @@
 //! | `report` | turns outcomes into findings |
 //! | `mask`, `known_messages`, `fixed_words` | hide secrets in quoted lines |
 
+mod causes;
 mod commands;
 mod entry;
 mod fixed_words;
@@ -43,7 +44,7 @@ use krabka_format_formatter::internal::records::kafka::compression::GzipFile;
 use zeroize::Zeroizing;
 
 use super::Examination;
-use crate::explain::causes::{MARKS, Mark};
+use causes::{MARKS, Mark};
 pub use input::HEAD_BYTES;
 use input::{Input, InputError, MAX_DECOMPRESSED_BYTES, MAX_EXPORT_BYTES};
 use line::{Line, Origin};

@@ -8,6 +8,7 @@ use krabka_format_formatter::internal::features::{KafkaVersion, ParsedVersion};
 use memchr::memmem;
 use smallvec::SmallVec;
 
+use super::causes::{CauseKind, FormatScript, KRABKA_BANNER, Mark, Program, STRIMZI_BANNER};
 use super::commands;
 use super::entry::{CauseMatch, LogEntry, Quote, is_in_stack_frame};
 use super::krabka;
@@ -15,9 +16,6 @@ use super::line::{Level, Line, Origin};
 use super::losses::{Loss, Losses};
 use super::matcher::{Author, Matcher, STORAGE_TOOL};
 use super::start::{Outcome, StartAttempt};
-use crate::explain::causes::{
-    CauseKind, FormatScript, KRABKA_BANNER, Mark, Program, STRIMZI_BANNER,
-};
 
 /// A service whose name ends in one of these words is taken for a Kafka node.
 const NODE_NAMES: [&str; 5] = ["kafka", "broker", "controller", "kraft", "node"];

@@ -12,6 +12,7 @@ use krabka_format_formatter::internal::mask::HIDDEN;
 use krabka_format_formatter::internal::shown::{Shown, counted, joined};
 use krabka_format_formatter::{Code, ExitCode};
 
+use super::causes::{Advice, Cause, CauseKind, FormatScript};
 use super::entry::{CauseMatch, Quote};
 use super::losses::Loss;
 use super::matcher::Matcher;
@@ -19,7 +20,6 @@ use super::node::{AnnouncedFormat, Node, NodeSummary};
 use super::start::Outcome;
 use crate::doctor::server_log::mask::{Trust, masked_log_line};
 use crate::doctor::{Effect, Entry, Examination, Verdict};
-use crate::explain::causes::{Advice, Cause, CauseKind, FormatScript};
 
 const SEARCH_FOR_ERROR: &str = "doctor does not know this error, and cannot tell whether it \
     matters. If the node misbehaves, search the broker's issue tracker for its text. Delete nothing.";

@@ -9,8 +9,8 @@ use alloc::vec::Vec;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::internal::features::KafkaVersion;
 
+use super::causes::{CauseKind, Mark, Stage};
 use super::entry::{CauseMatch, Quote};
-use crate::explain::causes::{CauseKind, Mark, Stage};
 
 const SECONDS_PER_DAY: u32 = 24 * 60 * 60;
 

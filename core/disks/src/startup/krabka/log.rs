@@ -64,6 +64,12 @@ declare_rules! {
         doctor: ByState,
         message: "ends inside a batch at offset {offset}. krabka cuts the log there, and nothing \
                   shows whether later records were acknowledged",
+        meaning: "The last batch is truncated, or the file ends with too few bytes to form a \
+                  batch.",
+        advice: "After a crash, the node removes this batch from its last segment. After a clean \
+                 shutdown, the node keeps it and loses later writes. Run `dump --verify` on the \
+                 whole log directory, and see `torn-after-clean-shutdown`.",
+        also_explains: [TrailingBytes],
     }
 
     fn short(end: i64, reached: i64) {

@@ -66,6 +66,10 @@ declare_rules! {
         doctor: Degraded,
         message: "is formatted for Apache Kafka. krabka starts on it, but without the users, the \
                   ACLs and the release of the format",
+        meaning: "The directory was formatted for krabka, but the command formats for Apache \
+                  Kafka, or vice versa.",
+        advice: "Pass or omit `--kafka-version` to match the first run. Changing the layout \
+                 requires new directories.",
     }
 
     fn not_for_kafka() {

@@ -36,6 +36,12 @@ declare_rules! {
         doctor: Degraded,
         message: "{origin}. If this node is Kafka's first leader, the cluster bootstraps without \
                   {lost}",
+        meaning: "Apache Kafka runs on a directory that was formatted for krabka, or for a later \
+                  Kafka. The cluster [lacks the bootstrap \
+                  records](files.md#running-kafka-on-the-krabka-layout), such as SCRAM users, ACLs \
+                  and feature levels.",
+        advice: "Before the first start, format new directories with `--kafka-version`. After it, \
+                 add the records with Kafka's tools.",
     }
 
     fn seed_was_lost(origin: Detail<'_>, lost: Detail<'_>) {

@@ -26,6 +26,10 @@ declare_rules! {
         message: "this format is for krabka. Apache Kafka needs --kafka-version, or it may not \
                   start, or start with other feature levels. For krabka, --krabka-version silences \
                   this warning.",
+        meaning: "The command specifies neither Kafka nor krabka, so it writes krabka's files. \
+                  Apache Kafka may not start on them, or start with other feature levels.",
+        advice: "Add `--kafka-version` or `--krabka-version`. For Kafka, format new directories \
+                 before the node starts.",
     }
 
     /// The cluster id of a sole voter or an initial controller is empty, or stands for a missing value.
@@ -36,6 +40,10 @@ declare_rules! {
         format: Refuse,
         message: "the cluster id '{id}' {problem} It is stored exactly as given, and the node then \
                   refuses any other id.",
+        meaning: "The cluster id is empty or `null`, has white space or quotes around it, or \
+                  contains an invisible character.",
+        advice: "Check the variable or the file that supplies it. `krabka-format random-uuid` \
+                 generates an id for a new cluster.",
     }
 
     /// An id, a path, a name or a password contains a variable or a template that nothing has
@@ -46,6 +54,11 @@ declare_rules! {
         format: Refuse,
         message: "{subject} '{value}' looks like an unexpanded variable, and is used literally. \
                   Check the quoting, and that the variable is set.",
+        meaning: "An id, a path, a user, a password or an ACL contains text such as `$(NAME)`, \
+                  `${NAME}` or `{{ name }}`, or a path begins with `~`.",
+        advice: "In a shell, use double quotes. In Kubernetes, define the variable in `env`, and \
+                 write `$(NAME)`. Nothing expands variables in a credentials file. Export a \
+                 variable that a config provider needs.",
     }
 
     /// A path, a name or a password is in quotes, contains an invisible or control character, or
@@ -55,6 +68,11 @@ declare_rules! {
         format: Refuse,
         message: "{subject} '{value}' {artifact}, and is used exactly as given. Correct the file \
                   or the variable that supplies it.",
+        meaning: "A path, a name, a password or a part of an ACL is in quotes, contains an \
+                  invisible or control character, or is a word such as `null`.",
+        advice: "Correct the file or the variable that supplies it. The message names the \
+                 character. Kubernetes and `--env-file` do not remove quotes, and a file from \
+                 Windows ends each line with a carriage return.",
     }
 
     /// A path or a name includes white space and then a flag of the command.
@@ -62,6 +80,9 @@ declare_rules! {
         code: JoinedArgument,
         format: Refuse,
         message: "{problem}",
+        meaning: "A value includes white space and then a flag, which therefore has no effect.",
+        advice: "Pass the flag as an argument of its own. In a YAML list, each item needs its \
+                 dash.",
     }
 
     /// `--release-version` has text after its version, such as a second version. For krabka, this is a

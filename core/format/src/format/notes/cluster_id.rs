@@ -47,6 +47,10 @@ declare_rules! {
         message: "the cluster id is {found} in the formatted directories, but {written} in the new \
                   ones. Kafka does not start with two spellings: for Kafka, set cluster.id={found} \
                   in the new meta.properties files.",
+        meaning: "The written cluster id is spelled differently than the given or stored one. \
+                  Apache Kafka compares ids as text.",
+        advice: "Use the [spelling that was written](kafka-compatibility.md#cluster-ids) on all \
+                 nodes.",
     }
 
     /// `--cluster-id` is missing, although the quorum has other nodes.
@@ -55,6 +59,8 @@ declare_rules! {
         format: Warn,
         message: "without --cluster-id, {}: nodes of different clusters cannot form a quorum.",
         arguments: [generated_id_advice(id)],
+        meaning: "A new cluster id was generated, and the quorum has other nodes.",
+        advice: "Pass the printed id to the other nodes with `--cluster-id`.",
     }
 
     /// A new cluster gets an id that many other clusters have.
@@ -63,6 +69,9 @@ declare_rules! {
         format: Note,
         message: "cluster id {id} is a sample from documentation, so many clusters have it. For a \
                   new cluster, generate one with krabka-format random-uuid.",
+        meaning: "A new cluster gets the id of a well-known example. Two clusters can then have \
+                  the same id, and a node of one can join the other.",
+        advice: "Generate a new id: `krabka-format random-uuid`.",
     }
 
     /// A new node gets a cluster id that is not a UUID.
@@ -71,6 +80,8 @@ declare_rules! {
         format: Note,
         message: "the cluster id is written as given, and every node needs the same text. If you \
                   meant a UUID: {cause}.",
+        meaning: "The cluster id of a new Kafka node is not a UUID.",
+        advice: "Check it for typos, and use exactly the same text on all nodes.",
     }
 
     /// The id is not written in the spelling in which it was given, and the broker is krabka.

@@ -21,6 +21,10 @@ declare_rules! {
         message: "node {node_id} is in --replaced-nodes, but {flag} gives its empty disk a vote, \
                   so it can elect a leader that lacks the cluster's metadata. Format a replacement \
                   with --no-initial-controllers, or with a --found-until in the past.",
+        meaning: "A node that has lost its metadata log is formatted as an initial controller, so \
+                  it votes with an empty log.",
+        advice: "Mount its disk. If that is lost, list the node in `--replaced-nodes`, and format \
+                 it with `--no-initial-controllers`, or with a `--found-until` in the past.",
     }
 
     /// A controller in `--replaced-nodes` gets no vote, and its configuration names no other controller.
@@ -32,6 +36,11 @@ declare_rules! {
                   cluster's only node, start an empty cluster: format it with --standalone, a \
                   later --found-until, and no replaced node. Otherwise, list the other controllers \
                   in that key.",
+        meaning: "A replaced controller would wait to join a quorum, but its configuration names \
+                  no other controller.",
+        advice: "On a single node, [start an empty \
+                 cluster](../guide/format.md#replace-the-disk-of-a-single-node). Otherwise, list \
+                 the other controllers in `controller.quorum.bootstrap.servers`.",
     }
 
     /// `--standalone` runs at every start without a deadline, although the configuration names other
@@ -52,6 +61,9 @@ declare_rules! {
         message: "without --found-until, --replaced-nodes guards only a node that still has a used \
                   disk. A node whose disks are all empty, like this one, is formatted as a new \
                   node.",
+        meaning: "A note: without `--found-until`, `--replaced-nodes` cannot tell a node that has \
+                  lost all its disks from a new one. A node in that list is not guarded at all.",
+        advice: "Add `--found-until`. Remove a node from the list once it is in sync.",
     }
 
     /// `--replaced-nodes` still lists a node that has nothing to format.
@@ -68,6 +80,10 @@ declare_rules! {
         format: Note,
         message: "KRABKA_FORMAT_IGNORE or --ignore still accepts {code}, so a missing disk would \
                   not stop this node, or any other with that setting. Remove the code.",
+        meaning: "A note: `KRABKA_FORMAT_IGNORE` or `--ignore` accepts a refusal about a disk, on \
+                  every node that has this setting, and at every start.",
+        advice: "Remove the code. To replace a disk, pass `--replaced-nodes ID@TIME`, or set \
+                 `KRABKA_FORMAT_REPLACED_NODES`.",
     }
 
     /// `--found-until` has passed, so the node is formatted to join an existing quorum.
@@ -78,6 +94,16 @@ declare_rules! {
                   replaces a lost disk and the other nodes are down, run krabka-format quorum on \
                   their disks before it starts. If the cluster has never started{if_alone}, see \
                   krabka-format explain founding-over.",
+        meaning: "The `--found-until` deadline has passed, so an empty directory was formatted to \
+                  join the existing quorum.",
+        advice: "Take the node off `--replaced-nodes` once it is in sync. Without \
+                 `controller.quorum.auto.join.enable`, [replace a controller's old \
+                 voter](../guide/format.md#replace-a-lost-disk) with `kafka-metadata-quorum \
+                 --bootstrap-controller`: `remove-controller`, then `add-controller`. If the \
+                 cluster has never started, or this is its only node, stop all nodes, empty the \
+                 directories of those that printed this note, and [start \
+                 over](../guide/format.md#if-the-first-start-misses-the-deadline) with a later \
+                 deadline.",
     }
 }
 

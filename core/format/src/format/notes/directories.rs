@@ -45,6 +45,10 @@ declare_rules! {
         format: Warn,
         message: "{path} cannot be read, so it is not formatted, and the node cannot use it. Fix \
                   the cause above, or remove the directory from the list.",
+        meaning: "The state of a log directory is unknown: it is \
+                  [unreadable](format.md#directory-states), or its `meta.properties` is a symlink.",
+        advice: "Repair the file or directory that the message names, then run the command again.",
+        also_explains: [LogDirectoryUnreadable],
     }
 }
 

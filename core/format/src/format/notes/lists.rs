@@ -16,6 +16,9 @@ declare_rules! {
         format: Refuse,
         message: "'{}' is treated as one log directory. Separate multiple paths with commas.",
         arguments: [Shown(path)],
+        meaning: "A path, a principal or a resource looks like a list, or has stray spaces. It is \
+                  treated as a single name.",
+        advice: "Separate log directories with commas. Pass a separate `--add-acl` for each name.",
     }
 
     /// The principal or the resource of an ACL looks like several names.
@@ -34,6 +37,8 @@ declare_rules! {
         message: "the SCRAM credential of {} repeats '{key}', and only the last value counts. Give \
                   each credential its own --add-scram, or its own line in the file.",
         arguments: [Refused(user)],
+        meaning: "A credential or an ACL repeats a key. Only the last value is used.",
+        advice: "Pass a separate `--add-scram` or `--add-acl` for each value.",
     }
 
     /// An ACL has different values for one key.

@@ -34,6 +34,9 @@ declare_rules! {
         format: Refuse,
         message: "user '{user}' cannot log in: Kafka's SASL server accepts only ASCII names. \
                   Choose another name.",
+        meaning: "No client can log in with a credential: Kafka rejects the user's name, or the \
+                  salted password is not for this mechanism.",
+        advice: "Use an ASCII name. Give the password, or a salted password of the hash's length.",
     }
 
     /// A salted password does not have the length of its mechanism's hash.
@@ -52,6 +55,9 @@ declare_rules! {
         message: "the principal '{principal}' of --add-acl number {number} matches no certificate, \
                   unless ssl.principal.mapping.rules produces that spelling. Kafka spells a \
                   subject as in RFC 2253, such as CN=orders.",
+        meaning: "The principal of an ACL is an X.500 name that Kafka spells differently.",
+        advice: "Write the attribute types in capitals, with no space around `,` and `=`, unless \
+                 `ssl.principal.mapping.rules` produces this spelling.",
     }
 }
 

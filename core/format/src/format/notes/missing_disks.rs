@@ -30,6 +30,12 @@ declare_rules! {
         format: Refuse,
         message: "{path} is not formatted, but {past}. Its disk may not be mounted, and \
                   {reason}.{for_krabka}",
+        meaning: "A node that has already run gets a new log directory, and nothing proves that no \
+                  disk is missing. Or a controller has a data directory, but an empty metadata log \
+                  directory. Either may be the mount point of a disk that is not mounted.",
+        advice: "Mount the disk. If it is [new](../guide/format.md#add-a-disk), or [replaces a \
+                 lost one](../guide/format.md#replace-a-lost-disk), list the node in \
+                 `--replaced-nodes` for one run.",
     }
 
     /// A node gets a new directory, and lacks one that it has registered. `--replaced-nodes` accepts it.
@@ -62,6 +68,10 @@ declare_rules! {
         code: NewClusterBesidePartitions,
         format: Refuse,
         message: "{problem}. {MOUNT_THE_METADATA_DISK}{if_lost}",
+        meaning: "The node is the only voter of a new, empty cluster, and has partitions of an old \
+                  one. Kafka renames them to `-stray`.",
+        advice: "Do not start the node. Bring back the metadata disk. If the cluster has other \
+                 controllers, move the new directory away, and run `doctor`.",
     }
 
     /// A sole voter that has already run has no metadata log. On any other node, this is a warning.
@@ -70,6 +80,8 @@ declare_rules! {
         format: Refuse,
         message: "{problem}. This node is the only voter, so it starts an empty cluster that \
                   serves none of the old partitions. {MOUNT_THE_METADATA_DISK}{if_lost}",
+        meaning: "The node has partitions, but no metadata log that describes them.",
+        advice: "Restore `__cluster_metadata-0`, or follow the steps in the message.",
     }
 
     /// An initial controller that has already run gets a new metadata log directory, and so votes with
@@ -90,6 +102,9 @@ declare_rules! {
         format: Refuse,
         message: "this controller would start with an empty metadata log in {path}, although its \
                   log is in {old}. Mount the disks as before, or set metadata.log.dir={old}.",
+        meaning: "A data directory holds a metadata log, so a broker refuses to start.",
+        advice: "Pass that directory as `--metadata-log-dir`. If there are two metadata logs, keep \
+                 both: move one out of the log directories, as the message says.",
     }
 
     /// The only voter's metadata log is in a data directory, and its metadata log directory has none.
@@ -100,6 +115,9 @@ declare_rules! {
         message: "the only voter has its metadata log in {old}, but its metadata log directory is \
                   {path}. No node starts that way, and no other voter has a copy. Keep that log: \
                   {advice}, or mount the disks as before.",
+        meaning: "The only voter has its metadata log in a data directory. No node starts that \
+                  way, and a start script such as Strimzi's would delete the only copy.",
+        advice: "Make that directory the metadata log directory again.",
     }
 }
 

@@ -14,6 +14,11 @@ declare_rules! {
         code: VolumeNotMounted,
         format: Refuse,
         message: "{finding}",
+        meaning: "`/etc/fstab` or a systemd mount unit declares a volume at or above a log \
+                  directory, and nothing is mounted there. A node would serve none of that \
+                  volume's records, and the next mount would hide what it writes.",
+        advice: "Mount the volume. If a node has run without it, keep a copy of the directory \
+                 first. If the volume is no longer used, remove its entry.",
     }
 }
 

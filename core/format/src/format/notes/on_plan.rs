@@ -44,6 +44,9 @@ declare_rules! {
         message: "{} and {} are the same log directory. A broker does not start with both \
                   spellings: use only one in log.dirs and metadata.log.dir.",
         arguments: [Shown(first), Shown(second)],
+        meaning: "A log directory is given in two spellings, such as `/data` and `/data/`. A Kafka \
+                  broker does not start with both.",
+        advice: "Use one spelling in the broker's `log.dirs` and `metadata.log.dir`.",
     }
 
     /// All readable directories are formatted already, but others cannot be read.
@@ -67,6 +70,10 @@ declare_rules! {
                 .map_or("a node's log directory".into(), |id| format!("a log directory of node {id}")),
             Shown(&outer.path),
         ],
+        meaning: "The log directory lies inside another log directory. A Kafka broker does not \
+                  start on the outer directory if a subdirectory of it is not a partition.",
+        advice: "For the same node, use the outer directory. For a new node, use a directory \
+                 outside it.",
     }
 
     /// The run writes credentials, and the platform cannot set the mode of a file.
@@ -77,6 +84,10 @@ declare_rules! {
                   credentials in the metadata log directory. Start the runtime with umask 077. A \
                   pod cannot set a umask: mount the volume only in containers that may read \
                   credentials, or format with the native image.",
+        meaning: "The run writes credentials, and WASI cannot set the mode of a file. The umask of \
+                  the runtime decides who can read them.",
+        advice: "Start the runtime with umask 077, or use `--sandbox`. For pods, see [the `.wasm` \
+                 in a pod](../guide/kubernetes.md#use-the-wasm-as-the-init-container).",
     }
 
     /// Every user can read SCRAM keys that are on the disk already. This must stop no restart.
@@ -86,6 +97,11 @@ declare_rules! {
         message: "every user can read the SCRAM keys in {}. If the node's user owns it, run chmod \
                   o-rwx on it.",
         arguments: [Shown(path)],
+        meaning: "Everybody may read the credentials, since everybody may write the metadata log \
+                  directory, the file system has fixed modes, or Kafka has written them for all to \
+                  read.",
+        advice: "Give the directory to the node's user, with mode 700, or run `chmod o-rwx` on the \
+                 entry that the note names. On SMB, use the mount options `uid=` and `dir_mode=`.",
     }
 
     /// A directory was not synced. Either the platform cannot sync directories, or this user
@@ -95,6 +111,9 @@ declare_rules! {
         format: Note,
         message: "directories cannot be synced here. The files are synced, but a power failure can \
                   undo recent renames.",
+        meaning: "The platform cannot sync directories, or this user may not open a directory. A \
+                  power failure can undo the last changes.",
+        advice: "Use the native binary, or run the command again after a power failure.",
     }
 
     /// A rerun has an invalid value, but does not need it.
@@ -103,6 +122,10 @@ declare_rules! {
         format: Note,
         message: "{error}. Continuing, since {reason} already formatted. An empty one would be \
                   refused.",
+        meaning: "A check has failed, but the command \
+                  [continues](kafka-compatibility.md#restarts-with---ignore-formatted), since \
+                  Kafka's tool may accept this, or a rerun does not need it.",
+        advice: "Fix the problem in the note before you format a new node.",
     }
 
     /// A node that joins after `--found-until` has an invalid credential or ACL, but does not need it.
@@ -119,6 +142,9 @@ declare_rules! {
         format: Refuse,
         message: "the runtime has preopened only '.' for {path}, so the files go to .{path}. \
                   Preopen the absolute directory instead, or use a relative log directory.",
+        meaning: "The WASI runtime has preopened only `.`, so an absolute log directory is written \
+                  below that directory.",
+        advice: "Preopen the absolute directory, as with `--dir /data`.",
     }
 
     /// A node that only joins is formatted for an older Kafka than it runs.

@@ -24,6 +24,10 @@ declare_rules! {
                   stable in krabka {} and later. If all nodes run such a version, set \
                   --krabka-version or KRABKA_VERSION.",
         arguments: [KrabkaRelease::V1_2],
+        meaning: "The rejected metadata.version or feature level is stable in a [newer \
+                  krabka](format.md#krabka-version).",
+        advice: "If all nodes run that krabka version, pass `--krabka-version` or set \
+                 `KRABKA_VERSION`.",
     }
 
     /// A voter lacks its directory id.
@@ -32,6 +36,9 @@ declare_rules! {
         format: Note,
         message: "each voter needs a directory id, as in ID@HOST:PORT:DIRECTORY_ID. krabka-format \
                   initial-controllers generates the list.",
+        meaning: "The next line says why a value is refused. This note names the flag and the \
+                  value. If the value may be a secret, the note has only its position.",
+        advice: "Correct the value.",
     }
 
     /// A value that is shown.
@@ -57,6 +64,8 @@ declare_rules! {
         message: "{flag} {} is not stable yet. --unstable-feature-versions-enable allows it: check \
                   that the nodes accept it too.",
         arguments: [Refused(value)],
+        meaning: "The requested metadata.version or feature level exists, but is not stable yet.",
+        advice: "Add `--unstable-feature-versions-enable` on a test cluster.",
     }
 
     /// A value that needs a later release.
@@ -65,6 +74,9 @@ declare_rules! {
         format: Note,
         message: "{} needs --release-version {release} or later.",
         arguments: [Shown(what)],
+        meaning: "The metadata.version is too old for the requested feature level, or for SCRAM \
+                  credentials.",
+        advice: "Pass a newer `--release-version`.",
     }
 
     /// A value that the Kafka of `--kafka-version` does not have.

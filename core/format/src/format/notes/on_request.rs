@@ -17,6 +17,9 @@ declare_rules! {
         format: Note,
         message: "--controller-listener {endpoint} has no effect without --standalone. Omit it, or \
                   pass --standalone if this node is the only voter.",
+        meaning: "The flag has no effect in this quorum mode.",
+        advice: "Leave it out, or use `--standalone`.",
+        also_explains: [ControllerListenerNameUnused],
     }
 
     /// The quorum mode does not record the name of the controller listener.
@@ -34,6 +37,8 @@ declare_rules! {
         format: Note,
         message: "every user of this machine can read the credentials in {}. Run chmod 600 on it.",
         arguments: [Shown(path)],
+        meaning: "The credentials file is world-readable.",
+        advice: "`chmod 600` the file.",
     }
 }
 

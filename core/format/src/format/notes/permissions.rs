@@ -21,6 +21,10 @@ declare_rules! {
         message: "only {users} can use the new files of {path}, but {other} is set up for {owner}. \
                   Create {path} for the node's user and format as that user, or chown -R it before \
                   the node starts.",
+        meaning: "The directories are set up for a user or a group, but no user other than root \
+                  can use all of the new files.",
+        advice: "Create the named directory for the node's user, and run the command as that user. \
+                 Or `chown -R` it afterwards. A umask must leave the owner all permissions.",
     }
 
     /// The new entries belong to a user whom their own modes lock out.
@@ -39,6 +43,9 @@ declare_rules! {
         message: "{user} cannot change the modes of its new files in {path}, so Kafka cannot write \
                   snapshots of the metadata log there. On SMB, set the mount option uid= to the \
                   node's user.",
+        meaning: "The user cannot change the modes of its own new files. Kafka makes each snapshot \
+                  read-only, so it writes none, and the metadata log grows for ever.",
+        advice: "On SMB, set the mount option `uid=` to the node's user.",
     }
 
     /// The new files do not get the volume's owner, but a user who may write the volume can use
@@ -65,6 +72,11 @@ declare_rules! {
         format: Note,
         message: "root gives the new files of {path} to user {user} and group {group}, because of \
                   the owner of {volume}.",
+        meaning: "Root gives the new files to the volume's owner, or they belong to someone other \
+                  than that owner.",
+        advice: "Nothing, if the node runs as a user who can use them. Otherwise, `chown -R` the \
+                 log directory.",
+        also_explains: [OtherOwner],
     }
 
     /// A user owns a symbolic link on the path, but not the directory in which root creates entries.
@@ -74,6 +86,9 @@ declare_rules! {
         message: "{path} leads through a symbolic link of user {user} into a directory of someone \
                   else, so that user chooses where root writes. Use the link's target, or give the \
                   link to root.",
+        meaning: "A user owns a symbolic link on the path, but not the directory in which root \
+                  would create entries. That user may have planted the link.",
+        advice: "If the link is right, use its target, or give it to root with `chown -h`.",
     }
 
     /// Everybody may read the credentials.
@@ -92,6 +107,10 @@ declare_rules! {
         format: Note,
         message: "only root can read the credentials in {path}. If the node runs as another user, \
                   chown -R that directory before the node starts.",
+        meaning: "Root has formatted a directory that no other user may write, so only root can \
+                  read the credentials in it.",
+        advice: "Nothing, if the node runs as root. Otherwise, give the directory to the node's \
+                 user before the format, or use `chown -R` after it.",
     }
 }
 

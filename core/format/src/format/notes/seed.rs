@@ -33,6 +33,8 @@ declare_rules! {
         format: Refuse,
         message: "a SCRAM credential has an empty user name, so no client can use it. Set \
                   name=USER.",
+        meaning: "A SCRAM credential has an empty user name. No client can use it.",
+        advice: "Set `name=` in the credential.",
     }
 
     /// The principal of an ACL has no type.
@@ -42,6 +44,8 @@ declare_rules! {
         message: "the principal '{}' of --add-acl number {number} has no type, and Kafka's \
                   authorizer fails on it. Use TYPE:NAME, such as User:alice.",
         arguments: [Shown(principal)],
+        meaning: "The principal of an ACL has no type.",
+        advice: "Write `User:alice` instead of `alice`.",
     }
 
     /// The host of an ACL is neither `*` nor a client's IP address as Java spells it.
@@ -53,6 +57,8 @@ declare_rules! {
             Shown(host),
             spelled.map_or(ANY_ADDRESS.into(), |ip| format!("{ip}, as Kafka spells it")),
         ],
+        meaning: "The host of an ACL matches no client.",
+        advice: "Use an IP address, or `*`.",
     }
 
     /// The host of an ACL is an address range, which matches no client before Kafka 4.4
@@ -63,6 +69,8 @@ declare_rules! {
         message: "the host '{}' of --add-acl number {number} is an address range, which matches no \
                   client before Kafka 4.4. Use single addresses, or * for all clients.",
         arguments: [Shown(host)],
+        meaning: "The host of an ACL is an address range, which needs Kafka 4.4 or later.",
+        advice: "Use individual addresses, or `*`.",
     }
 
     /// The resource of an ACL has an empty name, which matches everything as a prefix, and
@@ -75,6 +83,9 @@ declare_rules! {
         arguments: [
             if pattern_type == PatternType::Literal { "nothing" } else { "every resource of the type" },
         ],
+        meaning: "The resource name of an ACL is empty, for example because a shell variable is \
+                  not set. With `Prefixed`, the ACL applies to every resource of that type.",
+        advice: "Set the name, or use `*` for all resources.",
     }
 
     /// An ACL names a cluster other than `kafka-cluster`.
@@ -84,6 +95,9 @@ declare_rules! {
         message: "the resource 'Cluster:{}' of --add-acl number {number} has no effect. Use \
                   Cluster:{CLUSTER}, whatever the cluster id.",
         arguments: [Shown(name)],
+        meaning: "The cluster resource of an ACL does not exist. The only cluster resource is \
+                  `kafka-cluster`.",
+        advice: "Use `resource=Cluster:kafka-cluster`.",
     }
 
     /// The principal of an ACL has an empty name, spells `User` in another case, or has a `*` that
@@ -93,6 +107,10 @@ declare_rules! {
         format: Refuse,
         message: "the principal '{principal}' of --add-acl number {number} matches no client. Use \
                   User:NAME, or User:* for all users.",
+        meaning: "An ACL has no effect: its principal has no name or a misspelled type, or no \
+                  topic can have the name of its resource.",
+        advice: "Write `User:NAME`. For a prefix, write `Topic:PREFIX:Prefixed` without `*`.",
+        also_explains: [EntryForNoTopic],
     }
 
     /// An ACL names a topic or a prefix that no topic can have, such as `orders*`.
@@ -110,6 +128,9 @@ declare_rules! {
         format: Refuse,
         message: "the resource '{name}' of --add-acl number {number} matches only names that \
                   contain a *. Use {kind:?}:PREFIX:Prefixed for a prefix, or {kind:?}:* for all.",
+        meaning: "The name of a group or a transactional id in an ACL contains `*`, which is a \
+                  wildcard only as the whole name.",
+        advice: "Use `TYPE:PREFIX:Prefixed` for a prefix, or `TYPE:*` for all names.",
     }
 
     /// An ACL names a topic that is `.`, `..`, or longer than any topic name.
@@ -126,6 +147,8 @@ declare_rules! {
         format: Refuse,
         message: "Kafka {release} lacks the operation TwoPhaseCommit of --add-acl number {number}, \
                   and cannot list its ACLs with that entry. Remove it.",
+        meaning: "An ACL has the operation `TwoPhaseCommit`, which Kafka has only from 4.1 on.",
+        advice: "Remove the entry, and add it with `kafka-acls` after the upgrade.",
     }
 
     /// A later credential replaces an earlier one of the same user.
@@ -134,6 +157,10 @@ declare_rules! {
         format: Refuse,
         message: "user '{user}' has several {mechanism} credentials, and only the last one takes \
                   effect. Remove the others.",
+        meaning: "SCRAM credentials or ACLs will have no effect. The node is not an initial \
+                  controller or already has a metadata log, or a later credential replaces one.",
+        advice: "Pass each credential once to every initial controller. In a running cluster, use \
+                 `kafka-configs` and `kafka-acls`.",
     }
 
     /// Credentials or ACLs are given to a node that is not an initial controller.

@@ -26,6 +26,9 @@ declare_rules! {
         message: "voters {} of --initial-controllers have the same directory id {directory_id}. \
                   Use each voter's own id.",
         arguments: [NameList(voters)],
+        meaning: "Two voters have the same directory id, or host and port.",
+        advice: "Correct `--initial-controllers`.",
+        also_explains: [VotersSameAddress],
     }
 
     /// Several voters have the same address.
@@ -43,6 +46,9 @@ declare_rules! {
         format: Refuse,
         message: "--initial-controllers is given several times with different voters, and only the \
                   last one counts. Pass all voters in one comma-separated list.",
+        meaning: "`kafka-storage format` has several `--initial-controllers` with different \
+                  voters. As in Kafka's tool, only the last one counts.",
+        advice: "Pass all voters in one comma-separated list.",
     }
 
     /// This node is not one of the voters.
@@ -51,6 +57,8 @@ declare_rules! {
         format: Note,
         message: "node {node_id} is not in --initial-controllers. Add it, or pass \
                   --no-initial-controllers if it is a broker or joins the quorum later.",
+        meaning: "This node is not in `--initial-controllers`, so it does not vote.",
+        advice: "Add the node to the list, or use `--no-initial-controllers`.",
     }
 
     /// A voter has a local address such as `localhost`, although this node is not the only
@@ -61,6 +69,8 @@ declare_rules! {
         message: "--initial-controllers has {}. Other machines cannot reach such an address. \
                   Unless all nodes run on one machine, use hosts that every node can resolve.",
         arguments: [NameList(voters)],
+        meaning: "The host of a voter means a different machine on each node, as `localhost` does.",
+        advice: "Use a host that the other voters can resolve.",
     }
 
     /// The host of a voter is neither a host name nor an IP address. With one voter, this is a
@@ -71,6 +81,9 @@ declare_rules! {
         message: "voter {node_id} of {flag} has the host '{}', which is neither a host name nor an \
                   IP address. No node can reach it: correct the host.",
         arguments: [Shown(host)],
+        meaning: "The host of a voter is neither a name nor an address, or its port is 0.",
+        advice: "Use the address of the controller listener.",
+        also_explains: [VoterWithoutPort],
     }
 
     /// The port of a voter is 0. With one voter, this is a warning.
@@ -88,6 +101,10 @@ declare_rules! {
         message: "voter {other} of --initial-controllers has {address}, which is the address of \
                   this node, node {node_id}. Give each voter the node id of the controller at its \
                   address.",
+        meaning: "The voters have this controller's address under another node id, so that voter \
+                  is never reached.",
+        advice: "Give each voter the `node.id` of the controller at its address. A template may \
+                 count from 0 in one place, and from 1 in another.",
     }
 
     /// The host of a voter is an IPv4 address with fewer than four parts. With one voter, this is a

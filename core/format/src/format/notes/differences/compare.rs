@@ -31,6 +31,10 @@ declare_rules! {
         format: Note,
         message: "the metadata log directory is already formatted, so the given credentials, ACLs \
                   and records have no effect.",
+        meaning: "SCRAM credentials and ACLs are not added: the directory is already formatted, \
+                  and its bootstrap records are missing or unreadable. In `check`, only a joining \
+                  node has the credentials or ACLs.",
+        advice: "Add them with Kafka's tools. In `check`, pass them to the initial controllers.",
     }
 }
 

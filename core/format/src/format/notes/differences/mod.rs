@@ -41,6 +41,9 @@ declare_rules! {
         message: "with {}, but --initial-controllers has {asked} for node {node_id}. The directory \
                   keeps its id: correct the list on every node.",
         arguments: [found.map_or("no directory id".into(), |id| format!("directory id {id}"))],
+        meaning: "The directory id of the formatted directory differs from the id in \
+                  `--initial-controllers`.",
+        advice: "Correct the list on every node.",
     }
 
     /// The directory has neither a file with bootstrap records nor a metadata log. A directory
@@ -64,6 +67,10 @@ declare_rules! {
             NameList(asked),
             noun(asked.len(), "is", "are"),
         ],
+        meaning: "The directory was formatted with other voters.",
+        advice: "The stored voters are unchanged. Keep the directory, which may contain data. To \
+                 change the voters, use `kafka-metadata-quorum --bootstrap-controller` on the \
+                 running cluster, or format new directories.",
     }
 
     /// The quorum is static, but a dynamic quorum without initial controllers was requested. No
@@ -73,6 +80,9 @@ declare_rules! {
         format: Note,
         message: "for a static quorum, but --no-initial-controllers is for a dynamic one. \
                   {NOT_CHANGED}",
+        meaning: "The directory was formatted for a static quorum, and the command has \
+                  `--no-initial-controllers`.",
+        advice: "Leave out the flag, or format new directories.",
     }
 
     /// The voters are the same, but the name of the controller listener differs.
@@ -81,6 +91,9 @@ declare_rules! {
         format: Note,
         message: "with the controller listener name {}, but {} is requested. {NOT_CHANGED}",
         arguments: [Shown(found), Shown(asked)],
+        meaning: "The directory was formatted with another controller listener name.",
+        advice: "In the configuration of the broker, use the name that the directory was formatted \
+                 with.",
     }
 
     /// The level of a feature differs. No node has started on the directory yet.
@@ -90,6 +103,8 @@ declare_rules! {
         message: "with {}, but {} is requested. The level is not changed: use kafka-features once \
                   the cluster runs.",
         arguments: [feature.at(found), feature.at(asked)],
+        meaning: "The directory was formatted with a different feature level or metadata.version.",
+        advice: "Start the cluster, then change the level with `kafka-features`.",
     }
 
     /// Users have no credentials in the directory.
@@ -99,6 +114,10 @@ declare_rules! {
         message: "without the requested credentials of {}. They are not added: use kafka-configs \
                   once the cluster runs.",
         arguments: [NameList(users)],
+        meaning: "The formatted directory lacks the command's SCRAM credentials, or has other \
+                  passwords.",
+        advice: "Start the cluster, then use `kafka-configs`.",
+        also_explains: [CredentialsDiffer],
     }
 
     /// Users have credentials in the directory, but with other passwords. If a salted password
@@ -118,6 +137,10 @@ declare_rules! {
         message: "without the requested ACLs of {}. They are not added: use kafka-acls once the \
                   cluster runs.",
         arguments: [NameList(principals)],
+        meaning: "The formatted directory lacks the requested ACLs, or the records passed through \
+                  the Rust API.",
+        advice: "Add them to the running cluster. For ACLs, use `kafka-acls`.",
+        also_explains: [RecordsNotSeeded],
     }
 
     /// Records of the caller are missing.

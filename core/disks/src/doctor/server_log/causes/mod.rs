@@ -11,7 +11,6 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
 
-use super::explanation;
 use crate::registry::REGISTRY;
 use advice::{KEEP_FILES, KEEP_IDENTITY, RUN_CHECK, RUN_DOCTOR, RUN_QUORUM};
 
@@ -192,7 +191,7 @@ pub(crate) fn all() -> Vec<Cause> {
         let has_line =
             |cause: &Cause| cause.program == Program::Kafka && cause.patterns.contains(&line);
         if !causes.iter().any(has_line) {
-            let explained = codes.first().and_then(|code| explanation(*code));
+            let explained = codes.first().and_then(|code| REGISTRY.explanation(*code));
             causes.push(Cause {
                 kind: CauseKind::Fatal,
                 program: Program::Kafka,

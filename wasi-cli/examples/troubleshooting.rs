@@ -3,5 +3,5 @@
 use std::io::{self, Write as _};
 
 fn main() -> io::Result<()> {
-    io::stdout().write_all(krabka_format_disks::explain::troubleshooting().as_bytes())
+    io::stdout().write_all(krabka_format_cli::explanations::page().as_bytes())
 }
