@@ -5,8 +5,9 @@ use std::ffi::OsString;
 use krabka_format_formatter::filesystem::{Fault, Filesystem, ReadFile};
 use krabka_format_formatter::format::{JobRunner, Platform};
 use krabka_format_formatter::ids::{Entropy, EntropyError};
+use krabka_format_formatter::internal::filesystem::InputFiles;
 use krabka_format_native::NativeFilesystem;
-use krabka_format_os::{InputFiles, ThisProcess};
+use krabka_format_os::{Environment, ThisProcess};
 
 /// The native platform with an explicit environment. The library must not read the process's
 /// variables, which belong to the calling program.
@@ -56,7 +57,9 @@ impl InputFiles for LibraryPlatform {
     fn open_stream(&self, path: &str) -> Result<Box<dyn ReadFile>, Fault> {
         self.process.open_stream(path)
     }
+}
 
+impl Environment for LibraryPlatform {
     fn variables(&self) -> Vec<(OsString, OsString)> {
         self.variables.clone()
     }

@@ -223,7 +223,7 @@ mod with_guest {
             return Ok(report_error(Code::SandboxDefect, text, console));
         }
         let lines = render::whole(&report);
-        report.add_notes_before(&options.notes);
+        report.add_notes_before(&Vec::from_iter(options.notes.iter().map(Into::into)));
         if invocation.json {
             let is_error = |line: &&Line| line.stream() == Stream::Stderr;
             lines

@@ -11,7 +11,8 @@ use krabka_format_command::system::Inputs;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem, Operation, ReadFile};
 use krabka_format_formatter::format::Platform;
 use krabka_format_formatter::ids::{Entropy, EntropyError};
-use krabka_format_os::InputFiles;
+use krabka_format_formatter::internal::filesystem::InputFiles;
+use krabka_format_os::Environment;
 
 use crate::memory::SimulatedFilesystem;
 use crate::random::Random;
@@ -246,6 +247,8 @@ impl Entropy for CountingEntropy {
         Ok([self.0; 16])
     }
 }
+
+impl Environment for SimulatedPlatform {}
 
 impl InputFiles for SimulatedPlatform {
     fn read_input_file(&self, path: &str, _max_bytes: usize) -> Result<Vec<u8>, Fault> {

@@ -5,10 +5,10 @@ use clap::parser::ValueSource;
 use clap::{Arg, ArgMatches, Command, FromArgMatches as _, Subcommand};
 use krabka_format_command::format::{self, GlobalFlags, ParsedFormat};
 use krabka_format_command::names;
-use krabka_format_command::secret_arguments::check_no_credential;
 use krabka_format_command::system::Inputs;
 use krabka_format_command::usage::tips::Program;
 use krabka_format_command::usage::{Usage, overview};
+use krabka_format_formatter::internal::flags::secrets::check_no_credential;
 
 use crate::commands::check::CheckInvocation;
 use crate::commands::configured::{ConfiguredInvocation, Task};

@@ -41,6 +41,8 @@ extern crate std;
 mod cluster;
 mod diagnostics;
 pub mod doctor;
+pub mod doctor_options;
+pub mod drop_in;
 pub mod dump;
 mod explanations;
 pub mod info;

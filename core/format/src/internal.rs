@@ -7,6 +7,19 @@ pub mod append {
     pub use crate::append::*;
 }
 
+pub mod binder {
+    pub use crate::binder::directories::{
+        NO_DIRECTORY, invalid_value, log_directories, metadata_log_directory,
+    };
+    pub use crate::binder::node::{KRABKA_VERSION_VARIABLE, check_values, parse_node};
+    pub use crate::binder::parser::{
+        Cause, FAIL_AFTER_VARIABLE, SOURCE_DATE_VARIABLE, Syntax, parse_arguments,
+    };
+    pub use crate::binder::request::{
+        PlatformWithFiles, Prepared, bind, first_paragraph, has_meta_properties, hints,
+    };
+}
+
 pub mod boot {
     pub use crate::boot::apply::apply;
     pub use crate::boot::check::{Boot, ChangeKind, check};
@@ -43,6 +56,7 @@ pub mod features {
 pub mod filesystem {
     pub use crate::filesystem::access::NodeUser;
     pub use crate::filesystem::finish_program::FinishProgram;
+    pub use crate::filesystem::input_files::{InputFiles, MAX_INPUT_BYTES};
     pub use crate::filesystem::path::{
         clean, components, is_absolute, is_below, join, join_all, split_drive,
     };
@@ -58,20 +72,19 @@ pub mod flags {
 pub mod format {
     pub use crate::format::consent::{
         FOUND_UNTIL_VARIABLE, IGNORE_VARIABLE, REPLACED_NODES_VARIABLE, how_to_accept,
-        parse_ignore_variable,
     };
     pub use crate::format::deferred::NeededFor;
     pub use crate::format::disk_proof::{DiskEvidence, Inventory, NoDiskMissing, Unproven};
     pub use crate::format::error::FormatError;
     pub use crate::format::host_check::{GuestAccess, check_on_host, check_outside};
     pub use crate::format::notes::{
-        foreign_link, joined_argument, note_on_later_krabka, note_on_product, note_on_refusal,
-        note_on_refused_text, note_on_syntax, notes_on_request, scram_file_exposed,
+        foreign_link, note_on_later_krabka, note_on_product, notes_on_request,
     };
     pub use crate::format::plan::{IdSource, Plan, PlannedFile, plan, voter_record};
-    pub use crate::format::report::{QuorumMode, RefusedRun, SCHEMA, Seeded, SeededCredential};
+    pub use crate::format::quorum::{Quorum, QuorumMode};
+    pub use crate::format::report::{RefusedRun, SCHEMA, Seeded, SeededCredential};
     pub use crate::format::request::{
-        BootstrapServers, CheckedRequest, ConfiguredRole, KafkaSupport, Quorum, ScramUse,
+        BootstrapServers, CheckedRequest, ConfiguredRole, KafkaSupport, ScramUse,
     };
     pub use crate::format::run::{Run, plan_and_review, run_checked};
     pub use crate::format::settings::RawSettings;

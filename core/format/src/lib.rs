@@ -62,6 +62,7 @@ extern crate alloc;
 extern crate std;
 
 mod append;
+mod binder;
 pub mod boot;
 #[expect(missing_docs, reason = "only `Code` is public")]
 mod code;
@@ -74,6 +75,7 @@ mod error;
 mod exit_code;
 pub mod features;
 pub mod filesystem;
+#[expect(missing_docs, reason = "the module is internal")]
 mod flags;
 pub mod format;
 pub mod ids;

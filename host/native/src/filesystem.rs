@@ -3,7 +3,8 @@
 use krabka_format_formatter::filesystem::{
     Fault, Filesystem, Opened, ReadFile, UnmountedVolume, Volume,
 };
-use krabka_format_os::{InputFiles, OpenFile, OpenStream};
+use krabka_format_formatter::internal::filesystem::InputFiles;
+use krabka_format_os::{OpenFile, OpenStream};
 
 use crate::ambient::path_owners::PathOwners;
 use crate::directory::NativeDirectory;

@@ -29,9 +29,8 @@ use std::sync::Arc;
 
 use krabka_format_cli::kafka_storage::SandboxedFormat;
 use krabka_format_cli::{ConfiguredDirectories, DumpInvocation, SandboxInputs};
-use krabka_format_command::format::Prepared;
 use krabka_format_command::system::Inputs;
-use krabka_format_command::system::KRABKA_VERSION;
+use krabka_format_formatter::internal::binder::{KRABKA_VERSION_VARIABLE, Prepared};
 use krabka_format_formatter::internal::format::{
     FOUND_UNTIL_VARIABLE, IGNORE_VARIABLE, REPLACED_NODES_VARIABLE,
 };
@@ -363,7 +362,7 @@ fn services(
         (IGNORE_VARIABLE, &inputs.ignore),
         (FOUND_UNTIL_VARIABLE, &inputs.found_until),
         (REPLACED_NODES_VARIABLE, &inputs.replaced_nodes),
-        (KRABKA_VERSION, &inputs.krabka_version),
+        (KRABKA_VERSION_VARIABLE, &inputs.krabka_version),
     ] {
         if let Some(value) = value {
             // A valid value is a number, a time, a version, a code or one of our file names, so it is always UTF-8.

@@ -7,6 +7,7 @@
 
 mod config_access;
 mod examples;
+mod explanations;
 mod features;
 mod guides;
 mod help;
@@ -31,6 +32,7 @@ fn main() -> ExitCode {
     Suite::new()
         .group("config_access", &Form::THIRD_PARTY, config_access::cases)
         .group("examples", &Form::THIRD_PARTY, examples::cases)
+        .group("explanations", &[], explanations::cases)
         .group("features", &Form::THIRD_PARTY, features::cases)
         .group("usability", &Form::THIRD_PARTY, usability::cases)
         .group(

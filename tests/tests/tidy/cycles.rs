@@ -164,7 +164,7 @@ pub(crate) fn the_core_and_the_cli_have_no_import_cycle() {
         ("core/config/src/", 300),
         ("core/disks/src/", 300),
         ("core/check/src/", 300),
-        ("wasi-cli/format/src/", 60),
+        ("wasi-cli/format/src/", 50),
         ("wasi-cli/src/", 200),
     ] {
         let files = file_graph(source_folder);

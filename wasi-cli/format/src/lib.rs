@@ -9,7 +9,6 @@
 //! A *form* is one way to run the program: as the native binary, as a `.wasm` (the *guest*) in a
 //! WASI runtime, or with `--sandbox`, where the native binary is the guest's *host*.
 
-pub mod argument_mistakes;
 #[cfg(all(target_os = "wasi", target_env = "p2"))]
 mod component_stdout;
 pub mod console;
@@ -19,7 +18,6 @@ pub mod guest;
 pub mod init;
 pub mod names;
 pub mod render;
-pub mod secret_arguments;
 pub mod streams;
 pub mod system;
 pub mod usage;

@@ -4,19 +4,14 @@ use std::borrow::Cow;
 use std::ffi::OsString;
 
 use krabka_format_formatter::features::KrabkaRelease;
-use krabka_format_formatter::format::Platform;
+use krabka_format_formatter::internal::binder::{
+    FAIL_AFTER_VARIABLE, KRABKA_VERSION_VARIABLE, PlatformWithFiles, SOURCE_DATE_VARIABLE,
+};
 use krabka_format_formatter::internal::format::{
     FOUND_UNTIL_VARIABLE, IGNORE_VARIABLE, REPLACED_NODES_VARIABLE,
 };
-use krabka_format_os::InputFiles;
+use krabka_format_os::Environment;
 use zeroize::Zeroize as _;
-
-/// The maximum size of a credentials file, an argument file or a `server.properties`. It is enough
-/// for thousands of entries.
-pub const MAX_INPUT_BYTES: usize = 1 << 20;
-
-/// The variable with the default of `--krabka-version`.
-pub const KRABKA_VERSION: &str = "KRABKA_VERSION";
 
 /// The arguments and the environment variables of a run.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -39,19 +34,19 @@ pub struct Inputs {
     pub krabka_version: Option<OsString>,
 }
 
-/// The platform of a run: its file system, clock and entropy, and the files that the command line
-/// names.
-pub trait System: Platform + InputFiles {}
+/// The platform of a run: its file system, clock and entropy, its environment, and the files that the
+/// command line names.
+pub trait System: PlatformWithFiles + Environment {}
 
-impl<T: Platform + InputFiles> System for T {}
+impl<T: PlatformWithFiles + Environment> System for T {}
 
 impl Inputs {
     /// Reads the arguments of this process, and the environment variables that have a field here.
     pub fn of_this_process() -> Self {
         Self {
             arguments: std::env::args_os().collect(),
-            source_date_epoch: std::env::var_os("SOURCE_DATE_EPOCH"),
-            fail_after: std::env::var_os("KRABKA_FORMAT_FAIL_AFTER"),
+            source_date_epoch: std::env::var_os(SOURCE_DATE_VARIABLE),
+            fail_after: std::env::var_os(FAIL_AFTER_VARIABLE),
             ignore: std::env::var_os(IGNORE_VARIABLE),
             found_until: std::env::var_os(FOUND_UNTIL_VARIABLE),
             replaced_nodes: std::env::var_os(REPLACED_NODES_VARIABLE),
@@ -63,15 +58,29 @@ impl Inputs {
     /// ignored.
     #[must_use]
     pub fn with_krabka_version(mut self) -> Self {
-        self.krabka_version = std::env::var_os(KRABKA_VERSION);
+        self.krabka_version = std::env::var_os(KRABKA_VERSION_VARIABLE);
         if self.default_krabka_version().is_none() {
             self.krabka_version = None;
         }
         self
     }
 
-    pub(crate) fn default_krabka_version(&self) -> Option<KrabkaRelease> {
+    fn default_krabka_version(&self) -> Option<KrabkaRelease> {
         self.krabka_version.as_ref()?.to_str()?.parse().ok()
+    }
+
+    /// Returns the variable with this name, if it has a field here.
+    pub fn variable(&self, name: &str) -> Option<String> {
+        let value = match name {
+            SOURCE_DATE_VARIABLE => &self.source_date_epoch,
+            FAIL_AFTER_VARIABLE => &self.fail_after,
+            IGNORE_VARIABLE => &self.ignore,
+            FOUND_UNTIL_VARIABLE => &self.found_until,
+            REPLACED_NODES_VARIABLE => &self.replaced_nodes,
+            KRABKA_VERSION_VARIABLE => &self.krabka_version,
+            _ => return None,
+        };
+        Some(value.as_ref()?.to_string_lossy().into_owned())
     }
 
     /// Returns the arguments after the name of the program.

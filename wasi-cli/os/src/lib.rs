@@ -6,8 +6,8 @@
 
 mod clock;
 mod entropy;
+mod environment;
 mod errno;
-mod input_files;
 #[cfg(not(target_os = "wasi"))]
 mod jobs;
 mod process;
@@ -15,8 +15,8 @@ mod read_file;
 mod streams;
 
 pub use entropy::SystemEntropy;
+pub use environment::Environment;
 pub use errno::fault;
-pub use input_files::InputFiles;
 pub use process::ThisProcess;
 pub use read_file::OpenFile;
 pub use read_file::OpenStream;

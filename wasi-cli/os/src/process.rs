@@ -5,10 +5,11 @@ use std::ffi::OsString;
 use krabka_format_formatter::filesystem::{Fault, Filesystem, ReadFile};
 use krabka_format_formatter::format::Platform;
 use krabka_format_formatter::ids::{Entropy, EntropyError};
+use krabka_format_formatter::internal::filesystem::InputFiles;
 
 use crate::clock;
 use crate::entropy::SystemEntropy;
-use crate::input_files::InputFiles;
+use crate::environment::Environment;
 use crate::read_file::OpenStream;
 use crate::streams::{StandardInput, read_bounded};
 
@@ -84,7 +85,9 @@ impl<F: InputFiles> InputFiles for ThisProcess<F> {
             path => self.filesystem.open_stream(path),
         }
     }
+}
 
+impl<F> Environment for ThisProcess<F> {
     fn variables(&self) -> Vec<(OsString, OsString)> {
         std::env::vars_os().collect()
     }

@@ -7,12 +7,12 @@
 use clap::ArgMatches;
 use krabka_format_check::discovery::FileKind;
 use krabka_format_command::names;
-use krabka_format_command::system::{MAX_INPUT_BYTES, System};
+use krabka_format_command::system::System;
 use krabka_format_command::usage::Usage;
 use krabka_format_command::usage::tips::shell_quoted;
 use krabka_format_disks::doctor::is_server_log;
 use krabka_format_formatter::filesystem::{Directory, EntryKind};
-use krabka_format_formatter::internal::filesystem::join;
+use krabka_format_formatter::internal::filesystem::{MAX_INPUT_BYTES, join};
 use krabka_format_formatter::internal::layout::METADATA_PARTITION;
 use krabka_format_formatter::internal::meta_properties::{KafkaMetaProperties, MOST_BYTES};
 use krabka_format_formatter::internal::partition_name::PartitionName;

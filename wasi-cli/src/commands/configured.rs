@@ -5,6 +5,7 @@ use krabka_format_command::console::Console;
 use krabka_format_command::system::{Inputs, System};
 use krabka_format_config::properties::Sources as _;
 use krabka_format_disks::doctor::DoctorOptions;
+use krabka_format_disks::doctor_options;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::Fault;
 use krabka_format_formatter::internal::diagnostics::Diagnostic;
@@ -15,7 +16,6 @@ use super::info::{self, InfoInvocation};
 use super::repair::{self, RepairInvocation};
 use super::restore::{self, RestoreInvocation};
 use super::sandbox_inputs::SandboxInputs;
-use crate::commands::configuration::doctor_options;
 use crate::render::SourceFiles;
 
 /// The command to run on the node.

@@ -1,10 +1,10 @@
 //! The flags that name log directories.
 
 use clap::{ArgAction, Args};
-use krabka_format_command::format::directories::{
+use krabka_format_command::usage::Usage;
+use krabka_format_formatter::internal::binder::{
     NO_DIRECTORY, log_directories, metadata_log_directory,
 };
-use krabka_format_command::usage::Usage;
 
 // The log directories of one node. Not a doc comment, because clap would print it in the help.
 #[derive(Debug, Clone, Args)]
@@ -43,10 +43,10 @@ impl DirectoryArguments {
         let mut listed = if self.log_dir.is_empty() {
             Vec::new()
         } else {
-            log_directories(&self.log_dir)?
+            log_directories(&self.log_dir).map_err(Usage::new)?
         };
         listed.extend_from_slice(&self.directories);
-        let metadata = metadata_log_directory(self.metadata_log_dir.clone())?;
+        let metadata = metadata_log_directory(self.metadata_log_dir.clone()).map_err(Usage::new)?;
         let metadata_holds_partitions = match &metadata {
             Some(metadata) => Some(listed.contains(metadata)),
             None => (!self.log_dir.is_empty()).then_some(true),

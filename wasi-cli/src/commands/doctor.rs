@@ -7,11 +7,9 @@ use krabka_format_command::exit::{finish, print_usage};
 use krabka_format_command::names;
 use krabka_format_command::system::{Inputs, System};
 use krabka_format_command::usage::Usage;
-use krabka_format_disks::doctor::{self, DoctorOptions, Examination, examine};
-use krabka_format_formatter::internal::diagnostics::Diagnostic;
-use krabka_format_formatter::internal::format::DiskEvidence;
+use krabka_format_disks::doctor::{DoctorOptions, Examination, examine};
+use krabka_format_disks::doctor_options;
 use krabka_format_formatter::internal::layout::Layout;
-use krabka_format_formatter::internal::log_directories::Survey;
 use krabka_format_formatter::{Code, ExitCode};
 
 use super::configuration::{ConfigurationArguments, NodeOptions, kafka_version, variable};
@@ -19,7 +17,6 @@ use super::directories::DirectoryArguments;
 use super::dump::Printer;
 use super::sandbox_inputs::SandboxInputs;
 use super::server_log;
-use crate::commands::configuration::doctor_options;
 use crate::render::{self, SourceFiles};
 
 /// The arguments of `doctor`.
@@ -264,42 +261,4 @@ pub fn examine_node(
         &open,
         &mut Printer::new(system, console),
     )
-}
-
-/// Compares the directories of a format with the node's metadata log.
-pub(crate) fn compare_disks(
-    options: &DoctorOptions,
-    survey: &Survey,
-    system: &dyn System,
-    console: &mut dyn Console,
-) -> DiskEvidence {
-    let open = |path: &str| system.open_input_file(path);
-    let progress = &mut Printer::new(system, console);
-    doctor::compare_disks(options, survey, system.filesystem(), &open, progress)
-}
-
-/// Returns whether a metadata log in a data directory has the node as its only voter.
-pub(crate) fn is_only_voter_of_misplaced_log(
-    options: &DoctorOptions,
-    survey: &Survey,
-    system: &dyn System,
-    console: &mut dyn Console,
-) -> Option<bool> {
-    let open = |path: &str| system.open_input_file(path);
-    let progress = &mut Printer::new(system, console);
-    doctor::is_only_voter_of_misplaced_log(options, survey, system.filesystem(), &open, progress)
-}
-
-/// Completes the notes on a plan with what `doctor` predicts for its result.
-pub(crate) fn review_format(
-    options: &DoctorOptions,
-    format: doctor::PlannedFormat<'_>,
-    notes: Vec<Diagnostic>,
-    system: &dyn System,
-    console: &mut dyn Console,
-) -> Vec<Diagnostic> {
-    let open = |path: &str| system.open_input_file(path);
-    let progress = &mut Printer::new(system, console);
-    let filesystem = system.filesystem();
-    doctor::review_format(options, format, notes, filesystem, &open, progress)
 }

@@ -2,11 +2,11 @@
 
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::Ended;
-use krabka_format_command::format::{
-    self, ParsedFormat, Prepared, fail, print_event, report_invalid_arguments,
-};
+use krabka_format_command::format;
+use krabka_format_command::format::{ParsedFormat, fail, print_event, report_invalid_arguments};
 use krabka_format_command::system::System;
 use krabka_format_formatter::format::Event;
+use krabka_format_formatter::internal::binder::Prepared;
 use krabka_format_formatter::internal::format::{GuestAccess, check_outside};
 
 /// Prepares a sandboxed format, and makes the checks that the guest cannot make through its

@@ -7,8 +7,6 @@ pub(crate) mod configuration;
 pub(crate) mod configured;
 mod directories;
 pub(crate) mod doctor;
-pub(crate) mod drop_in_format;
-pub(crate) mod drop_in_options;
 pub(crate) mod dump;
 pub(crate) mod explain;
 pub(crate) mod features;

@@ -7,12 +7,12 @@ use clap::Parser;
 use clap::builder::NonEmptyStringValueParser;
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::{finish, print_usage};
-use krabka_format_command::format::directories::log_directories;
 use krabka_format_command::names;
 use krabka_format_command::system::System;
 use krabka_format_command::usage::Usage;
 use krabka_format_disks::quorum::describe;
 use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::internal::binder::log_directories;
 
 use super::config_files::{
     CONFIG_FILES, ConfigFiles, ConfiguredDirectories, Selection, WithDirectories,
@@ -81,7 +81,7 @@ impl QuorumInvocation {
                     "--log-dir lists the directories of one node, so it takes at most one --config",
                 ));
             }
-            self.directories = log_directories(&self.log_dir)?;
+            self.directories = log_directories(&self.log_dir).map_err(Usage::new)?;
         }
         self.check_directory_count()?;
         Ok(self)

@@ -8,6 +8,7 @@ use krabka_format_command::names;
 use krabka_format_command::system::System;
 use krabka_format_command::usage::Usage;
 use krabka_format_disks::doctor::DoctorOptions;
+use krabka_format_disks::doctor_options;
 use krabka_format_disks::repair::{self, FindingId, Request};
 use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::{Code, ExitCode};
@@ -16,7 +17,6 @@ use super::configuration::{ConfigurationArguments, NodeOptions, kafka_version};
 use super::directories::DirectoryArguments;
 use super::doctor::parse_ignored_code;
 use super::machine;
-use crate::commands::configuration::doctor_options;
 use crate::render;
 
 const DIAGNOSIS: &str = "Diagnosis";

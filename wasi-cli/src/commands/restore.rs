@@ -7,13 +7,13 @@ use clap::builder::NonEmptyStringValueParser;
 use clap::{Args, Parser, Subcommand, value_parser};
 use krabka_format_command::console::Console;
 use krabka_format_command::exit::{finish, finish_with_lines, print_usage};
-use krabka_format_command::format::directories::log_directories;
 use krabka_format_command::names;
 use krabka_format_command::system::System;
 use krabka_format_command::usage::Usage;
 use krabka_format_disks::doctor::DoctorOptions;
 use krabka_format_disks::restore::{self, Node, PlanOptions, Step};
 use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::internal::binder::log_directories;
 use krabka_format_formatter::internal::voters::Addresses;
 use krabka_format_formatter::voters::ListenerName;
 
@@ -201,7 +201,7 @@ impl NodeArguments {
     fn node(&self) -> Result<Node, Usage> {
         let mut paths = self.directories.resolve()?.paths;
         if !paths.is_empty() {
-            paths = log_directories(&paths)?;
+            paths = log_directories(&paths).map_err(Usage::new)?;
         }
         Ok(Node {
             id: self.node_id,

@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 
 use krabka_format_check::compose::implied_files;
 use krabka_format_check::discovery::{MAX_FILE_BYTES, list_tracked_files};
-use krabka_format_command::system::{Inputs, MAX_INPUT_BYTES, System};
+use krabka_format_command::system::{Inputs, System};
 use krabka_format_config::properties::{
     Entry, JAVA_OPTIONS, Kafka, ParsedConfig, ServerProperties, Sources, parse_version,
 };
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
+use krabka_format_formatter::internal::filesystem::MAX_INPUT_BYTES;
 use zeroize::Zeroizing;
 
 use super::configuration::{HOST_KAFKA_VERSION, NodeOptions, kafka_version, variable};

@@ -1,14 +1,15 @@
 //! The commands and flags of `kafka-storage`, and the arguments of one call.
 
 pub(crate) mod parser;
+pub(crate) mod syntax;
 
 use std::cmp::Reverse;
 
-use krabka_format_command::argument_mistakes::{KnownFlags, Swallowed};
 use krabka_format_command::names;
-use krabka_format_command::secret_arguments::{HiddenArgument, is_secret_setting};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::internal::diagnostics::Diagnostic;
+use krabka_format_formatter::internal::flags::mistakes::{KnownFlags, Swallowed};
+use krabka_format_formatter::internal::flags::secrets::{HiddenArgument, is_secret_setting};
 use krabka_format_formatter::internal::flags::{self, Flag};
 use krabka_format_formatter::internal::shown::{Shown, looks_like_a_credential};
 use zeroize::Zeroizing;
@@ -144,7 +145,12 @@ impl Arguments {
         let flags = self.command.known_flags();
         let given = self.given.iter();
         let swallowed = given.filter_map(|given| flags.check_value(given.flag, &given.value));
-        let mut mistakes: Vec<Swallowed> = swallowed.collect();
+        let dashes = self.dash_mistakes().into_iter().map(Swallowed::Error);
+        swallowed.chain(dashes).collect()
+    }
+
+    fn dash_mistakes(&self) -> Vec<String> {
+        let flags = self.command.known_flags();
         // `-strict` is `-s -t rict`. Kafka's tool reads `-standalone` so too, which does no harm if
         // the real cluster id follows.
         let is_harmless = |word: &str| {
@@ -152,9 +158,9 @@ impl Arguments {
         };
         let words = self.single_dash_words.iter();
         let harmful = words.filter(|word| !is_harmless(word));
-        mistakes
-            .extend(harmful.filter_map(|word| flags.describe_dashes(word).map(Swallowed::Error)));
-        mistakes
+        harmful
+            .filter_map(|word| flags.describe_dashes(word))
+            .collect()
     }
 
     /// Replaces each value that may be a secret by its position. Kafka's messages repeat the values

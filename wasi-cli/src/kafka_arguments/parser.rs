@@ -5,14 +5,13 @@ use std::collections::VecDeque;
 use std::ffi::OsString;
 
 use krabka_format_command::names;
-use krabka_format_command::secret_arguments::{
+use krabka_format_formatter::internal::filesystem::{InputFiles, MAX_INPUT_BYTES};
+use krabka_format_formatter::internal::flags::Flag;
+use krabka_format_formatter::internal::flags::secrets::{
     HiddenArgument, check_no_credential, check_split_credential, first_secret, may_contain_secret,
 };
-use krabka_format_command::system::MAX_INPUT_BYTES;
-use krabka_format_formatter::internal::flags::Flag;
 use krabka_format_formatter::internal::pasted::{Artifact, stray_character};
 use krabka_format_formatter::internal::shown::{Shown, needs_terminal_escape};
-use krabka_format_os::InputFiles;
 use zeroize::Zeroizing;
 
 use super::{Arguments, Command, GivenFlag, error_label, required_message};

@@ -3,37 +3,34 @@
 use std::ffi::OsString;
 use std::ops::ControlFlow;
 
-use krabka_format_command::format::{Prepared, finish_success, prepare};
-use krabka_format_command::system::{MAX_INPUT_BYTES, System};
-use krabka_format_config::properties::{
-    Dialect, FormatCommand, Kafka, NodeConfig, NodeEnvironment, ParsedConfig, Sources, waived,
-};
+use krabka_format_command::format::finish_success;
+use krabka_format_command::system::System;
+use krabka_format_config::properties::{FormatCommand, Kafka, NodeEnvironment, Sources};
 use krabka_format_config::registry::hint;
+use krabka_format_disks::drop_in::{Configuration, DropInFormat, Installation, Rejection};
 use krabka_format_formatter::filesystem::Fault;
 use krabka_format_formatter::format::{Event, Report};
+use krabka_format_formatter::internal::binder::Prepared;
 use krabka_format_formatter::internal::diagnostics::Diagnostic;
-use krabka_format_formatter::internal::flags::Flag;
-use krabka_format_formatter::internal::format::{
-    FormatError, GuestAccess, Plan, Run, check_on_host, check_outside, note_on_product,
-};
+use krabka_format_formatter::internal::filesystem::MAX_INPUT_BYTES;
+use krabka_format_formatter::internal::flags::{Flag, FormatArguments};
+use krabka_format_formatter::internal::format::{FormatError, Run};
 use krabka_format_formatter::internal::json::with_exit_code;
 use krabka_format_formatter::{Code, ExitCode};
 
 use super::format_output::{error_message, lines};
 use super::{help, missing_flags};
 use crate::commands::configuration::{CommandContext, environment, kafka_version, load, variable};
-use crate::commands::drop_in_format::{self, Configuration, DropInFormat};
-use crate::commands::drop_in_options::{self, flags};
+use crate::commands::dump::ConsoleProgress;
+use crate::kafka_arguments::syntax::format_arguments;
 use crate::kafka_arguments::{Arguments, Command, required_message};
 use crate::render::{self, Line};
 
-/// A run whose settings have passed all checks.
-struct ValidatedFormat {
-    prepared: Prepared,
-    /// True if the user gave a release or a feature level.
-    has_levels: bool,
-    /// Notes about the errors that were tolerated because the node is already formatted.
-    waived: Vec<Diagnostic>,
+/// A valid format, and the node that it is for.
+struct Bound {
+    format: DropInFormat,
+    kafka: Kafka,
+    configuration: Configuration,
 }
 
 /// Lists the missing flags of a format that lacks a required one. Other errors are ignored here.
@@ -47,7 +44,8 @@ pub(super) fn print_missing_flags(arguments: &Arguments, context: &mut CommandCo
         .then(|| load::parsed_config(context, kafka.dialect).ok())
         .flatten();
     let config = parsed.and_then(|parsed| parsed.config.ok());
-    let command = FormatCommand::new(flags(arguments, None), &kafka, context);
+    let given = format_arguments(arguments, context.inputs);
+    let command = FormatCommand::new(&given, &kafka, context);
     let missing = missing_flags::list(arguments, &command, config.as_ref());
     missing_flags::print(&missing, context);
 }
@@ -57,32 +55,32 @@ pub(super) fn run(
     arguments: &Arguments,
     context: &mut CommandContext<'_>,
 ) -> Result<ExitCode, Diagnostic> {
-    let (validated, kafka, configuration) = match read_and_validate(arguments, context)? {
-        ControlFlow::Continue(ready) => ready,
+    let Bound {
+        format,
+        kafka,
+        mut configuration,
+    } = match read_and_bind(arguments, context)? {
+        ControlFlow::Continue(bound) => bound,
         ControlFlow::Break(exit_code) => return Ok(exit_code),
     };
-    let prepared = &validated.prepared;
-    let emit = &mut |_: Event<'_>| ();
-    let mut run = Run::start(&prepared.request, &prepared.options, context.system, emit);
     // A restart has no review, and does not look for the jars again.
-    let installation = configuration
-        .review
-        .as_ref()
-        .map(|_| Installation::find(context));
-    let planned = DropInFormat {
-        prepared,
-        configuration,
-        kafka: &kafka,
-        installation_note: &|config, plan| installation.as_ref()?.note(config, plan, prepared),
-    };
-    let result = planned.plan(&mut run, context.system, context.console);
+    if configuration.review.is_some() {
+        configuration.installation = find_installation(context);
+    }
+    let Prepared {
+        request, options, ..
+    } = &format.prepared;
+    let emit = &mut |_: Event<'_>| ();
+    let mut run = Run::start(request, options, context.system, emit);
+    let progress = &mut ConsoleProgress(context.console);
+    let result = format.plan(&mut run, configuration, &kafka, context.system, progress);
     let result = result.and_then(|(survey, plan)| run.apply(&plan, &survey, context.system));
     let (report, error) = match run.finish(result) {
         Ok(report) => (report, None),
         Err(failed) => (failed.report, Some(failed.error)),
     };
     Ok(print_result(
-        report, error, &validated, &kafka, arguments, context,
+        report, error, &format, &kafka, arguments, context,
     ))
 }
 
@@ -93,52 +91,32 @@ pub(super) fn prepare_for_sandbox(
     context: &mut CommandContext<'_>,
     environment: &[(OsString, OsString)],
 ) -> Result<ControlFlow<ExitCode, Prepared>, Diagnostic> {
-    let (validated, kafka, configuration) = match read_and_validate(arguments, context)? {
-        ControlFlow::Continue(ready) => ready,
+    let Bound {
+        format,
+        kafka,
+        configuration,
+    } = match read_and_bind(arguments, context)? {
+        ControlFlow::Continue(bound) => bound,
         ControlFlow::Break(exit_code) => return Ok(ControlFlow::Break(exit_code)),
-    };
-    let Prepared {
-        request, options, ..
-    } = &validated.prepared;
-    let mut refusals = literal_passwords(&configuration, context, kafka.dialect, environment)?;
-    refusals.retain(|note| options.refuses(note));
-    let checked = if refusals.is_empty() {
-        let access = GuestAccess::Everything;
-        check_outside(request, options, access, context.system, &mut |_| ())
-    } else {
-        let mut options = options.clone();
-        options.argument_notes.extend(refusals);
-        check_on_host(request, &options, context.system, &mut |_| ())
-    };
-    let Err(failed) = checked else {
-        return Ok(ControlFlow::Continue(validated.prepared));
-    };
-    let error = Some(failed.error);
-    let exit_code = print_result(failed.report, error, &validated, &kafka, arguments, context);
-    Ok(ControlFlow::Break(exit_code))
-}
-
-/// Returns the warnings about passwords whose config provider has no value on the host. The guest
-/// is not given the variables and files of providers, so it cannot find them.
-fn literal_passwords(
-    configuration: &Configuration,
-    context: &CommandContext<'_>,
-    dialect: Dialect,
-    environment: &[(OsString, OsString)],
-) -> Result<Vec<Diagnostic>, Diagnostic> {
-    let (Ok(config), Some(_)) = (&configuration.parsed.config, &configuration.review) else {
-        return Ok(Vec::new());
     };
     let system = &*context.system;
     let host = HostSources {
         environment,
         system,
     };
-    let file = load::properties(context, dialect)?.file.with_sources(&host);
-    let findings = config.check_passwords(&file).into_iter();
-    Ok(findings
-        .map(|finding| finding.in_format(configuration.has_new_paths))
-        .collect())
+    let read = || {
+        Ok(load::properties(context, kafka.dialect)?
+            .file
+            .with_sources(&host))
+    };
+    let warnings = configuration.literal_passwords(read)?;
+    let checked = format.check_for_sandbox(warnings, context.system);
+    let Err(failed) = checked else {
+        return Ok(ControlFlow::Continue(format.prepared));
+    };
+    let error = Some(failed.error);
+    let exit_code = print_result(failed.report, error, &format, &kafka, arguments, context);
+    Ok(ControlFlow::Break(exit_code))
 }
 
 /// All variables and files of the sandbox's host.
@@ -162,10 +140,10 @@ impl Sources for HostSources<'_> {
 }
 
 /// Reads the configuration, and validates it with the flags. Breaks after a usage error.
-fn read_and_validate(
+fn read_and_bind(
     arguments: &Arguments,
     context: &mut CommandContext<'_>,
-) -> Result<ControlFlow<ExitCode, (ValidatedFormat, Kafka, Configuration)>, Diagnostic> {
+) -> Result<ControlFlow<ExitCode, Bound>, Diagnostic> {
     // A rerun can do without a valid --kafka-version.
     let detected = kafka_version::detect(context);
     let kafka = detected
@@ -181,32 +159,37 @@ fn read_and_validate(
     });
     let configuration =
         configuration.map_err(|refusal| detected.clone().err().unwrap_or(refusal))?;
-    let cluster_id = environment::cluster_id(context, kafka.dialect)?.map(|id| id.text);
-    let command = FormatCommand::new(flags(arguments, cluster_id.as_deref()), &kafka, context);
-    let config = configuration.parsed.config.as_ref().ok();
-    if cluster_id.is_none() && !drop_in_options::may_omit_cluster_id(arguments, &command, config) {
-        let missing = missing_flags::list(arguments, &command, config);
-        return refuse_without_cluster_id(&missing, context).map(ControlFlow::Break);
-    }
-    let validated = validate(
-        arguments,
-        context,
-        &command,
-        detected.err(),
-        &configuration.parsed,
-    );
-    let config_notes = configuration.notes();
-    let mut validated = validated.map_err(|error| {
-        let notes = config_notes.iter().map(render::line_of);
-        context.console.print_all(&notes.collect::<Vec<_>>());
-        missing_flags::print(&error.missing_flags, context);
-        with_hint(error.refusal)
-    })?;
-
-    let options = &mut validated.prepared.options;
-    let early_notes = config_notes.iter().chain(&validated.waived).cloned();
-    options.notes.splice(..0, early_notes);
-    Ok(ControlFlow::Continue((validated, kafka, configuration)))
+    let given = FormatArguments {
+        cluster_id: environment::cluster_id(context, kafka.dialect)?.map(|id| id.text),
+        ..format_arguments(arguments, context.inputs)
+    };
+    let command = FormatCommand::new(&given, &kafka, context);
+    let missing = || {
+        missing_flags::list(
+            arguments,
+            &command,
+            configuration.parsed.config.as_ref().ok(),
+        )
+    };
+    let (error, missing) =
+        match DropInFormat::bind(&command, &configuration, detected.err(), context.system) {
+            Ok(format) => {
+                return Ok(ControlFlow::Continue(Bound {
+                    format,
+                    kafka,
+                    configuration,
+                }));
+            }
+            Err(Rejection::NoClusterId) => {
+                return refuse_without_cluster_id(&missing(), context).map(ControlFlow::Break);
+            }
+            Err(Rejection::Node(error)) => (error, Vec::new()),
+            Err(Rejection::Arguments(error)) => (error, missing()),
+        };
+    let notes = configuration.notes.iter().map(render::line_of);
+    context.console.print_all(&notes.collect::<Vec<_>>());
+    missing_flags::print(&missing, context);
+    Err(with_hint(error))
 }
 
 fn refuse_without_cluster_id(
@@ -244,122 +227,22 @@ fn format_node_environment(context: &CommandContext<'_>) -> NodeEnvironment {
     node_environment
 }
 
-/// The reason why a format is invalid, and the flags that it lacks.
-struct ValidationError {
-    refusal: Diagnostic,
-    missing_flags: Vec<&'static str>,
-}
-
-impl From<Diagnostic> for ValidationError {
-    fn from(refusal: Diagnostic) -> Self {
-        let missing_flags = Vec::new();
-        Self {
-            refusal,
-            missing_flags,
-        }
+fn find_installation(context: &CommandContext<'_>) -> Option<Installation> {
+    if let Some(named) = context.node.kafka_version.clone() {
+        let jars = kafka_version::from_jars(context)?;
+        return Some(Installation::Overridden { named, jars });
     }
-}
-
-/// Validates the configuration and the flags as this Kafka version's tool does. A rerun on a
-/// formatted node continues despite an error, and then checks only the node's identity.
-fn validate(
-    arguments: &Arguments,
-    context: &CommandContext<'_>,
-    command: &FormatCommand<'_>,
-    invalid_version: Option<Diagnostic>,
-    parsed: &ParsedConfig,
-) -> Result<ValidatedFormat, ValidationError> {
-    let storage = parsed.storage.as_ref();
-    let mut missing_flags = Vec::new();
-    let identity = || command.identity_settings(storage?);
-    let (refusal, settings) = match (invalid_version, &parsed.config) {
-        (Some(refusal), _) => (refusal, identity()),
-        (None, Err(refusal)) => (
-            refusal.clone(),
-            storage.and_then(|it| command.despite(refusal, it)),
-        ),
-        (None, Ok(config)) => match validate_all_values(arguments, context, command, config) {
-            Ok(validated) => return Ok(validated),
-            Err(refusal) => {
-                missing_flags = missing_flags::list(arguments, command, Some(config));
-                (refusal, identity())
-            }
-        },
-    };
-    let invocation =
-        settings.map(|it| drop_in_options::without_bootstrap(it, arguments, context.inputs));
-    let prepared = invocation
-        .transpose()?
-        .and_then(|it| prepare(&it, context.system).ok());
-    let Some(prepared) = prepared else {
-        return Err(ValidationError {
-            refusal,
-            missing_flags,
-        });
-    };
-    Ok(ValidatedFormat {
-        prepared,
-        has_levels: false,
-        waived: vec![waived(
-            &refusal,
-            "the metadata log directory is formatted already",
-        )],
-    })
-}
-
-fn validate_all_values(
-    arguments: &Arguments,
-    context: &CommandContext<'_>,
-    command: &FormatCommand<'_>,
-    config: &NodeConfig,
-) -> Result<ValidatedFormat, Diagnostic> {
-    let chosen = command.choose(config)?;
-    let invocation = drop_in_options::invocation(chosen.settings, arguments, context.inputs)?;
-    Ok(ValidatedFormat {
-        prepared: drop_in_format::validate(&invocation, command, config, context.system)?,
-        has_levels: chosen.has_levels,
-        waived: Vec::new(),
-    })
-}
-
-/// The Kafka that is installed beside the command.
-enum Installation {
-    /// `--kafka-version` overrides these jars for the format, but the node starts with the jars.
-    Overridden {
-        named: String,
-        jars: Option<Dialect>,
-    },
-    /// The version of the jars, or else `KAFKA_VERSION`.
-    Detected(Option<String>),
-}
-
-impl Installation {
-    fn find(context: &CommandContext<'_>) -> Self {
-        if let Some(named) = context.node.kafka_version.clone() {
-            let jars = kafka_version::from_jars(context);
-            return Self::Overridden { named, jars };
-        }
-        let installed =
-            kafka_version::installed_version(context.inputs, context.variables, context.system);
-        Self::Detected(installed.or_else(|| (context.variables)("KAFKA_VERSION")))
-    }
-
-    /// Warns of jars that do not support the planned feature levels, and of Confluent Server.
-    fn note(&self, config: &NodeConfig, plan: &Plan, prepared: &Prepared) -> Option<Diagnostic> {
-        match self {
-            Self::Overridden { named, jars } => {
-                let jars = jars.filter(|_| plan.formats_metadata())?;
-                config.unsupported_by_installed(prepared.request.features(), named, jars)
-            }
-            Self::Detected(version) => note_on_product(version.as_ref()?),
-        }
-    }
+    let installed =
+        kafka_version::installed_version(context.inputs, context.variables, context.system);
+    installed
+        .or_else(|| (context.variables)("KAFKA_VERSION"))
+        .map(Installation::Detected)
 }
 
 fn print_result(
     mut report: Report,
     error: Option<FormatError>,
-    validated: &ValidatedFormat,
+    format: &DropInFormat,
     kafka: &Kafka,
     arguments: &Arguments,
     context: &mut CommandContext<'_>,
@@ -375,7 +258,7 @@ fn print_result(
     // a difference only if the user chose the levels.
     report
         .notes
-        .retain(|note| validated.has_levels || note.code != Code::FeatureLevelDiffers);
+        .retain(|note| format.has_levels || note.code != Code::FeatureLevelDiffers);
     for note in &report.notes {
         context.console.print(&render::note(note));
     }
@@ -387,14 +270,14 @@ fn print_result(
     } else if error.is_none() {
         let is_terminal = context.console.screen().is_some();
         for line in lines(
-            &validated.prepared.request,
+            &format.prepared.request,
             &report,
             kafka.dialect,
             is_terminal,
         ) {
             context.console.print(&render::prose(line));
         }
-        let stored = render::format_stored(&report, validated.prepared.request.role());
+        let stored = render::format_stored(&report, format.prepared.request.role());
         match stored {
             Some(line) if is_terminal => context.console.print(&render::prose(line)),
             // A pipe gets only Kafka's lines, and these cannot show an ACL.

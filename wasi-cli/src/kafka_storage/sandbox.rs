@@ -8,15 +8,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
 use krabka_format_command::console::{Console, Styled};
-use krabka_format_command::format::Prepared;
 use krabka_format_command::system::{Inputs, System};
 use krabka_format_config::properties::Sources as _;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::{Fault, Filesystem, ReadFile};
 use krabka_format_formatter::format::Platform;
 use krabka_format_formatter::ids::{Entropy, EntropyError};
+use krabka_format_formatter::internal::binder::Prepared;
+use krabka_format_formatter::internal::filesystem::InputFiles;
 use krabka_format_formatter::internal::flags::Flag;
-use krabka_format_os::{HOST_EXPOSED_FILE, InputFiles};
+use krabka_format_os::{Environment, HOST_EXPOSED_FILE};
 use zeroize::Zeroizing;
 
 use super::program::parse_and_run;
@@ -116,6 +117,8 @@ struct RecordingSystem<'a> {
     system: &'a mut dyn System,
     files: &'a ReadFiles,
 }
+
+impl Environment for RecordingSystem<'_> {}
 
 impl InputFiles for RecordingSystem<'_> {
     fn read_input_file(&self, path: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {

@@ -46,7 +46,7 @@ mod windows_path;
 
 pub use dialect::Dialect;
 pub use entry::Entry;
-pub use format::{Chosen, Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
+pub use format::{Chosen, Disks, FormatCommand, StoredIds};
 pub use node::NodeConfig;
 pub use node_environment::{JAVA_OPTIONS, NodeEnvironment};
 pub use parsed::{Directories, ParsedConfig};

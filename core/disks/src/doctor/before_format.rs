@@ -4,6 +4,7 @@
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::Filesystem;
+use krabka_format_formatter::internal::binder::PlatformWithFiles;
 use krabka_format_formatter::internal::diagnostics::{
     Depth, Diagnostic, DirectoryFacts, DoctorEffect, FormatEffect, NodeFacts,
 };
@@ -20,22 +21,23 @@ use crate::startup::{Startup, disk_evidence};
 
 /// The plan of a format, and what the format has reported about its input.
 #[derive(Debug, Clone, Copy)]
-pub struct PlannedFormat<'a> {
-    pub plan: &'a Plan,
-    pub input_notes: &'a [Diagnostic],
-    pub config_findings: &'a [Diagnostic],
+pub(crate) struct PlannedFormat<'a> {
+    pub(crate) plan: &'a Plan,
+    pub(crate) input_notes: &'a [Diagnostic],
+    pub(crate) config_findings: &'a [Diagnostic],
     /// See [`Diagnostic::in_format`].
-    pub has_new_paths: bool,
+    pub(crate) has_new_paths: bool,
 }
 
 /// Reads the node's metadata log, and compares it with the directories of a format's survey.
-pub fn compare_disks(
+pub(crate) fn compare_disks(
     options: &DoctorOptions,
     survey: &Survey,
-    filesystem: &dyn Filesystem,
-    open_linked: OpenLinked<'_>,
+    platform: &dyn PlatformWithFiles,
     output: &mut dyn Output,
 ) -> DiskEvidence {
+    let filesystem = platform.filesystem();
+    let open_linked = &|path: &str| platform.open_input_file(path);
     let facts = NodeFacts::observe(survey, Depth::Names);
     // Strimzi gives a broker a new metadata log directory, and deletes the old log only after the format.
     let mut directories = facts.directories.iter();
@@ -60,13 +62,14 @@ pub fn compare_disks(
 
 /// Returns whether a metadata log in a data directory has the node as its only voter. Returns `None`
 /// if there is no such log, or it shows no voters.
-pub fn is_only_voter_of_misplaced_log(
+pub(crate) fn is_only_voter_of_misplaced_log(
     options: &DoctorOptions,
     survey: &Survey,
-    filesystem: &dyn Filesystem,
-    open_linked: OpenLinked<'_>,
+    platform: &dyn PlatformWithFiles,
     output: &mut dyn Output,
 ) -> Option<bool> {
+    let filesystem = platform.filesystem();
+    let open_linked = &|path: &str| platform.open_input_file(path);
     let log_disk = survey.misplaced_log_index()?;
     let facts = NodeFacts::observe(survey, Depth::Names);
     let (_open, node) = read_node(facts, log_disk, filesystem, open_linked, output);
@@ -97,14 +100,15 @@ fn read_node<'a>(
 /// Examines the node as the plan would leave it, and completes the `notes` on that plan.
 ///
 /// Adds a warning for each new prediction that the node fails or loses data.
-pub fn review_format(
+pub(crate) fn review_format(
     options: &DoctorOptions,
     format: PlannedFormat<'_>,
     mut notes: Vec<Diagnostic>,
-    filesystem: &dyn Filesystem,
-    open_linked: OpenLinked<'_>,
+    platform: &dyn PlatformWithFiles,
     output: &mut dyn Output,
 ) -> Vec<Diagnostic> {
+    let filesystem = platform.filesystem();
+    let open_linked = &|path: &str| platform.open_input_file(path);
     let Some(preview) = Preview::new(format.plan, filesystem) else {
         notes.push(no_preview());
         return notes;

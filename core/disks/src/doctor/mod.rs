@@ -53,7 +53,7 @@ use repair_flags::RepairFlags;
 use repairs::StoppedNode;
 
 pub use crate::node::{OpenLinked, node_user};
-pub use before_format::{
+pub(crate) use before_format::{
     PlannedFormat, compare_disks, is_only_voter_of_misplaced_log, review_format,
 };
 pub use examination::{Assumed, Effect, Entry, Examination, Source, SourceLine, Verdict};

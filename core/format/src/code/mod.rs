@@ -554,9 +554,17 @@ impl Code {
         Self::ALL.iter().copied().find(|code| code.name() == name)
     }
 
-    /// Parses a value of a format's `--ignore`. Only notes and findings can be ignored.
+    /// Parses a value of a format's `--ignore`. The warnings of `kafka-storage format` include errors of
+    /// `doctor`, so this rejects only the codes of a refusal that nothing can accept.
     pub fn of_format_note(name: &str) -> Option<Self> {
-        Self::from_name(name).filter(|code| matches!(code.category(), Note | Finding))
+        let final_refusals = [
+            Self::AlreadyFormatted,
+            Self::NodeNotReplaced,
+            Self::StrictRefusal,
+            Self::UnsafeFormat,
+            Self::Usage,
+        ];
+        Self::from_name(name).filter(|code| !final_refusals.contains(code))
     }
 
     /// Returns the exit code of a run that ends for this cause: [`ExitCode::Success`]

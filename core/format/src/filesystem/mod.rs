@@ -16,6 +16,7 @@ mod entry_permissions;
 mod fault;
 pub(crate) mod finish_program;
 mod free_space;
+pub(crate) mod input_files;
 mod lock_holder;
 mod nearest;
 pub(crate) mod path;

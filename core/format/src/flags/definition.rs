@@ -75,6 +75,9 @@ pub enum Content {
 /// | `other_help` | its text for the subcommands other than `format`, if that differs again |
 /// | `leading_hyphen` | true if `krabka-format` takes a value that begins with a hyphen |
 /// | `placeholder` | what `check` validates instead of an unknown value. Without one, it omits the flag |
+/// | `variable` | the environment variable with its default |
+/// | `store` | for a flag of a format: puts its value into the `FormatArguments`, in either syntax |
+/// | `parse` | like `store`, but it may return the requirement that the value does not meet |
 macro_rules! flags {
     ($($flag:ident $long:literal $($short:literal)?, $value:expr, {
         in: [$($command:ident),+],
@@ -83,6 +86,9 @@ macro_rules! flags {
         $(other_help: $other_help:literal,)?
         $(leading_hyphen: $leading_hyphen:literal,)?
         $(placeholder: $placeholder:literal,)?
+        $(variable: $variable:expr,)?
+        $(store: $store:expr,)?
+        $(parse: $parse:expr,)?
     })+) => {
         /// A flag of the command line.
         #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -130,6 +136,23 @@ macro_rules! flags {
             /// Returns a valid value, which `check` validates instead of an unknown one.
             pub const fn placeholder(self) -> Option<&'static str> {
                 match self { $(Self::$flag => flags!(@first $(Some($placeholder),)? None,),)+ }
+            }
+
+            /// Returns the environment variable with the flag's default.
+            pub(crate) const fn variable(self) -> Option<&'static str> {
+                match self { $(Self::$flag => flags!(@first $(Some($variable),)? None,),)+ }
+            }
+
+            /// Stores one value of the flag. A flag that only shapes the output stores nothing.
+            pub(crate) fn store(self, arguments: &mut FormatArguments, value: &str) -> Result<(), &'static str> {
+                type Store<T> = fn(&mut FormatArguments, &str) -> T;
+                match self {
+                    $(Self::$flag => {
+                        $(let store: Store<()> = $store; store(arguments, value);)?
+                        $(let parse: Store<Result<(), &'static str>> = $parse; parse(arguments, value)?;)?
+                    })+
+                }
+                Ok(())
             }
 
             const fn commands(self) -> u16 {

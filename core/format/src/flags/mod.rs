@@ -1,12 +1,17 @@
 //! The flags of `krabka-format [format]` and of `kafka-storage`.
 //!
 //! Both parsers, their help, the completions, the tips, the masking and `check` read one table. To add
-//! a flag, add its row in `table.rs`, and give it an effect.
+//! a flag, add its row in `table.rs`, and the field in which that row stores its value.
 
+mod deadlines;
 mod definition;
+mod format_arguments;
+pub mod mistakes;
+pub mod secrets;
 mod table;
 
 pub use definition::{Command, Content, Value};
+pub use format_arguments::{FormatArguments, InvalidArgument};
 pub use table::Flag;
 
 impl Flag {

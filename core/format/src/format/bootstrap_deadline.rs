@@ -5,11 +5,14 @@
 //! can elect a leader, and the third node then drops its metadata and its topics. A replacement
 //! disk looks like a new one, so only the clock can distinguish the first start from a later one.
 
+use alloc::borrow::Cow;
+
 use super::consent::Consent;
 use super::error::{FormatError, NodeHistory};
 use super::options::RunOptions;
 use super::platform::Platform;
-use super::request::{CheckedRequest, Phase, Quorum, TypedVoters};
+use super::quorum::Quorum;
+use super::request::{CheckedRequest, Phase, ScramUse, TypedVoters};
 use crate::log_directories::{Survey, SurveyedDirectory};
 
 impl RunOptions {
@@ -39,20 +42,24 @@ impl CheckedRequest {
         }
     }
 
-    /// Returns the request to use instead of this one, if the deadline has passed.
+    /// Returns the request as it holds now: with the node's consent, and with the effect of a deadline
+    /// that has passed.
     ///
-    /// If the node [can join](Self::can_join), the new request records no voters. Without
+    /// If the node [can join](Self::can_join) after the deadline, the request records no voters. Without
     /// `--directory-id`, the node thus gets a new directory id.
-    pub(super) fn after_deadline(
-        &self,
-        options: &RunOptions,
-        platform: &dyn Platform,
-    ) -> Option<Self> {
-        if !options.is_past_deadline(platform) {
-            return None;
+    pub(super) fn at_start(&self, options: &RunOptions, platform: &dyn Platform) -> Cow<'_, Self> {
+        let is_replaced = options.is_replaced(self.node_id, platform);
+        let is_past_deadline = options.is_past_deadline(platform);
+        if !is_replaced && !is_past_deadline {
+            return Cow::Borrowed(self);
         }
-        let mut request = self.clone();
-        request.phase = if !self.can_join() {
+        let mut request = Self {
+            is_replaced,
+            ..self.clone()
+        };
+        request.phase = if !is_past_deadline {
+            Phase::Founding
+        } else if !self.can_join() {
             Phase::KeepsVote
         } else if self.has_initial_voters() {
             request.quorum = Quorum::NoInitialControllers;
@@ -65,15 +72,19 @@ impl CheckedRequest {
         } else {
             Phase::Joins(TypedVoters::None)
         };
-        Some(request)
+        Cow::Owned(request)
     }
 
-    /// Drops the credentials and ACLs, for a new node that joins after the deadline. They would have no
-    /// effect, and the passwords may have been rotated since.
-    pub(super) fn drop_users(&mut self) {
-        self.scram = self.scram_use();
-        self.seed.credentials.clear();
-        self.seed.acls.clear();
+    /// Returns the request without credentials and ACLs, for a new node that joins after the deadline.
+    /// They would have no effect, and the passwords may have been rotated since.
+    pub(super) fn without_users(&self) -> Self {
+        let mut request = self.clone();
+        if self.seed.holds_credentials() {
+            request.scram = ScramUse::Typed;
+        }
+        request.seed.credentials.clear();
+        request.seed.acls.clear();
+        request
     }
 
     pub(super) const fn has_initial_voters(&self) -> bool {
@@ -126,7 +137,7 @@ impl CheckedRequest {
                 consent: Consent::new(self.node_id, platform),
                 history: if survey.used_directory().is_some() {
                     NodeHistory::HasRun
-                } else if self.seems_only_voter() {
+                } else if self.seems_only_voter(survey) {
                     NodeHistory::MayBeSingleNode
                 } else {
                     NodeHistory::Unknown

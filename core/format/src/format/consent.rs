@@ -31,14 +31,14 @@ const HOUR_MS: i64 = 3_600_000;
     "{IGNORE_VARIABLE} has '{}', which is not the code of a warning. --codes shows the codes",
     Refused(.0)
 )]
-pub struct UnknownCode(String);
+pub(crate) struct UnknownCode(String);
 
 /// Parses the value of `KRABKA_FORMAT_IGNORE`: a comma-separated list of codes, which may be empty.
 /// The warnings of `kafka-storage format` include errors of `doctor`, so any code is valid.
 ///
 /// # Errors
 /// The first item that is not a code.
-pub fn parse_ignore_variable(list: &str) -> Result<Vec<Code>, UnknownCode> {
+pub(crate) fn parse_ignore_variable(list: &str) -> Result<Vec<Code>, UnknownCode> {
     let names = list.split(',').map(str::trim);
     names
         .filter(|name| !name.is_empty())

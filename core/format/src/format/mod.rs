@@ -5,6 +5,7 @@
 // | `library`, `builders` | the types and methods of the public interface |
 // | `settings` | the settings, and how they are checked against each other |
 // | `request` | the checked settings |
+// | `quorum` | the quorum mode |
 // | `seed` | the bootstrap records other than feature levels |
 // | `deferred` | the invalid values that a rerun does not need |
 // | `bootstrap_deadline` | `--found-until` and `--replaced-nodes` |
@@ -38,6 +39,7 @@ mod other_tools;
 pub(crate) mod plan;
 mod planned_file;
 mod platform;
+pub(crate) mod quorum;
 pub(crate) mod report;
 pub(crate) mod request;
 pub(crate) mod run;

@@ -5,7 +5,8 @@
 //! a formatted node gets none.
 
 use super::error::FormatError;
-use super::request::{CheckedRequest, ConfiguredRole, KafkaSupport, Quorum};
+use super::quorum::Quorum;
+use super::request::{CheckedRequest, ConfiguredRole, KafkaSupport};
 use crate::features::Feature;
 use crate::ids::NodeId;
 use crate::layout::Layout;

@@ -10,7 +10,8 @@ use serde::{Deserialize, Serialize};
 
 use super::error::FormatError;
 use super::plan::{IdSource, Plan, PlannedFile};
-use super::request::{CheckedRequest, Quorum};
+use super::quorum::QuorumMode;
+use super::request::CheckedRequest;
 use crate::exit_code::ExitCode;
 use crate::features::{Feature, MetadataVersion};
 use crate::filesystem::{Durability, Owner, Readers};
@@ -94,20 +95,6 @@ pub enum RunResult {
     Refused,
     /// An operation failed, or another process interfered.
     Failed,
-}
-
-/// The kind of a node's quorum (KIP-853).
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum QuorumMode {
-    /// A static quorum, from the broker's configuration.
-    Static,
-    /// `--standalone`.
-    Standalone,
-    /// `--initial-controllers`.
-    InitialControllers,
-    /// `--no-initial-controllers`.
-    NoInitialControllers,
 }
 
 /// A summary of the bootstrap records that a run writes.
@@ -257,12 +244,7 @@ impl Report {
             cluster_id_text: None,
             cluster_id_source: None,
             layout: request.layout(),
-            quorum: match request.quorum() {
-                Quorum::Static => QuorumMode::Static,
-                Quorum::Standalone(_) => QuorumMode::Standalone,
-                Quorum::InitialControllers(_) => QuorumMode::InitialControllers,
-                Quorum::NoInitialControllers => QuorumMode::NoInitialControllers,
-            },
+            quorum: request.quorum().mode(),
             metadata_version: request.features().metadata_version(),
             kraft_version: request.features().kraft_version(),
             features: BTreeMap::new(),

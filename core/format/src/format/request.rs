@@ -7,13 +7,14 @@ use alloc::vec::Vec;
 use super::caller_records;
 use super::deferred::{Deferred, NeededFor};
 use super::error::FormatError;
+use super::quorum::Quorum;
 use super::seed::Seed;
 use crate::features::{
     self, Feature, FeatureError, FeatureSettings, FinalizedFeatures, MetadataVersion, QuorumKind,
 };
 use crate::ids::{DirectoryId, GivenClusterId, InvalidDirectoryId, NodeId};
 use crate::layout::{DirectoryKind, Layout};
-use crate::log_directories::Nesting;
+use crate::log_directories::{Nesting, Survey};
 use crate::records::{FeatureLevel, MetadataRecord};
 use crate::voters::reachability::Destination;
 use crate::voters::{Endpoint, ListenerName, Voter, VoterSet};
@@ -187,8 +188,6 @@ pub struct CheckedRequest {
     pub(super) phase: Phase,
     pub(super) role: ConfiguredRole,
     pub(super) bootstrap_servers: BootstrapServers,
-    /// Whether the metadata log has this node as its only voter, if the log was read.
-    pub(super) is_only_voter_in_log: Option<bool>,
     /// True if an earlier `--initial-controllers` had other voters than the last one.
     pub(super) has_overridden_voters: bool,
     /// True if `--replaced-nodes` lists the node when the run begins.
@@ -197,19 +196,6 @@ pub struct CheckedRequest {
     pub(super) seed: Seed,
     /// False if the plan leaves out the credentials, for a run that never writes.
     pub(super) derives_keys: bool,
-}
-
-/// The kind of quorum.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Quorum {
-    /// A static quorum, from the broker's configuration: kraft.version is 0.
-    Static,
-    /// The node is the only voter, at this endpoint.
-    Standalone(Endpoint),
-    /// These are the first voters.
-    InitialControllers(VoterSet),
-    /// The node joins a quorum later. The first voters of that quorum are not known.
-    NoInitialControllers,
 }
 
 impl CheckedRequest {
@@ -281,8 +267,8 @@ impl CheckedRequest {
 
     /// Returns whether the best available evidence says that no other node has a vote. The log outranks
     /// the command, which may be that of a quorum that has since grown or shrunk.
-    pub(super) fn seems_only_voter(&self) -> bool {
-        self.is_only_voter_in_log.unwrap_or_else(|| {
+    pub(super) fn seems_only_voter(&self, survey: &Survey) -> bool {
+        survey.is_only_voter_in_log.unwrap_or_else(|| {
             self.is_sole_voter()
                 || self.phase == Phase::Joins(TypedVoters::OnlyItself)
                 || self.bootstrap_servers == BootstrapServers::OnlyItself
@@ -311,11 +297,14 @@ impl CheckedRequest {
     }
 
     /// Returns the evidence that the metadata log will hold SCRAM keys.
-    pub(super) fn scram_use(&self) -> ScramUse {
+    pub(super) fn scram_use(&self, survey: &Survey) -> ScramUse {
         if self.seed.holds_credentials() {
             ScramUse::Typed
-        } else {
+        } else if survey.sets_modes {
             self.scram
+        } else {
+            // Without its mode, an empty metadata log would protect nothing, and look like a lost one.
+            ScramUse::NotSeen
         }
     }
 

@@ -5,8 +5,9 @@ use alloc::vec::Vec;
 
 use super::deferred::{Deferred, NeededFor};
 use super::error::FormatError;
+use super::quorum::Quorum;
 use super::request::{
-    BootstrapServers, CheckedRequest, ConfiguredRole, KafkaSupport, Phase, Quorum, ScramUse,
+    BootstrapServers, CheckedRequest, ConfiguredRole, KafkaSupport, Phase, ScramUse,
     resolve_features,
 };
 use super::seed::Seed;
@@ -352,7 +353,6 @@ impl RawSettings {
             phase: Phase::Founding,
             role: self.role,
             bootstrap_servers: self.bootstrap_servers,
-            is_only_voter_in_log: None,
             has_overridden_voters,
             is_replaced: false,
             scram: self.scram,

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use krabka_format_command::format::Prepared;
 use krabka_format_formatter::filesystem::{Filesystem as _, Identity, Owner};
+use krabka_format_formatter::internal::binder::Prepared;
 use krabka_format_formatter::meta_properties::FILE_NAME;
 use krabka_format_native::NativeFilesystem;
 use zeroize::Zeroizing;

@@ -1,9 +1,10 @@
 //! Matches a command line against the flags of `format`, and those of the other commands.
 
 use clap::{Arg, ArgMatches, Command};
+use krabka_format_formatter::internal::binder::check_values;
 use krabka_format_formatter::internal::flags::Flag;
 
-use super::values::{Values, describe_mistake};
+use super::syntax::{OwnSyntax, describe_mistake};
 use super::{flags, help};
 use crate::names;
 use crate::system::Inputs;
@@ -92,9 +93,12 @@ pub fn matches(
             && let Ok(partial) = flags::command()
                 .ignore_errors(true)
                 .try_get_matches_from(&words)
-            && let Err(usage) = Values::new(&partial, inputs, false).typed()
+            && let Err(text) = check_values(&OwnSyntax {
+                matches: &partial,
+                inputs,
+            })
         {
-            return usage;
+            return Usage::bare(text);
         }
         let mistake = || describe_mistake(inputs);
         let mistake = (!may_name_another_command(inputs)).then(mistake).flatten();

@@ -1,12 +1,13 @@
 //! Builds clap's parser for the flags of `format`, which are at the top level of the command line.
-//! `values.rs` parses most values.
+//! The core parses their values.
 
-use clap::{Arg, ArgAction, ArgGroup, Command, value_parser};
-use krabka_format_formatter::ids::{DirectoryId, NodeId};
+use std::convert::Infallible;
+
+use clap::{Arg, ArgAction, ArgGroup, Command};
 use krabka_format_formatter::internal::flags::{Flag, Value};
+use zeroize::Zeroizing;
 
 use super::help;
-use super::secret::SecretText;
 
 /// The group of the flags that exclude each other.
 const QUORUM_GROUP: &str = "quorum";
@@ -40,35 +41,16 @@ fn to_arg(flag: Flag) -> Arg {
     let arg = arg.allow_hyphen_values(flag.allows_leading_hyphen());
     match flag {
         Flag::KafkaVersion => arg.conflicts_with(Flag::KrabkaVersion.id()),
-        Flag::LogDir => arg.required(true),
-        Flag::NodeId => arg.required(true).value_parser(parse_node_id),
-        Flag::DirectoryId => arg.value_parser(DirectoryId::parse_given),
+        Flag::LogDir | Flag::NodeId => arg.required(true),
         Flag::Standalone => arg
             .group(QUORUM_GROUP)
             .requires(Flag::ControllerListener.id()),
         Flag::InitialControllers | Flag::NoInitialControllers => arg.group(QUORUM_GROUP),
-        Flag::AddScram => arg.value_parser(value_parser!(SecretText)),
-        Flag::Ignore => arg.value_delimiter(','),
+        // The copy that clap keeps of a credential is overwritten when it is dropped.
+        Flag::AddScram => {
+            arg.value_parser(|text: &str| Ok::<_, Infallible>(Zeroizing::new(text.to_owned())))
+        }
         Flag::Sandbox | Flag::Codes => arg.global(true),
         _ => arg,
     }
-}
-
-/// A node id below zero, as it was given.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct NegativeNumber(pub(crate) i128);
-
-/// Parses a node id. A negative id is accepted here. It is refused with Kafka's message after
-/// the rest of the command line was parsed.
-pub(super) fn parse_node_id(text: &str) -> Result<Result<NodeId, NegativeNumber>, String> {
-    let range = "it must be a whole number from 0 to 2147483647";
-    // krabka's formatter accepts blanks around the id, as a file or a template may leave them.
-    let number: i128 = text.trim().parse().map_err(|_| range.to_owned())?;
-    if number < 0 {
-        return Ok(Err(NegativeNumber(number)));
-    }
-    let id = i32::try_from(number)
-        .ok()
-        .and_then(|id| NodeId::new(id).ok());
-    id.map(Ok).ok_or_else(|| range.to_owned())
 }

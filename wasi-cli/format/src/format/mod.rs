@@ -1,30 +1,23 @@
 //! `krabka-format [format]`: formats log directories.
 
 mod arguments;
-pub mod directories;
 mod flags;
-pub mod found_until;
 mod help;
-mod kafka_version;
 mod parsed;
-mod prepare;
-mod secret;
-mod values;
+mod syntax;
 
 use krabka_format_formatter::ExitCode;
-use krabka_format_formatter::format::{Event, FailedRun, QuorumSettings, Report};
-use krabka_format_formatter::internal::diagnostics::Diagnostic;
-use krabka_format_formatter::internal::features::FeatureError;
+use krabka_format_formatter::format::{Event, FailedRun, Report};
+use krabka_format_formatter::internal::binder::{PlatformWithFiles, Prepared, bind, hints};
 use krabka_format_formatter::internal::format::{
-    ConfiguredRole, FormatError, note_on_later_krabka, note_on_refusal, note_on_refused_text,
-    note_on_syntax, run_checked,
+    ConfiguredRole, FormatError, note_on_later_krabka, run_checked,
 };
 use krabka_format_formatter::records::MetadataRecord;
 
 use crate::console::{Console, Stdout, Styled};
 use crate::exit::{Ended, finish, finish_with_format_error, print_usage};
 use crate::render;
-use crate::system::{Inputs, MAX_INPUT_BYTES, System};
+use crate::system::{Inputs, System};
 use crate::usage::Usage;
 use crate::usage::tips::Program;
 use arguments::for_init;
@@ -33,7 +26,6 @@ pub use arguments::{
     GlobalFlags, PIPE_HELP_WIDTH, command, format_only_command, matches, may_name_another_command,
 };
 pub use parsed::ParsedFormat;
-pub use prepare::{Prepared, has_meta_properties, prepare};
 
 /// Parses a command line without knowing the flags of other commands. Returns `None` if it
 /// names another command.
@@ -59,6 +51,17 @@ pub fn parse_as(program: Program, inputs: &Inputs) -> Result<Option<ParsedFormat
     formats
         .then(|| ParsedFormat::new(&matches, inputs))
         .transpose()
+}
+
+/// Binds the arguments to the node that they describe.
+///
+/// # Errors
+/// The first invalid value that is not deferred.
+pub fn prepare(
+    parsed: &ParsedFormat,
+    platform: &dyn PlatformWithFiles,
+) -> Result<Prepared, FormatError> {
+    bind(&parsed.arguments, &parsed.settings, platform)
 }
 
 /// Validates the arguments, formats the log directories, and prints the result.
@@ -176,13 +179,13 @@ pub fn report_invalid_arguments(
     console: &mut dyn Console,
 ) -> ExitCode {
     if let FormatError::Argument { .. } = error
-        && let Some(invalid) = parsed.invalid_arguments.first()
+        && let Some(invalid) = parsed.arguments.invalid.first()
     {
         let json = parsed.json;
         return print_usage(
             &Usage {
                 json,
-                ..invalid.usage.clone()
+                ..Usage::bare(&invalid.text)
             },
             console,
         );
@@ -190,8 +193,7 @@ pub fn report_invalid_arguments(
     if parsed.json {
         console.print(&render::refused_json(error.code(), error.to_string()));
     }
-    let value_note = note_on_refusal(&parsed.settings, error).into_iter();
-    for note in value_note.chain(hint(parsed, error)) {
+    for note in hints(&parsed.arguments, &parsed.settings, error) {
         console.print(&render::line_of(&note));
     }
     let exit_code = finish_with_format_error(error, console);
@@ -199,24 +201,4 @@ pub fn report_invalid_arguments(
         console.print(&render::line_of(&note));
     }
     exit_code
-}
-
-/// Returns a note on what is wrong with a refused value, if the error does not show it.
-pub fn hint(parsed: &ParsedFormat, error: &FormatError) -> Option<Diagnostic> {
-    let index = |number: &usize| number.saturating_sub(1);
-    let settings = &parsed.settings;
-    let refused_text = match (error, &settings.quorum) {
-        (FormatError::Scram { number, .. }, _) => parsed
-            .scram
-            .get(index(number))
-            .map(secret::SecretText::reveal),
-        (FormatError::Acl { number, .. }, _) => parsed.acls.get(index(number)).map(String::as_str),
-        (FormatError::Voters(_), QuorumSettings::InitialControllers(list)) => Some(list.as_str()),
-        (FormatError::Feature(FeatureError::UnknownRelease { given, .. }), _) => {
-            Some(given.as_str())
-        }
-        _ => None,
-    };
-    let text_note = refused_text.and_then(note_on_refused_text);
-    text_note.or_else(|| note_on_syntax(error, MAX_INPUT_BYTES))
 }

@@ -7,10 +7,8 @@ use krabka_format_formatter::filesystem::{
     ErrorKind, Fault, Filesystem, Identity, Opened, Operation, Owner, ReadFile, UnmountedVolume,
     Volume, nearest,
 };
-use krabka_format_formatter::internal::filesystem::{clean, join_all};
-use krabka_format_os::{
-    HOST_EXPOSED_FILE, HOST_WINDOWS_PATHS, InputFiles, OpenFile, fault, read_bounded,
-};
+use krabka_format_formatter::internal::filesystem::{InputFiles, clean, join_all};
+use krabka_format_os::{HOST_EXPOSED_FILE, HOST_WINDOWS_PATHS, OpenFile, fault, read_bounded};
 use rustix::fs::{AtFlags, FileType, Mode, OFlags, fstat, openat, statat};
 use rustix::io::Errno;
 

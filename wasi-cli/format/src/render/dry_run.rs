@@ -60,8 +60,8 @@ pub(super) fn lines(report: &Report) -> Vec<Line> {
 fn quorum(report: &Report) -> String {
     let mode = match report.quorum {
         QuorumMode::Static => "static",
-        QuorumMode::Standalone => "dynamic, standalone",
-        QuorumMode::InitialControllers => "dynamic, initial controllers",
+        QuorumMode::Standalone(()) => "dynamic, standalone",
+        QuorumMode::InitialControllers(()) => "dynamic, initial controllers",
         QuorumMode::NoInitialControllers => "dynamic, no initial controllers",
     };
     format!("Quorum: {mode} (kraft.version {})", report.kraft_version)

@@ -11,12 +11,14 @@ use std::fmt::Display;
 use clap::Command;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::internal::binder::{first_paragraph, invalid_value};
+use krabka_format_formatter::internal::flags::secrets;
+use krabka_format_formatter::internal::flags::secrets::HiddenArgument;
 use krabka_format_formatter::internal::mask::HIDDEN;
 use krabka_format_formatter::internal::pasted::{self, Artifact, NamedCharacter};
-use krabka_format_formatter::internal::shown::{NOT_SHOWN, Refused, Shown};
+use krabka_format_formatter::internal::shown::{NOT_SHOWN, Shown};
 
 use crate::names;
-use crate::secret_arguments::{self, HiddenArgument};
 use crate::system::Inputs;
 use tips::{Program, context_text};
 
@@ -47,7 +49,7 @@ impl Inputs {
 
     /// Returns whether any argument may be a secret, or a part of one.
     pub(crate) fn may_contain_secret(&self) -> bool {
-        secret_arguments::may_contain_secret(&self.typed_words())
+        secrets::may_contain_secret(&self.typed_words())
     }
 
     /// Returns whether a text that clap has rejected may be a secret, or a piece of one.
@@ -57,7 +59,7 @@ impl Inputs {
         if rejected.is_some_and(|text| text.starts_with(HIDDEN)) {
             return true;
         }
-        let Some(first_secret) = secret_arguments::first_secret(&words) else {
+        let Some(first_secret) = secrets::first_secret(&words) else {
             return false;
         };
         // clap takes a short flag out of the middle of a word, so only a whole word is certain.
@@ -159,10 +161,7 @@ impl Usage {
     /// Creates the usage error for a value that clap accepted, but a later check refuses. The
     /// message has the words of clap's own error for an invalid value.
     pub fn invalid_value(value: &str, flag: &str, cause: impl Display) -> Self {
-        Self::new(format!(
-            "invalid value '{}' for '{flag}': {cause}",
-            Refused(value)
-        ))
+        Self::new(invalid_value(value, flag, cause))
     }
 
     /// Returns false for the help and the version.
@@ -172,9 +171,7 @@ impl Usage {
 
     /// Returns the first paragraph, on one line. The other paragraphs may list flags.
     pub fn summary(&self) -> String {
-        let lines = self.text.lines().map(str::trim);
-        let first_paragraph: Vec<&str> = lines.take_while(|line| !line.is_empty()).collect();
-        first_paragraph.join(" ")
+        first_paragraph(&self.text)
     }
 
     /// Creates a usage error with this message.

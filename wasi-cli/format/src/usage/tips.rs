@@ -4,10 +4,10 @@ use std::ffi::OsString;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use krabka_format_formatter::internal::flags::Command;
+use krabka_format_formatter::internal::flags::secrets::check_split_credential;
 use krabka_format_formatter::internal::shown::Shown;
 
 use crate::names;
-use crate::secret_arguments::check_split_credential;
 use crate::system::Inputs;
 
 /// Flags that a format does not have, and what to type instead.

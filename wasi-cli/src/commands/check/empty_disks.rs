@@ -4,8 +4,8 @@ use krabka_format_config::properties::{Disks, StoredIds};
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem, Operation, ReadFile};
 use krabka_format_formatter::format::Platform;
 use krabka_format_formatter::ids::{Entropy, EntropyError};
+use krabka_format_formatter::internal::filesystem::InputFiles;
 use krabka_format_formatter::memory::MemoryFilesystem;
-use krabka_format_os::InputFiles;
 
 #[derive(Default)]
 pub(super) struct EmptyDisks<'a> {

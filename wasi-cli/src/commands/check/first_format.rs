@@ -3,27 +3,28 @@
 
 use krabka_format_check::format_command::{CheckedNode, FirstFormat, FirstRun};
 use krabka_format_check::source_mask::HiddenWords;
-use krabka_format_command::format::{self, ParsedFormat, Prepared};
+use krabka_format_command::format;
 use krabka_format_command::names;
 use krabka_format_command::system::Inputs;
 use krabka_format_command::usage::tips::Program;
 use krabka_format_config::properties::{
-    Dialect, Entry, FormatCommand, FormatFlags, Kafka, NoSources, NodeEnvironment, QuorumFlag,
-    ServerProperties,
+    Dialect, Entry, FormatCommand, Kafka, NoSources, NodeConfig, NodeEnvironment, ServerProperties,
 };
+use krabka_format_disks::drop_in::{Configuration, DropInFormat, Rejection};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::Event;
+use krabka_format_formatter::internal::binder::Prepared;
 use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place};
 use krabka_format_formatter::internal::features::KafkaRelease;
-use krabka_format_formatter::internal::flags::Flag;
-use krabka_format_formatter::internal::format::{FormatError, Run, ScramUse, plan_and_review};
+use krabka_format_formatter::internal::flags::{Flag, FormatArguments};
+use krabka_format_formatter::internal::format::{FormatError, Quorum, Run, plan_and_review};
 
 use super::empty_disks::EmptyDisks;
 use super::usage_errors;
 use crate::commands::configuration::kafka_version;
-use crate::commands::drop_in_format::{self, Configuration, DropInFormat};
-use crate::commands::drop_in_options;
+use crate::commands::dump::ConsoleProgress;
 use crate::kafka_arguments::parser::{self, Parsed};
+use crate::kafka_arguments::syntax::format_arguments;
 use crate::kafka_arguments::{Arguments, Command, required_message};
 
 /// Runs a command. `kafka` is the version of the check. No message has a secret.
@@ -89,9 +90,9 @@ fn run_with_flags(
         }
         Ok(None) | Err(_) => return Ok(None),
     };
-    let (mut disks, has_unknown_credentials) = assume_first_start(&mut parsed, format);
+    let mut disks = assume_first_start(&mut parsed.arguments, format);
     let prepared = format::prepare(&parsed, &disks).map_err(|error| refusal(&error))?;
-    let node = checked_node(prepared, has_unknown_credentials);
+    let node = checked_node(&prepared, &parsed.arguments);
     let prepared = for_planning(&node);
     let plan =
         |run: &mut Run<'_>, disks: &mut EmptyDisks<'_>| plan_and_review(run, disks).map(drop);
@@ -128,68 +129,45 @@ fn run_configured(
     kafka: &Kafka,
 ) -> Result<FirstRun, Diagnostic> {
     let mut kafka = kafka_of(format, arguments, kafka)?;
-    let cluster_id = arguments.get(Flag::ClusterId);
-    let flags = drop_in_options::flags(arguments, cluster_id);
+    let mut given = format_arguments(arguments, inputs);
+    let mut disks = assume_first_start(&mut given, format);
     let file = configuration(format, arguments, kafka.dialect)?;
     let lacks_config = file.is_none();
-    let file = file.unwrap_or_else(|| placeholder_configuration(&flags, kafka.dialect));
-    let no_disks = &EmptyDisks::default();
+    if lacks_config && given.cluster_id.is_none() {
+        // The unknown node may be a sole voter, which needs none.
+        given.cluster_id = Flag::ClusterId.placeholder().map(String::from);
+    }
+    let file = file.unwrap_or_else(|| placeholder_configuration(&given, kafka.dialect));
     let mut configuration =
-        Configuration::new(file, Vec::new(), &NodeEnvironment::default(), no_disks);
-    let notes = configuration.notes();
-    let config = configuration.parsed.config.clone().map_err(|mut refusal| {
-        // A byte order mark, for example, may explain the refusal.
-        for note in &notes {
-            refusal.set_text(format!(
-                "{}. {}",
-                refusal.text().trim_end_matches('.'),
-                note
-            ));
-        }
-        refusal
-    })?;
+        Configuration::new(file, Vec::new(), &NodeEnvironment::default(), &disks);
+    let config = configuration.parsed.config.as_ref().ok();
     // The real command would detect the Kafka that is installed on its node.
     let lacks_version = kafka.unknown_version().is_none()
-        && FormatCommand::new(flags.clone(), &kafka, no_disks).lacks_release(Some(&config));
+        && FormatCommand::new(&given, &kafka, &disks).lacks_release(config);
     if lacks_version {
         kafka = Kafka::new(Ok(Dialect::new(KafkaRelease::LATEST, None)));
     }
-    let command = FormatCommand::new(flags, &kafka, no_disks);
-    if cluster_id.is_none()
-        && !lacks_config
-        && !drop_in_options::may_omit_cluster_id(arguments, &command, Some(&config))
-    {
-        return Err(Diagnostic::new(
-            Code::Usage,
-            required_message(Flag::ClusterId),
-        ));
-    }
-    let settings = command.choose(&config)?.settings;
-    let mut parsed = drop_in_options::invocation(settings, arguments, inputs)?;
-    let (mut disks, has_unknown_credentials) = assume_first_start(&mut parsed, format);
-    let prepared = drop_in_format::validate(&parsed, &command, &config, &disks)?;
-    let mut node = checked_node(prepared, has_unknown_credentials);
-    node.is_static_voter = config.is_static_voter();
+    let command = FormatCommand::new(&given, &kafka, &disks);
+    let mut bound = DropInFormat::bind(&command, &configuration, None, &disks)
+        .map_err(|rejection| describe(rejection, &configuration))?;
+    let mut node = checked_node(&bound.prepared, &given);
+    node.is_static_voter = config.is_some_and(NodeConfig::is_static_voter);
+    bound.prepared = for_planning(&node);
 
     // `doctor` would compare the configuration with the stored keys, which this plan lacks.
     let mut config_findings = Vec::new();
     if let Some(review) = &mut configuration.review {
-        let joins = arguments.has(Flag::NoInitialControllers);
+        let joins = given.quorum == Quorum::NoInitialControllers;
         review.judge_format(&node.bootstrap(), joins, &Place::Defaults);
         config_findings.clone_from(&review.findings);
     }
-    let mut prepared = for_planning(&node);
-    prepared.options.notes.extend(notes);
-    let planned = DropInFormat {
-        prepared: &prepared,
-        configuration,
-        kafka: &kafka,
-        installation_note: &|_, _| None,
-    };
     let plan = |run: &mut Run<'_>, disks: &mut EmptyDisks<'_>| {
-        planned.plan(run, disks, &mut Vec::new()).map(drop)
+        let progress = &mut ConsoleProgress(&mut Vec::new());
+        bound
+            .plan(run, configuration, &kafka, disks, progress)
+            .map(drop)
     };
-    let mut run = conclude(node, &prepared, &mut disks, plan)?;
+    let mut run = conclude(node, &bound.prepared, &mut disks, plan)?;
     let is_about_config = |code| {
         config_findings
             .iter()
@@ -197,7 +175,7 @@ fn run_configured(
             .any(|it| it == code)
     };
     // `doctor` predicts the failure that an error of the configuration already names.
-    let has_error = config_findings.iter().any(|it| it.is_fatal());
+    let has_error = config_findings.iter().any(Diagnostic::is_fatal);
     let is_own = |code: Code| code.is_note() || !has_error || run.refused_for.contains(&code);
     run.notes
         .retain(|note| !is_about_config(note.code()) && is_own(note.code()));
@@ -207,6 +185,20 @@ fn run_configured(
         lacks_version,
         ..run
     })
+}
+
+fn describe(rejection: Rejection, configuration: &Configuration) -> Diagnostic {
+    match rejection {
+        Rejection::NoClusterId => Diagnostic::new(Code::Usage, required_message(Flag::ClusterId)),
+        Rejection::Arguments(error) => error,
+        Rejection::Node(mut error) => {
+            // A byte order mark, for example, may explain the refusal.
+            for note in &configuration.notes {
+                error.set_text(format!("{}. {note}", error.text().trim_end_matches('.')));
+            }
+            error
+        }
+    }
 }
 
 /// Returns the Kafka of the command's flag, of its image, or else of the check.
@@ -243,16 +235,14 @@ fn configuration<'a>(
 
 /// Returns a node that suits the flags, so that only a flag that no node accepts is refused.
 fn placeholder_configuration(
-    flags: &FormatFlags<'_>,
+    flags: &FormatArguments,
     dialect: Dialect,
 ) -> ServerProperties<'static> {
-    let is_dynamic =
-        dialect.release.has_dynamic_quorum() && !flags.features.contains(&"kraft.version=0");
+    let is_dynamic = dialect.release.has_dynamic_quorum()
+        && !flags.features.iter().any(|it| it == "kraft.version=0");
     let (roles, listeners) = match flags.quorum {
-        QuorumFlag::Absent | QuorumFlag::NoInitialControllers => {
-            ("broker", "PLAINTEXT://unknown:9092")
-        }
-        QuorumFlag::Standalone | QuorumFlag::InitialControllers(_) => {
+        Quorum::Static | Quorum::NoInitialControllers => ("broker", "PLAINTEXT://unknown:9092"),
+        Quorum::Standalone(()) | Quorum::InitialControllers(()) => {
             ("controller", "CONTROLLER://unknown:9093")
         }
     };
@@ -284,33 +274,28 @@ fn placeholder_configuration(
     )
 }
 
-/// Makes a command that of the cluster's first start. Returns its machine, and whether it has
-/// credentials that the check cannot read.
-fn assume_first_start<'a>(
-    parsed: &mut ParsedFormat,
-    format: &FirstFormat<'a>,
-) -> (EmptyDisks<'a>, bool) {
+/// Makes a command that of the cluster's first start, and returns its machine.
+fn assume_first_start<'a>(given: &mut FormatArguments, format: &FirstFormat<'a>) -> EmptyDisks<'a> {
     let mut disks = EmptyDisks::default();
     disks.credentials =
-        (parsed.scram_file.as_deref()).and_then(|path| format.files.credentials(path));
-    let unread_file = parsed.scram_file.take_if(|_| disks.credentials.is_none());
-    let has_unknown_credentials = format.has_unknown_credentials || unread_file.is_some();
-    if has_unknown_credentials {
-        parsed.settings.scram = ScramUse::Typed;
-    }
+        (given.credentials_file.as_deref()).and_then(|path| format.files.credentials(path));
+    let unread_file = given
+        .credentials_file
+        .take_if(|_| disks.credentials.is_none());
+    given.has_unknown_credentials = format.has_unknown_credentials || unread_file.is_some();
     // With a deadline, the clock decides whether a node counts as replaced.
-    let options = &mut parsed.options;
+    let options = &mut given.options;
     options.replaced_nodes_until_ms.clear();
     (options.replaced_nodes).take_if(|_| options.found_until_ms.is_some());
-    (disks, has_unknown_credentials)
+    disks
 }
 
-fn checked_node(prepared: Prepared, has_unknown_credentials: bool) -> CheckedNode {
+fn checked_node(prepared: &Prepared, given: &FormatArguments) -> CheckedNode {
     CheckedNode {
         line: 1,
-        request: prepared.request,
-        has_unknown_credentials,
-        options: prepared.options,
+        request: prepared.request.clone(),
+        has_unknown_credentials: given.has_unknown_credentials,
+        options: prepared.options.clone(),
         is_static_voter: false,
         name: None,
     }

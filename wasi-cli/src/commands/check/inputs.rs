@@ -6,13 +6,13 @@ use std::collections::BTreeSet;
 use krabka_format_check::discovery::{Inputs, MAX_FILE_BYTES};
 use krabka_format_check::format_command::{FirstFormat, FirstRun, Formatter};
 use krabka_format_check::report::Checked;
-use krabka_format_command::argument_mistakes::KnownFlags;
-use krabka_format_command::system::MAX_INPUT_BYTES;
 use krabka_format_config::properties::{Kafka, Sources};
 use krabka_format_disks::doctor::is_server_log;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem};
 use krabka_format_formatter::internal::diagnostics::Diagnostic;
+use krabka_format_formatter::internal::filesystem::MAX_INPUT_BYTES;
 use krabka_format_formatter::internal::flags::Command;
+use krabka_format_formatter::internal::flags::mistakes::KnownFlags;
 use krabka_format_os::HOST_WINDOWS_PATHS;
 
 use super::first_format;

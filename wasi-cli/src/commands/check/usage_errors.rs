@@ -3,9 +3,9 @@
 //! The real arguments decide whether the command is valid. Secrets are masked only in the message.
 
 use krabka_format_check::source_mask::{HiddenWords, masked_arguments};
-use krabka_format_command::argument_mistakes::KnownFlags;
-use krabka_format_command::secret_arguments::check_split_credential;
 use krabka_format_formatter::internal::diagnostics::Diagnostic;
+use krabka_format_formatter::internal::flags::mistakes::KnownFlags;
+use krabka_format_formatter::internal::flags::secrets::check_split_credential;
 use krabka_format_formatter::internal::pasted::{Artifact, invisible_character, stray_character};
 use zeroize::Zeroizing;
 

@@ -3,11 +3,12 @@
 use std::ffi::OsString;
 
 use krabka_format_command::console::Console;
-use krabka_format_command::system::{Inputs, MAX_INPUT_BYTES, System};
+use krabka_format_command::system::{Inputs, System};
 use krabka_format_config::properties::Sources;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_formatter::format::Failure;
 use krabka_format_formatter::internal::diagnostics::Diagnostic;
+use krabka_format_formatter::internal::filesystem::MAX_INPUT_BYTES;
 use krabka_format_formatter::internal::format::RefusedRun;
 use krabka_format_formatter::internal::json::with_exit_code;
 use krabka_format_formatter::{Code, ExitCode};

@@ -1,6 +1,5 @@
 //! Loads a node's configuration from `server.properties` or the environment.
 
-use krabka_format_command::system::MAX_INPUT_BYTES;
 use krabka_format_config::mask::Masked;
 use krabka_format_config::properties::{
     Dialect, Entry, JAVA_OPTIONS, NodeConfig, NodeEnvironment, ParsedConfig, Review,
@@ -9,6 +8,7 @@ use krabka_format_config::properties::{
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault};
 use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place};
+use krabka_format_formatter::internal::filesystem::MAX_INPUT_BYTES;
 use krabka_format_formatter::internal::shown::Shown;
 use zeroize::Zeroizing;
 

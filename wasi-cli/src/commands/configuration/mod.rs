@@ -9,4 +9,3 @@ pub(crate) mod load;
 pub(crate) use arguments::{ConfigurationArguments, NodeOptions};
 pub use context::Variables;
 pub(crate) use context::{CommandContext, HOST_KAFKA_VERSION, Syntax, variable};
-pub(crate) mod doctor_options;

@@ -19,7 +19,7 @@ use crate::render;
 
 pub(crate) use arguments::DumpArguments;
 pub use invocation::DumpInvocation;
-pub(crate) use print::Printer;
+pub(crate) use print::{ConsoleProgress, Printer};
 
 /// Reads the files and directories in their order, and returns the exit code. If a
 /// file or a directory cannot be read, reports this and continues with the next path.

@@ -3,6 +3,7 @@
 use std::mem;
 
 use krabka_format_command::console::{Console, Stdout};
+use krabka_format_disks::drop_in::Progress;
 use krabka_format_disks::dump::{Output, Verdict, Verified};
 use krabka_format_formatter::format::Platform;
 use krabka_format_formatter::internal::shown::Shown;
@@ -39,6 +40,15 @@ pub(crate) struct Printer<'a> {
     is_on_screen: bool,
     /// The file position at which the clock was last checked.
     last_clock_check: u64,
+}
+
+/// Shows the progress of a format's long reads on a console.
+pub(crate) struct ConsoleProgress<'a>(pub(crate) &'a mut dyn Console);
+
+impl Progress for ConsoleProgress<'_> {
+    fn output<'a>(&'a mut self, clock: &'a dyn Platform) -> Box<dyn Output + 'a> {
+        Box::new(Printer::new(clock, self.0))
+    }
 }
 
 impl<'a> Printer<'a> {

@@ -1,46 +1,12 @@
 //! The inputs of `kafka-storage format`, apart from the configuration.
 
 use alloc::string::String;
-use alloc::vec::Vec;
 
 use krabka_format_formatter::features::MetadataVersion;
 use krabka_format_formatter::internal::features::KafkaRelease;
+use krabka_format_formatter::internal::flags::FormatArguments;
 
 use crate::properties::release::Kafka;
-
-/// The flag that chooses the initial controllers. The three flags are mutually exclusive.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum QuorumFlag<'a> {
-    /// None of the flags.
-    #[default]
-    Absent,
-    /// `--standalone`.
-    Standalone,
-    /// `--initial-controllers`, with its value.
-    InitialControllers(&'a str),
-    /// `--no-initial-controllers`.
-    NoInitialControllers,
-}
-
-/// The flags that Kafka's own `format` has, as typed.
-#[derive(Debug, Clone, Default)]
-pub struct FormatFlags<'a> {
-    /// `--cluster-id`.
-    pub cluster_id: &'a str,
-    /// `--release-version`.
-    pub release: Option<&'a str>,
-    /// Each `--feature`.
-    pub features: Vec<&'a str>,
-    /// The flag of the quorum.
-    pub quorum: QuorumFlag<'a>,
-    /// `--ignore-formatted`.
-    pub ignore_formatted: bool,
-    /// True if there is an `--add-scram`.
-    pub adds_scram: bool,
-    /// True if there is no `--cluster-id`, so that the stored id is kept, or a new one is
-    /// generated. Only [a sole voter](FormatCommand::is_sole_voter) may omit the flag.
-    pub omits_cluster_id: bool,
-}
 
 /// The ids in the `meta.properties` of a formatted directory.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -63,7 +29,7 @@ pub trait Disks {
 /// One call of `kafka-storage format`.
 #[derive(derive_more::Debug)]
 pub struct FormatCommand<'a> {
-    pub(super) flags: FormatFlags<'a>,
+    pub arguments: &'a FormatArguments,
     pub(super) kafka: &'a Kafka,
     #[debug(skip)]
     pub(super) disks: &'a dyn Disks,
@@ -71,9 +37,9 @@ pub struct FormatCommand<'a> {
 
 impl<'a> FormatCommand<'a> {
     /// Creates a command that behaves like `kafka-storage format` of this Kafka version.
-    pub fn new(flags: FormatFlags<'a>, kafka: &'a Kafka, disks: &'a dyn Disks) -> Self {
+    pub fn new(arguments: &'a FormatArguments, kafka: &'a Kafka, disks: &'a dyn Disks) -> Self {
         Self {
-            flags,
+            arguments,
             kafka,
             disks,
         }

@@ -4,8 +4,6 @@ use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare
 use krabka_format_formatter::internal::features::{FinalizedFeatures, KafkaVersionError};
 use krabka_format_formatter::internal::shown::Refused;
 
-use super::levels::several_directories;
-use super::settings::cluster_id_malformed;
 use crate::properties::dialect::Dialect;
 use crate::properties::node::NodeConfig;
 use crate::rule::StaticText;
@@ -33,6 +31,25 @@ declare_rules! {
         message: "--kafka-version is {named}, but the installed jars are those of Kafka \
                   {installed}, which does not start with {level}.",
         help: "Pass --kafka-version {installed}, or upgrade Kafka first.",
+    }
+
+    fn several_directories(version: Detail<'_>, first: StaticText) {
+        name: "command/several-directories",
+        code: Usage,
+        check: Error,
+        message: "Invalid configuration for metadata version: requirement failed: Multiple log \
+            directories (aka JBOD) are not supported in the current MetadataVersion {version}. \
+            Need {first} or higher",
+        advice: "Choose a newer --release-version, or give the new node one log directory.",
+    }
+
+    fn cluster_id_malformed(id: Detail<'_>, why: Detail<'_>) {
+        name: "command/cluster-id-malformed",
+        code: Usage,
+        check: Error,
+        message: "Cluster ID string {id} does not appear to be a valid UUID: {why}",
+        advice: "Use the id in the cluster's meta.properties. For a new cluster, run krabka-format \
+                 random-uuid.",
     }
 
     fn only_static_quorum(release: StaticText) {

@@ -13,19 +13,8 @@ use super::command::FormatCommand;
 use super::kafka_version;
 use crate::properties::dialect::Dialect;
 use crate::properties::node::NodeConfig;
-use crate::rule::StaticText;
 
 declare_rules! {
-    pub(super) fn several_directories(version: Detail<'_>, first: StaticText) {
-        name: "command/several-directories",
-        code: Usage,
-        check: Error,
-        message: "Invalid configuration for metadata version: requirement failed: Multiple log \
-            directories (aka JBOD) are not supported in the current MetadataVersion {version}. \
-            Need {first} or higher",
-        advice: "Choose a newer --release-version, or give the new node one log directory.",
-    }
-
     fn feature_unsupported(name: Detail<'_>, supported: &str) {
         name: "command/feature-unsupported",
         code: UnknownFeature,

@@ -9,5 +9,5 @@ pub(crate) mod settings;
 #[cfg(test)]
 mod tests;
 
-pub use command::{Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
+pub use command::{Disks, FormatCommand, StoredIds};
 pub use settings::Chosen;

@@ -34,7 +34,7 @@ impl FormatCommand<'_> {
     /// Returns settings that only verify the directories and their ids, and write no metadata.
     /// Returns `None` unless this is a rerun with `--ignore-formatted`.
     pub fn identity_settings(&self, storage: &Storage) -> Option<RawSettings> {
-        if storage.is_legacy || !self.flags.ignore_formatted {
+        if storage.is_legacy || !self.arguments.ignore_formatted {
             return None;
         }
         let stored = self.disks.ids(&storage.metadata_log_dir)?;
@@ -48,10 +48,13 @@ impl FormatCommand<'_> {
             (stored.cluster_id?, stored_node_id)
         } else {
             let node_id = storage.node_id.unwrap_or(stored_node_id);
-            (self.flags.cluster_id.into(), node_id)
+            (
+                self.arguments.cluster_id.clone().unwrap_or_default(),
+                node_id,
+            )
         };
         let mut settings = storage.settings(node_id);
-        if !self.flags.omits_cluster_id {
+        if self.arguments.cluster_id.is_some() {
             settings.cluster_id = Some(GivenClusterId::as_typed(&cluster_id));
         }
         settings.ignore_formatted = true;
@@ -65,7 +68,7 @@ impl FormatCommand<'_> {
     /// (`StorageTool.formatCommand` before 3.7).
     fn ids_ignored_by_kafka(&self, storage: &Storage) -> Option<StoredIds> {
         let are_ignored = !self.kafka.dialect.compares_ids()
-            && self.flags.ignore_formatted
+            && self.arguments.ignore_formatted
             && storage.log_dirs.iter().all(|path| self.is_formatted(path));
         if !are_ignored {
             return None;

@@ -14,11 +14,11 @@ use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare
 use krabka_format_formatter::internal::features::{
     FeatureFlag, KafkaRelease, parse_feature_argument,
 };
-use krabka_format_formatter::internal::format::{KafkaSupport, RawSettings};
+use krabka_format_formatter::internal::format::{KafkaSupport, Quorum, RawSettings};
 use krabka_format_formatter::internal::voters::parse_initial_controllers;
 use krabka_format_formatter::voters::{ControllerListener, ListenerName};
 
-use super::command::{FormatCommand, QuorumFlag};
+use super::command::FormatCommand;
 use super::kafka_version;
 use crate::properties::dialect::Dialect;
 use crate::properties::node::NodeConfig;
@@ -69,15 +69,6 @@ declare_rules! {
         message: "Both --release-version and --feature were set. Only one of the two flags can be \
             set.",
         advice: "Remove either --release-version or --feature.",
-    }
-
-    pub(super) fn cluster_id_malformed(id: Detail<'_>, why: Detail<'_>) {
-        name: "command/cluster-id-malformed",
-        code: Usage,
-        check: Error,
-        message: "Cluster ID string {id} does not appear to be a valid UUID: {why}",
-        advice: "Use the id in the cluster's meta.properties. For a new cluster, run krabka-format \
-                 random-uuid.",
     }
 
     fn quorum_flag_missing() {
@@ -137,9 +128,12 @@ impl FormatCommand<'_> {
     pub fn choose(&self, config: &NodeConfig) -> Result<Chosen, Diagnostic> {
         self.refuse_unsupported_flags()?;
         let mut settings = config.settings();
-        settings.ignore_formatted = self.flags.ignore_formatted;
-        if !self.flags.omits_cluster_id {
-            settings.cluster_id = Some(self.kafka.dialect.cluster_id(self.flags.cluster_id)?);
+        settings.ignore_formatted = self.arguments.ignore_formatted;
+        if let Some((_, earlier)) = self.arguments.voter_lists.split_last() {
+            settings.earlier_voter_lists = earlier.into();
+        }
+        if let Some(id) = &self.arguments.cluster_id {
+            settings.cluster_id = Some(self.kafka.dialect.cluster_id(id)?);
         }
         let release = self.given_release(config)?;
         let features = self.given_features()?;
@@ -182,21 +176,34 @@ impl FormatCommand<'_> {
     pub fn is_sole_voter(&self, config: &NodeConfig) -> bool {
         let node_id = config.node_id.get();
         let is_alone_in_config = config.quorum.voters.keys().all(|id| *id == node_id);
-        let is_alone_in_flags = match self.flags.quorum {
-            QuorumFlag::Standalone => true,
-            QuorumFlag::InitialControllers(list) => {
-                let voters = parse_initial_controllers(list, &ListenerName::default());
+        let is_alone_in_flags = match self.arguments.quorum {
+            Quorum::Standalone(()) => true,
+            Quorum::InitialControllers(()) => {
+                let voters = parse_initial_controllers(self.voters(), &ListenerName::default());
                 voters.is_ok_and(|voters| voters.iter().all(|voter| voter.node_id == node_id))
             }
-            QuorumFlag::Absent | QuorumFlag::NoInitialControllers => config.quorum.is_static(),
+            Quorum::Static | Quorum::NoInitialControllers => config.quorum.is_static(),
         };
         config.roles.is_controller && is_alone_in_config && is_alone_in_flags
+    }
+
+    /// Returns whether other nodes have to agree on a cluster id that is not given. An invalid
+    /// configuration has its own error.
+    pub fn lacks_cluster_id(&self, config: Option<&NodeConfig>) -> bool {
+        let may_omit = self.arguments.kafka_version.is_some()
+            && config.is_none_or(|it| self.is_sole_voter(it));
+        self.arguments.cluster_id.is_none() && !may_omit
+    }
+
+    /// Returns the value of `--initial-controllers`. As in Kafka's tool, only the last one counts.
+    fn voters(&self) -> &str {
+        self.arguments.voter_lists.last().map_or("", String::as_str)
     }
 
     /// Returns whether a controller gets no voters from a flag or the file, and so would never be
     /// elected. Without a configuration, any node may be such a controller.
     pub fn lacks_quorum_flag(&self, config: Option<&NodeConfig>) -> bool {
-        self.flags.quorum == QuorumFlag::Absent
+        self.arguments.quorum == Quorum::Static
             && config.map_or(self.kafka.dialect.release.has_dynamic_quorum(), |config| {
                 config.roles.is_controller && !config.quorum.is_static()
             })
@@ -207,7 +214,7 @@ impl FormatCommand<'_> {
     pub fn lacks_release(&self, config: Option<&NodeConfig>) -> bool {
         let name = Feature::MetadataVersion.name();
         let has_level = self
-            .flags
+            .arguments
             .features
             .iter()
             .any(|level| level.starts_with(name));
@@ -215,7 +222,7 @@ impl FormatCommand<'_> {
             config.protocol_version.is_some() || self.default_version(config).is_ok()
         });
         self.kafka.why_not_known.is_some()
-            && self.flags.release.is_none()
+            && self.arguments.release.is_none()
             && !has_level
             && !node_has_version
     }
@@ -223,7 +230,7 @@ impl FormatCommand<'_> {
     /// Refuses flags that this Kafka version lacks. Its nodes cannot start with what the flags
     /// write.
     fn refuse_unsupported_flags(&self) -> Result<(), Diagnostic> {
-        let flags = &self.flags;
+        let flags = self.arguments;
         let dialect = self.kafka.dialect;
         let is_dynamic = dialect.release.has_dynamic_quorum();
         let require = |exists: bool, flag: &'static str| -> Result<(), Diagnostic> {
@@ -232,7 +239,7 @@ impl FormatCommand<'_> {
             }
             Err(flag_too_new(StaticText(flag), dialect.release.name()).into())
         };
-        if flags.adds_scram {
+        if !flags.credentials.is_empty() {
             require(dialect.tool().has_add_scram, "--add-scram")?;
         }
         if !flags.features.is_empty() {
@@ -242,10 +249,10 @@ impl FormatCommand<'_> {
             )?;
         }
         match flags.quorum {
-            QuorumFlag::Absent => {}
-            QuorumFlag::Standalone => require(is_dynamic, "--standalone")?,
-            QuorumFlag::InitialControllers(_) => require(is_dynamic, "--initial-controllers")?,
-            QuorumFlag::NoInitialControllers => require(is_dynamic, "--no-initial-controllers")?,
+            Quorum::Static => {}
+            Quorum::Standalone(()) => require(is_dynamic, "--standalone")?,
+            Quorum::InitialControllers(()) => require(is_dynamic, "--initial-controllers")?,
+            Quorum::NoInitialControllers => require(is_dynamic, "--no-initial-controllers")?,
         }
         if !self.reads_all_features() && flags.release.is_some() && !flags.features.is_empty() {
             return Err(release_and_feature().into());
@@ -255,7 +262,7 @@ impl FormatCommand<'_> {
 
     /// Returns the version of `--release-version`, or else that of the configuration.
     fn given_release(&self, config: &NodeConfig) -> Result<Option<MetadataVersion>, Diagnostic> {
-        let flag = self.flags.release;
+        let flag = self.arguments.release.as_deref();
         let dialect = self.kafka.dialect;
         let Some(given) = flag.or(config.protocol_version.as_deref()) else {
             return Ok(None);
@@ -280,7 +287,7 @@ impl FormatCommand<'_> {
 
     /// Returns the levels of `--feature`, by name.
     fn given_features(&self) -> Result<BTreeMap<String, i16>, Diagnostic> {
-        let arguments = self.flags.features.iter().copied();
+        let arguments = self.arguments.features.iter().map(String::as_str);
         let levels: Result<BTreeMap<_, _>, _> = arguments.map(parse_feature_argument).collect();
         let mut levels = levels.map_err(usage)?;
         if !self.reads_all_features() {
@@ -305,24 +312,24 @@ impl FormatCommand<'_> {
         settings: &mut RawSettings,
     ) -> Result<(), Diagnostic> {
         let flag_selects_quorum = !self.kafka.dialect.has_quorum_in_config();
-        match self.flags.quorum {
-            QuorumFlag::Absent if self.lacks_quorum_flag(Some(config)) => {
+        match self.arguments.quorum {
+            Quorum::Static if self.lacks_quorum_flag(Some(config)) => {
                 return Err(quorum_flag_missing().into());
             }
-            QuorumFlag::Absent if flag_selects_quorum => settings.quorum = QuorumSettings::Static,
-            QuorumFlag::NoInitialControllers if flag_selects_quorum => {
+            Quorum::Static if flag_selects_quorum => settings.quorum = QuorumSettings::Static,
+            Quorum::NoInitialControllers if flag_selects_quorum => {
                 settings.quorum = QuorumSettings::NoInitialControllers;
             }
-            QuorumFlag::Absent | QuorumFlag::NoInitialControllers => {}
+            Quorum::Static | Quorum::NoInitialControllers => {}
             // Two voter sets would contradict each other.
             _ if config.quorum.is_static() && !flag_selects_quorum => {
                 return Err(two_voter_sets().into());
             }
-            QuorumFlag::InitialControllers(voters) => {
+            Quorum::InitialControllers(()) => {
                 settings.controller_listener_name = listener_name(config)?;
-                settings.quorum = QuorumSettings::InitialControllers(voters.into());
+                settings.quorum = QuorumSettings::InitialControllers(self.voters().into());
             }
-            QuorumFlag::Standalone => {
+            Quorum::Standalone(()) => {
                 settings.controller_listener_name = listener_name(config)?;
                 settings.quorum = QuorumSettings::Standalone(standalone_listener(config)?);
             }

@@ -5,9 +5,10 @@ use core::assert_matches;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::QuorumSettings;
 use krabka_format_formatter::internal::diagnostics::Diagnostic;
-use krabka_format_formatter::internal::format::RawSettings;
+use krabka_format_formatter::internal::flags::FormatArguments;
+use krabka_format_formatter::internal::format::{QuorumMode, RawSettings};
 
-use super::{Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
+use super::{Disks, FormatCommand, StoredIds};
 use crate::properties::release::{Kafka, parse_version};
 use crate::properties::testing::{accepted, read};
 
@@ -36,38 +37,34 @@ impl Disks for FakeDisks {
     }
 }
 
-fn choose(
-    version: &str,
-    changes: &[&str],
-    quorum: QuorumFlag<'_>,
-) -> Result<RawSettings, Diagnostic> {
-    let flags = FormatFlags {
-        cluster_id: CLUSTER_ID,
+fn choose(version: &str, changes: &[&str], quorum: QuorumMode) -> Result<RawSettings, Diagnostic> {
+    let flags = FormatArguments {
+        cluster_id: Some(CLUSTER_ID.into()),
         quorum,
-        ..FormatFlags::default()
+        ..FormatArguments::default()
     };
     let kafka = Kafka::new(parse_version(version, "test"));
-    let command = FormatCommand::new(flags, &kafka, &FakeDisks::Empty);
+    let command = FormatCommand::new(&flags, &kafka, &FakeDisks::Empty);
     Ok(command.choose(&read(version, changes)?)?.settings)
 }
 
 #[test]
 fn requires_a_flag_on_a_controller_without_voters() {
     assert_eq!(
-        choose("4.3.1", &DYNAMIC, QuorumFlag::Absent)
+        choose("4.3.1", &DYNAMIC, QuorumMode::Static)
             .unwrap_err()
             .text(),
         "Because controller.quorum.voters is not set on this controller, you must specify one of \
          the following: --standalone, --initial-controllers, or --no-initial-controllers."
     );
-    let settings = choose("4.3.1", &DYNAMIC, QuorumFlag::Standalone).unwrap();
+    let settings = choose("4.3.1", &DYNAMIC, QuorumMode::Standalone(())).unwrap();
     assert_matches!(settings.quorum, QuorumSettings::Standalone(_));
 }
 
 /// KIP-853 came with Kafka 3.9.
 #[test]
 fn refuses_a_flag_that_came_after_the_release() {
-    let refusal = choose("3.8.1", &[], QuorumFlag::Standalone).unwrap_err();
+    let refusal = choose("3.8.1", &[], QuorumMode::Standalone(())).unwrap_err();
     assert_eq!(refusal.code(), Code::Usage);
     assert!(refusal.text().contains("'--standalone'"), "{refusal:?}");
 }
@@ -76,13 +73,13 @@ fn refuses_a_flag_that_came_after_the_release() {
 fn waives_only_an_uncertain_refusal_on_a_formatted_node() {
     let storage = accepted(&[]).storage;
     let continues = |version, refusal: &Diagnostic, disks: &FakeDisks| {
-        let flags = FormatFlags {
-            cluster_id: CLUSTER_ID,
+        let flags = FormatArguments {
+            cluster_id: Some(CLUSTER_ID.into()),
             ignore_formatted: true,
-            ..FormatFlags::default()
+            ..FormatArguments::default()
         };
         let kafka = Kafka::new(parse_version(version, "test"));
-        let command = FormatCommand::new(flags, &kafka, disks);
+        let command = FormatCommand::new(&flags, &kafka, disks);
         command.despite(refusal, &storage).is_some()
     };
     let also_in_kafka = Diagnostic::new(Code::ServerProperties, "refused");

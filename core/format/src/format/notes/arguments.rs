@@ -76,7 +76,7 @@ declare_rules! {
     }
 
     /// A path or a name includes white space and then a flag of the command.
-    pub fn joined_argument(problem: &str) {
+    pub(crate) fn joined_argument(problem: &str) {
         code: JoinedArgument,
         format: Refuse,
         message: "{problem}",

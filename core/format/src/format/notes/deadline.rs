@@ -8,7 +8,8 @@ use crate::diagnostics::{Diagnostic, declare_rules};
 use crate::format::consent::guards_disks;
 use crate::format::options::RunOptions;
 use crate::format::plan::Plan;
-use crate::format::request::{BootstrapServers, CheckedRequest, Phase, Quorum, TypedVoters};
+use crate::format::quorum::Quorum;
+use crate::format::request::{BootstrapServers, CheckedRequest, Phase, TypedVoters};
 use crate::ids::NodeId;
 use crate::log_directories::{FormerId, KeptContent, Survey};
 

@@ -205,7 +205,7 @@ fn check_only_log(
             .and(Some(&old.path))?
     };
     let advice = node.path_source.metadata_log_dir_advice(old);
-    (request.seems_only_voter() && !request.is_known_broker())
+    (request.seems_only_voter(survey) && !request.is_known_broker())
         .then(|| only_log_left_behind(Shown(old), Shown(&metadata.path), &advice))
 }
 

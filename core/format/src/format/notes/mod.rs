@@ -35,12 +35,14 @@ pub(crate) mod permissions;
 pub(crate) mod seed;
 pub(crate) mod voters;
 
-pub use arguments::{joined_argument, note_on_product};
+pub(crate) use arguments::joined_argument;
+pub use arguments::note_on_product;
 pub(super) use on_plan::{directories_not_synced, review_plan};
-pub use on_refusal::note_on_refusal;
-pub use on_refusal::{note_on_later_krabka, note_on_refused_text, note_on_syntax};
+pub use on_refusal::note_on_later_krabka;
+pub(crate) use on_refusal::{note_on_refusal, note_on_refused_text, note_on_syntax};
+pub use on_request::notes_on_request;
 pub(super) use on_request::notes_on_stored_values;
-pub use on_request::{notes_on_request, scram_file_exposed};
+pub(crate) use on_request::scram_file_exposed;
 pub(super) use on_survey::{note_on_id_mismatch, notes_on_newer_versions};
 pub use permissions::foreign_link;
 pub(super) use permissions::{NewDirectory, Outcomes};

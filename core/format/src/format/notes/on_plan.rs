@@ -22,7 +22,8 @@ use crate::format::disk_proof::{NoDiskMissing, Unproven};
 use crate::format::error::FormatError;
 use crate::format::options::RunOptions;
 use crate::format::plan::Plan;
-use crate::format::request::{CheckedRequest, Quorum};
+use crate::format::quorum::Quorum;
+use crate::format::request::CheckedRequest;
 use crate::log_directories::{
     EnclosingLogDirectory, KeptContent, MisplacedLog, Survey, SurveyedDirectory,
 };

@@ -118,13 +118,13 @@ declare_rules! {
 
 /// Returns a note if the text of a refused value has a character that the user cannot see. The text
 /// may be a secret.
-pub fn note_on_refused_text(text: &str) -> Option<Diagnostic> {
+pub(crate) fn note_on_refused_text(text: &str) -> Option<Diagnostic> {
     pasted::invisible_character(text).map(invisible)
 }
 
 /// Returns the note on refused settings, or on refused credentials and access control
 /// entries. Returns `None` for other errors: most of their texts name the flag.
-pub fn note_on_refusal(settings: &RawSettings, error: &FormatError) -> Option<Diagnostic> {
+pub(crate) fn note_on_refusal(settings: &RawSettings, error: &FormatError) -> Option<Diagnostic> {
     match error {
         FormatError::Feature(error) => refused_feature(settings, error),
         FormatError::Voters(_) => refused_initial_controllers(settings),
@@ -137,7 +137,7 @@ pub fn note_on_refusal(settings: &RawSettings, error: &FormatError) -> Option<Di
 
 /// Returns the correct syntax, if Kafka's message only names a missing colon or equals sign, or the
 /// limit that a credentials file exceeds.
-pub fn note_on_syntax(error: &FormatError, max_file_bytes: usize) -> Option<Diagnostic> {
+pub(crate) fn note_on_syntax(error: &FormatError, max_file_bytes: usize) -> Option<Diagnostic> {
     match error {
         FormatError::Voters(VoterError::NoColonAfterPort) => Some(voter_without_directory_id()),
         FormatError::ScramFile(error) if error.fault.kind == ErrorKind::FileTooLarge => {

@@ -32,7 +32,7 @@ declare_rules! {
     }
 
     /// Every user of the machine can read the file of credentials.
-    pub fn scram_file_exposed(path: &str) {
+    pub(crate) fn scram_file_exposed(path: &str) {
         code: ScramFileExposed,
         format: Note,
         message: "every user of this machine can read the credentials in {}. Run chmod 600 on it.",

@@ -6,7 +6,8 @@ use core::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 use crate::diagnostics::{Diagnostic, declare_rules};
 use crate::format::options::RunOptions;
-use crate::format::request::{CheckedRequest, Quorum, ScramUse};
+use crate::format::quorum::Quorum;
+use crate::format::request::{CheckedRequest, ScramUse};
 use crate::ids::Uuid;
 use crate::log_directories::{KeptContent, SurveyedDirectory};
 use crate::pasted::{self, Field};

@@ -18,7 +18,8 @@ use crate::features::Feature;
 use crate::filesystem::Readers;
 use crate::format::error::FormatError;
 use crate::format::planned_file::PlannedFile;
-use crate::format::request::{CheckedRequest, Quorum};
+use crate::format::quorum::Quorum;
+use crate::format::request::CheckedRequest;
 use crate::ids::ClusterId;
 use crate::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, DirectoryKind, Layout,
@@ -80,7 +81,7 @@ pub(super) fn build_plan(
             let mut names = contents.bootstrap.iter().map(|file| file.name);
             let has_zero_checkpoint = names.any(|name| name == ZERO_CHECKPOINT);
             contents.metadata_log =
-                private_log::readers(request.scram_use(), has_zero_checkpoint, survey);
+                private_log::readers(request.scram_use(survey), has_zero_checkpoint, survey);
             plan.voters.clone_from(&contents.voters);
             plan.seed_records = contents.seed_records;
         }

@@ -4,11 +4,12 @@
 //! reviews the real entries before it stages any file: see [`real_entries`].
 
 mod real_entries;
+mod requests;
 
-use alloc::borrow::Cow;
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
+use self::requests::Requests;
 use super::consent::{Consent, asks_for_consent, is_about_disk};
 use super::disk_proof::{DiskEvidence, NoDiskMissing, Unproven};
 use super::error::FormatError;
@@ -20,7 +21,7 @@ use super::options::RunOptions;
 use super::plan::{Plan, plan};
 use super::platform::{Event, Platform};
 use super::report::{FailedRun, Report, RunResult};
-use super::request::{CheckedRequest, ScramUse};
+use super::request::CheckedRequest;
 use crate::diagnostics::Diagnostic;
 use crate::filesystem::Durability;
 use crate::layout::Layout;
@@ -65,7 +66,9 @@ pub fn plan_and_review(
 /// the same order as [`run_checked`].
 #[derive(derive_more::Debug)]
 pub struct Run<'a> {
-    request: Cow<'a, CheckedRequest>,
+    requests: Requests<'a>,
+    /// True if the survey has found the metadata log directory unformatted.
+    is_new_node: bool,
     options: &'a RunOptions,
     #[debug(skip)]
     emit: &'a mut dyn FnMut(Event<'_>),
@@ -106,16 +109,13 @@ impl<'a> Run<'a> {
         platform: &dyn Platform,
         emit: &'a mut dyn FnMut(Event<'_>),
     ) -> Self {
-        let late = request.after_deadline(options, platform);
-        let mut request = late.map_or(Cow::Borrowed(request), Cow::Owned);
-        if options.is_replaced(request.node_id, platform) {
-            request.to_mut().is_replaced = true;
-        }
-        let mut report = Report::new(&request, options.dry_run);
+        let requests = Requests::new(request, options, platform);
+        let mut report = Report::new(requests.get(false), options.dry_run);
         report.add_notes_before(&Vec::from_iter(options.notes.iter().map(Note::from)));
         Self {
             consent: Consent::new(request.node_id, platform),
-            request,
+            requests,
+            is_new_node: false,
             options,
             emit,
             report,
@@ -132,7 +132,7 @@ impl<'a> Run<'a> {
     /// # Errors
     /// A directory cannot be observed or locked.
     pub fn survey(&mut self, platform: &dyn Platform) -> Result<Survey, FormatError> {
-        let observed = survey_directories(&self.request, platform).map(|mut survey| {
+        let observed = survey_directories(self.request(), platform).map(|mut survey| {
             let locked = lock(&mut survey, self.options);
             (survey, locked)
         });
@@ -140,16 +140,12 @@ impl<'a> Run<'a> {
             Ok((survey, _)) => survey.directories.as_slice(),
             Err(_) => &[],
         };
-        if self.request.joins_after_deadline()
-            && directories.first().is_some_and(SurveyedDirectory::is_new)
-        {
-            self.request.to_mut().drop_users();
-        }
+        self.is_new_node = directories.first().is_some_and(SurveyedDirectory::is_new);
         let (cluster_id_notes, other_notes): (Vec<Diagnostic>, Vec<Diagnostic>) =
-            notes_on_stored_values(&self.request, directories)
+            notes_on_stored_values(self.request(), directories)
                 .into_iter()
                 .partition(|note| {
-                    self.request.layout == Layout::Kafka
+                    self.request().layout == Layout::Kafka
                         && matches!(note.code(), Code::ClusterIdRespelled | Code::ClusterIdText)
                 });
         self.emit_notes(other_notes);
@@ -158,9 +154,11 @@ impl<'a> Run<'a> {
         if self.options.inherit_owner {
             survey.inherit_owners();
         }
+        survey.sets_modes = platform.filesystem().sets_modes();
         survey.prepare_permissions(platform.filesystem());
         survey.detect_history();
-        self.report.add_survey(&self.request, &survey);
+        self.report
+            .add_survey(self.requests.get(self.is_new_node), &survey);
         if self.options.dry_run {
             self.lock_conflict = locked.err();
         } else {
@@ -169,7 +167,7 @@ impl<'a> Run<'a> {
 
         // Kafka accepts any text as a cluster id, so an odd id that is already stored needs no
         // note.
-        let given_id = self.request.cluster_id();
+        let given_id = self.request().cluster_id();
         if !given_id.is_some_and(|given| survey.has_cluster_id(&given.text)) {
             self.emit_notes(cluster_id_notes);
         }
@@ -177,7 +175,7 @@ impl<'a> Run<'a> {
             self.report.add_unreadable(cause);
             (self.emit)(Event::Unreadable(cause));
         }
-        self.emit_notes(notes_on_newer_versions(&self.request, &survey));
+        self.emit_notes(notes_on_newer_versions(self.request(), &survey));
         Ok(survey)
     }
 
@@ -190,18 +188,10 @@ impl<'a> Run<'a> {
         }
         // A replaced node may have been given a copy of another node's log. It must not get the vote of
         // its lost disk.
-        if self.request.is_replaced
+        if self.request().is_replaced
             && let Some(metadata) = survey.directories.first_mut()
         {
             metadata.former_id = FormerId::Unknown;
-        }
-    }
-
-    /// Adds whether a metadata log in a data directory has this node as its only voter. Only a command
-    /// that reads the log has this step.
-    pub fn add_vote_in_log(&mut self, is_only_voter: Option<bool>) {
-        if is_only_voter.is_some() {
-            self.request.to_mut().is_only_voter_in_log = is_only_voter;
         }
     }
 
@@ -214,19 +204,16 @@ impl<'a> Run<'a> {
         survey: &Survey,
         platform: &mut dyn Platform,
     ) -> Result<Plan, FormatError> {
-        self.request.require_clock(survey, self.options, platform)?;
-        // Without its mode, an empty metadata log would protect nothing, and look like a lost one.
-        if !platform.filesystem().sets_modes() {
-            self.request.to_mut().scram = ScramUse::NotSeen;
-        }
-        let credentials = self.request.seed().credentials.len();
+        self.request()
+            .require_clock(survey, self.options, platform)?;
+        let credentials = self.request().seed().credentials.len();
         let metadata = survey.directories.first();
         if credentials > 0 && metadata.is_some_and(SurveyedDirectory::is_new) {
             (self.emit)(Event::DerivingKeys(credentials));
         }
         let now_ms = self.now_ms(platform);
         let run_jobs = platform.job_runner();
-        plan(&self.request, survey, platform, now_ms, run_jobs)
+        plan(self.request(), survey, platform, now_ms, run_jobs)
             .map_err(|error| self.handle_plan_error(error, survey))
     }
 
@@ -238,7 +225,7 @@ impl<'a> Run<'a> {
         platform: &dyn Platform,
     ) -> Vec<Diagnostic> {
         review_plan(
-            &self.request,
+            self.request(),
             self.options,
             survey,
             plan,
@@ -264,7 +251,8 @@ impl<'a> Run<'a> {
         if self.proof.is_err()
             && !notes.iter().any(|note| self.refuses_any_consent(note))
             && let Err(refusal) =
-                (self.request).require_replaced_node(survey, self.options, platform)
+                self.request()
+                    .require_replaced_node(survey, self.options, platform)
         {
             // These say why the proof is missing. The other notes concern a plan that is void.
             notes.retain(|note| is_about_disk(note.code()));
@@ -279,7 +267,8 @@ impl<'a> Run<'a> {
             self.emit_notes(notes);
         }
         verdict?;
-        self.report.add_plan(&self.request, plan);
+        self.report
+            .add_plan(self.requests.get(self.is_new_node), plan);
         Ok(())
     }
 
@@ -346,6 +335,10 @@ impl<'a> Run<'a> {
         }
     }
 
+    fn request(&self) -> &CheckedRequest {
+        self.requests.get(self.is_new_node)
+    }
+
     fn emit_notes(&mut self, notes: impl IntoIterator<Item = Diagnostic>) {
         for note in notes {
             let view = Note::from(&note);
@@ -375,7 +368,7 @@ impl<'a> Run<'a> {
         let notes = notes.filter(|note| {
             !plan.directories.is_empty() || note.code() == Code::SoleVoterLogElsewhere
         });
-        let is_replaced = self.request.is_replaced;
+        let is_replaced = self.request().is_replaced;
         let codes = self.options.unaccepted(is_replaced, notes.clone());
         if codes.is_empty() {
             return Ok(());
@@ -402,7 +395,7 @@ impl<'a> Run<'a> {
     fn handle_plan_error(&mut self, error: FormatError, survey: &Survey) -> FormatError {
         match &error {
             FormatError::Ensemble(mismatch) => {
-                self.emit_notes(note_on_id_mismatch(mismatch, &self.request, survey));
+                self.emit_notes(note_on_id_mismatch(mismatch, self.request(), survey));
             }
             FormatError::MetadataLogDirectory { .. } => {
                 let unreadable = survey.unreadable_metadata();
@@ -455,7 +448,7 @@ impl<'a> Run<'a> {
             }
         }
         if result.is_err() {
-            match survey_directories(&self.request, platform) {
+            match survey_directories(self.request(), platform) {
                 Ok(after_failure) => self.report.add_state_after_failure(&after_failure),
                 Err(_) => self.report.add_unknown_state_after_failure(),
             }

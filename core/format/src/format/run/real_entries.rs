@@ -53,7 +53,8 @@ impl Run<'_> {
     ) -> Result<(), FormatError> {
         for directory in &mut outcomes.new {
             let handle = walk.handle(directory.planned.place)?;
-            let tried = (directory.entries).try_in(directory.planned, handle, self.request.layout);
+            let tried =
+                (directory.entries).try_in(directory.planned, handle, self.request().layout);
             tried.map_err(step_error)?;
         }
         self.review_outcomes(plan, outcomes)

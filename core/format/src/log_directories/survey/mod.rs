@@ -61,6 +61,11 @@ pub struct Survey {
     pub(crate) path_source: PathSource,
     /// The policy for formatting foreign directories. `None` if all of them are refused.
     adoption: Option<Adoption>,
+    /// False if the platform cannot set the mode of a new entry.
+    pub(crate) sets_modes: bool,
+    /// Whether a metadata log in a data directory has this node as its only voter. Only a command that
+    /// reads the log knows that.
+    pub is_only_voter_in_log: Option<bool>,
 }
 
 /// A log directory and its state.
@@ -186,6 +191,8 @@ impl Survey {
             layout,
             path_source: PathSource::Flags,
             adoption: None,
+            sets_modes: true,
+            is_only_voter_in_log: None,
         };
         survey.list_subdirectories();
         survey

@@ -1,6 +1,12 @@
 //! Parses `--log-dir` and `--metadata-log-dir`.
 
-use crate::usage::Usage;
+use alloc::borrow::ToOwned as _;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::fmt::Display;
+
+use crate::shown::Refused;
 
 /// The whitespace of Java's regular expressions (`\s`), which Kafka trims from list items.
 /// Non-ASCII whitespace is part of a name.
@@ -13,8 +19,8 @@ pub const NO_DIRECTORY: &str = "it names no directory";
 /// and empty entries are left out.
 ///
 /// # Errors
-/// No entry remains.
-pub fn log_directories(given: &[String]) -> Result<Vec<String>, Usage> {
+/// The usage error, if no entry remains.
+pub fn log_directories(given: &[String]) -> Result<Vec<String>, String> {
     let entries = given.iter().flat_map(|value| value.split(','));
     let directories: Vec<String> = entries
         .map(|entry| entry.trim_matches(JAVA_WHITESPACE))
@@ -23,11 +29,7 @@ pub fn log_directories(given: &[String]) -> Result<Vec<String>, Usage> {
         .collect();
     if directories.is_empty() {
         let given = given.join(",");
-        return Err(Usage::invalid_value(
-            &given,
-            "--log-dir <DIR>",
-            NO_DIRECTORY,
-        ));
+        return Err(invalid_value(&given, "--log-dir <DIR>", NO_DIRECTORY));
     }
     Ok(directories)
 }
@@ -35,18 +37,23 @@ pub fn log_directories(given: &[String]) -> Result<Vec<String>, Usage> {
 /// Trims the value of `--metadata-log-dir`, as Kafka trims a value.
 ///
 /// # Errors
-/// The value is blank.
-pub fn metadata_log_directory(given: Option<String>) -> Result<Option<String>, Usage> {
+/// The usage error, if the value is blank.
+pub fn metadata_log_directory(given: Option<String>) -> Result<Option<String>, String> {
     let Some(given) = given else {
         return Ok(None);
     };
     let path = given.trim_matches(JAVA_WHITESPACE);
     if path.is_empty() {
-        return Err(Usage::invalid_value(
+        return Err(invalid_value(
             &given,
             "--metadata-log-dir <DIR>",
             NO_DIRECTORY,
         ));
     }
     Ok(Some(path.to_owned()))
+}
+
+/// Words the error of a value as clap does, for one that only a later check refuses.
+pub fn invalid_value(value: &str, flag: &str, cause: impl Display) -> String {
+    format!("invalid value '{}' for '{flag}': {cause}", Refused(value))
 }

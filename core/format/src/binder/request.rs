@@ -1,27 +1,39 @@
-//! Converts a parsed format to a request: validates the settings, and parses the credentials and ACLs
-//! for the bootstrap records.
+//! Binds the arguments to a node's settings: validates both, and parses the credentials and ACLs for the
+//! bootstrap records.
 //!
 //! A *rerun* is a run with `--ignore-formatted` whose metadata log directory is already formatted.
 //! Any other run is a *first format*.
 
-use krabka_format_formatter::filesystem::Fault;
-use krabka_format_formatter::format::{RunOptions, Seed};
-use krabka_format_formatter::internal::filesystem::join;
-use krabka_format_formatter::internal::format::{
-    CheckedRequest, FormatError, RawSettings, ScramUse, scram_file_exposed,
-};
-use krabka_format_formatter::internal::seed::parse_scram_file;
-use krabka_format_formatter::internal::shown::NOT_SHOWN;
-use krabka_format_formatter::meta_properties::FILE_NAME;
-use krabka_format_formatter::seed::{AclSpecification, ScramSpecification};
-use krabka_format_os::InputFiles;
+use alloc::borrow::ToOwned as _;
+use alloc::string::String;
+use alloc::vec::Vec;
+
 use zeroize::Zeroizing;
 
-use super::parsed::ParsedFormat;
-use crate::system::{MAX_INPUT_BYTES, System};
+use crate::Code;
+use crate::diagnostics::Diagnostic;
+use crate::features::FeatureError;
+use crate::filesystem::input_files::{InputFiles, MAX_INPUT_BYTES};
+use crate::filesystem::{Fault, join};
+use crate::flags::{FormatArguments, InvalidArgument};
+use crate::format::notes::{
+    note_on_refusal, note_on_refused_text, note_on_syntax, scram_file_exposed,
+};
+use crate::format::request::{CheckedRequest, ScramUse};
+use crate::format::settings::{QuorumSettings, RawSettings};
+use crate::format::{FormatError, Platform, RunOptions, Seed};
+use crate::meta_properties::FILE_NAME;
+use crate::seed::scram_file::parse_scram_file;
+use crate::seed::{AclSpecification, ScramSpecification};
+use crate::shown::NOT_SHOWN;
+
+/// The platform of a command: that of its run, and the files that the command line names.
+pub trait PlatformWithFiles: Platform + InputFiles {}
+
+impl<T: Platform + InputFiles> PlatformWithFiles for T {}
 
 /// The inputs of a run.
-#[derive(Debug)]
+#[derive(derive_more::Debug)]
 pub struct Prepared {
     /// The request.
     pub request: CheckedRequest,
@@ -29,6 +41,7 @@ pub struct Prepared {
     pub options: RunOptions,
     /// The content of the file of SCRAM credentials. The sandbox passes it to its guest,
     /// which cannot open the file.
+    #[debug(skip)]
     pub scram_file: Option<Zeroizing<Vec<u8>>>,
 }
 
@@ -54,31 +67,35 @@ struct Validated {
 ///
 /// # Errors
 /// The first invalid value that is not deferred.
-pub fn prepare(parsed: &ParsedFormat, system: &dyn System) -> Result<Prepared, FormatError> {
-    let files: &dyn InputFiles = system;
-    let first_run = if parsed.options.is_past_deadline(system) {
+pub fn bind(
+    arguments: &FormatArguments,
+    settings: &RawSettings,
+    platform: &dyn PlatformWithFiles,
+) -> Result<Prepared, FormatError> {
+    let files: &dyn InputFiles = platform;
+    let first_run = if arguments.options.is_past_deadline(platform) {
         RunKind::Join
     } else {
         RunKind::FirstFormat
     };
-    let mut scram_file = parsed.scram_file.as_deref().map(|path| ScramFile {
+    let mut scram_file = arguments.credentials_file.as_deref().map(|path| ScramFile {
         path,
         files,
         content: None,
     });
-    let Validated { request, seed } = match validate(parsed, first_run, scram_file.as_mut()) {
-        Err(_) if may_be_rerun(&parsed.settings, files) => {
-            validate(parsed, RunKind::Rerun, scram_file.as_mut())?
-        }
-        validated => validated?,
-    };
+    let Validated { request, seed } =
+        match validate(arguments, settings, first_run, scram_file.as_mut()) {
+            Err(_) if may_be_rerun(settings, files) => {
+                validate(arguments, settings, RunKind::Rerun, scram_file.as_mut())?
+            }
+            validated => validated?,
+        };
     let request = request.with_users(seed)?;
-    let mut options = parsed.options.clone();
-    if let Some(path) = &parsed.scram_file
+    let mut options = arguments.options.clone();
+    if let Some(path) = &arguments.credentials_file
         && files.is_input_file_exposed(path)
     {
-        let path = path.clone();
-        options.notes.push(scram_file_exposed(&path));
+        options.notes.push(scram_file_exposed(path));
     }
     // In place of an unreadable file, the sandbox's guest gets an empty one.
     let scram_file = scram_file
@@ -92,17 +109,18 @@ pub fn prepare(parsed: &ParsedFormat, system: &dyn System) -> Result<Prepared, F
 }
 
 fn validate(
-    parsed: &ParsedFormat,
+    arguments: &FormatArguments,
+    settings: &RawSettings,
     kind: RunKind,
     scram_file: Option<&mut ScramFile<'_>>,
 ) -> Result<Validated, FormatError> {
     if kind != RunKind::Rerun
-        && let Some(first) = parsed.invalid_arguments.first()
+        && let Some(first) = arguments.invalid.first()
     {
-        return Err(first.error());
+        return Err(usage_error(first));
     }
-    let mut settings = parsed.settings.clone();
-    if !parsed.scram.is_empty() || parsed.scram_file.is_some() {
+    let mut settings = settings.clone();
+    if arguments.has_credentials() {
         settings.scram = ScramUse::Typed;
     }
     let has_credentials = settings.scram == ScramUse::Typed;
@@ -116,15 +134,15 @@ fn validate(
     if kind == RunKind::Join && can_join {
         deferred.assume_existing_cluster();
     }
-    for argument in &parsed.invalid_arguments {
-        deferred.add(argument.error(), argument.needed_for)?;
+    for argument in &arguments.invalid {
+        deferred.add(usage_error(argument), argument.needed_for)?;
     }
 
     let mut seed = Seed::default();
-    // Like Kafka, this checks the release before any credential is parsed.
+    // Like Kafka, this checks the release before any credential is arguments.
     if has_credentials && deferred.check_user(scram_support)?.is_some() {
-        for (number, text) in (1..).zip(&parsed.scram) {
-            let credential = ScramSpecification::parse(text.reveal())
+        for (number, text) in (1..).zip(&arguments.credentials) {
+            let credential = ScramSpecification::parse(text)
                 .map_err(|cause| FormatError::Scram { number, cause });
             seed.credentials.extend(deferred.check_user(credential)?);
         }
@@ -133,7 +151,7 @@ fn validate(
             seed.credentials.extend(credentials.unwrap_or_default());
         }
     }
-    for (number, text) in (1..).zip(&parsed.acls) {
+    for (number, text) in (1..).zip(&arguments.acls) {
         let acl = AclSpecification::parse(text).map_err(|cause| FormatError::Acl { number, cause });
         seed.acls.extend(deferred.check_user(acl)?);
     }
@@ -193,4 +211,38 @@ fn shown_path(path: &str) -> &str {
         path if path.contains('=') => NOT_SHOWN,
         path => path,
     }
+}
+
+fn usage_error(argument: &InvalidArgument) -> FormatError {
+    FormatError::argument(Code::Usage, first_paragraph(&argument.text))
+}
+
+/// Returns the first paragraph of a usage error, on one line. The other paragraphs may list flags.
+pub fn first_paragraph(text: &str) -> String {
+    let lines = text.lines().map(str::trim);
+    Vec::from_iter(lines.take_while(|line| !line.is_empty())).join(" ")
+}
+
+/// Returns the notes that say which value an error of [`bind`] is about, and what is wrong with it.
+pub fn hints(
+    arguments: &FormatArguments,
+    settings: &RawSettings,
+    error: &FormatError,
+) -> Vec<Diagnostic> {
+    let index = |number: &usize| number.saturating_sub(1);
+    let refused_text: Option<&String> = match (error, &settings.quorum) {
+        (FormatError::Scram { number, .. }, _) => {
+            arguments.credentials.get(index(number)).map(|it| &**it)
+        }
+        (FormatError::Acl { number, .. }, _) => arguments.acls.get(index(number)),
+        (FormatError::Voters(_), QuorumSettings::InitialControllers(list)) => Some(list),
+        (FormatError::Feature(FeatureError::UnknownRelease { given, .. }), _) => Some(given),
+        _ => None,
+    };
+    let on_text = refused_text.and_then(|text| note_on_refused_text(text));
+    let on_text = on_text.or_else(|| note_on_syntax(error, MAX_INPUT_BYTES));
+    note_on_refusal(settings, error)
+        .into_iter()
+        .chain(on_text)
+        .collect()
 }

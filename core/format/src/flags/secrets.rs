@@ -4,10 +4,13 @@
 //! value or an `@FILE`. So if a command line may have a secret, a rejected argument is named by its
 //! position. Positions count from 1, after the name of the program.
 
-use std::fmt;
+use alloc::format;
+use alloc::string::String;
+use core::fmt;
 
-use krabka_format_formatter::internal::flags::{Command, Flag};
-use krabka_format_formatter::internal::shown::{NOT_SHOWN, looks_like_a_credential};
+use super::definition::Command;
+use super::table::Flag;
+use crate::shown::{NOT_SHOWN, looks_like_a_credential};
 
 const SCRAM_FILE_FLAG: &str = Flag::AddScramFile.long();
 const OVERRIDE_FLAG: &str = Flag::Override.long();
@@ -80,7 +83,7 @@ pub fn check_no_credential(arguments: &[impl AsRef<str>]) -> Result<(), String> 
     match words.position(|word| is_credential(word) && mentions_password(word)) {
         Some(index) => Err(format!(
             "{} is a credential, which only a format takes",
-            HiddenArgument(index + 1)
+            HiddenArgument(index.saturating_add(1))
         )),
         None => Ok(()),
     }

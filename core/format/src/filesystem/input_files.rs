@@ -1,8 +1,15 @@
 //! Access to the files that a command line names.
 
-use std::ffi::OsString;
+use alloc::boxed::Box;
+use alloc::string::String;
+use alloc::vec::Vec;
 
-use krabka_format_formatter::filesystem::{Fault, ReadFile};
+use super::fault::Fault;
+use super::read_file::ReadFile;
+
+/// The maximum size of a credentials file, an argument file or a `server.properties`. It is enough
+/// for thousands of entries.
+pub const MAX_INPUT_BYTES: usize = 1 << 20;
 
 /// Access to the files that the command line names. It is separate from the access to log
 /// directories, because a sandbox may grant different rights for each.
@@ -10,7 +17,7 @@ pub trait InputFiles {
     /// Reads a whole file, following symbolic links, or standard input for `-`.
     ///
     /// # Errors
-    /// [`ErrorKind::FileTooLarge`](krabka_format_formatter::filesystem::ErrorKind::FileTooLarge)
+    /// [`ErrorKind::FileTooLarge`](crate::filesystem::ErrorKind::FileTooLarge)
     /// if it has more than `max_bytes`, and the errors of the platform.
     fn read_input_file(&self, path: &str, max_bytes: usize) -> Result<Vec<u8>, Fault>;
 
@@ -36,8 +43,8 @@ pub trait InputFiles {
     /// Opens a regular file, following symbolic links, to read it in parts.
     ///
     /// # Errors
-    /// [`ErrorKind::IsADirectory`](krabka_format_formatter::filesystem::ErrorKind::IsADirectory),
-    /// [`ErrorKind::NotARegularFile`](krabka_format_formatter::filesystem::ErrorKind::NotARegularFile),
+    /// [`ErrorKind::IsADirectory`](crate::filesystem::ErrorKind::IsADirectory),
+    /// [`ErrorKind::NotARegularFile`](crate::filesystem::ErrorKind::NotARegularFile),
     /// and the errors of the platform.
     fn open_input_file(&self, path: &str) -> Result<Box<dyn ReadFile>, Fault>;
 
@@ -47,11 +54,5 @@ pub trait InputFiles {
     /// The same as [`open_input_file`](Self::open_input_file).
     fn open_stream(&self, path: &str) -> Result<Box<dyn ReadFile>, Fault> {
         self.open_input_file(path)
-    }
-
-    /// Lists the environment variables, for the commands that read a configuration. By default,
-    /// there are none.
-    fn variables(&self) -> Vec<(OsString, OsString)> {
-        Vec::new()
     }
 }

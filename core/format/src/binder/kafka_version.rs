@@ -1,7 +1,10 @@
 //! Words the errors of `--kafka-version` for the command line.
 
-use krabka_format_formatter::internal::features::KafkaVersionError;
-use krabka_format_formatter::internal::shown::Refused;
+use alloc::format;
+use alloc::string::{String, ToString as _};
+
+use crate::features::KafkaVersionError;
+use crate::shown::Refused;
 
 /// Returns Kafka's own message if Kafka has one, and otherwise a message that names the flags.
 pub(super) fn message(error: &KafkaVersionError) -> String {

@@ -4,12 +4,15 @@
 //! *swallows* the next flag. No message here repeats a value, since a swallowed flag may bring a
 //! password with it.
 
-use krabka_format_formatter::internal::diagnostics::Diagnostic;
-use krabka_format_formatter::internal::flags::{Command, Content, Flag};
-use krabka_format_formatter::internal::format::joined_argument;
-use krabka_format_formatter::internal::pasted::{NamedCharacter, is_typographic_dash};
+use alloc::format;
+use alloc::string::String;
 
-use crate::secret_arguments::is_credential;
+use super::definition::{Command, Content};
+use super::secrets::is_credential;
+use super::table::Flag;
+use crate::diagnostics::Diagnostic;
+use crate::format::notes::joined_argument;
+use crate::pasted::{NamedCharacter, is_typographic_dash};
 
 /// The flags of one command.
 #[derive(Debug, Clone, Copy)]
@@ -60,8 +63,8 @@ impl KnownFlags {
     /// Checks the value of a flag. A swallowed flag is a warning in a value that may be any text, and
     /// a usage error in any other.
     pub fn check_value(self, flag: Flag, value: &str) -> Option<Swallowed> {
-        let subject = format!("the value of {}", flag.long());
-        let text = joined_message(&subject, self.swallowed_by(value)?);
+        let swallowed = self.swallowed_by(value)?;
+        let text = joined_message(&format!("the value of {}", flag.long()), swallowed);
         let may_be_meant = match flag.content()? {
             Content::Text | Content::Acl | Content::Setting => true,
             // Kafka reads a password up to the last bracket.
