@@ -5,6 +5,7 @@ use std::process::Command;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::guide;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::tools::require_sandbox;
 
 use crate::examples::blocks;
 use crate::rust_examples;
@@ -28,9 +29,15 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             "readme_shows_what_make_run_does",
             readme_shows_what_make_run_does,
         )
-        .case_in(native, reason, "readme_shows_its_output", |context| {
-            guide::run_guide(context, README, WASMTIME);
-        })
+        .case_requiring(
+            &require_sandbox(),
+            native,
+            reason,
+            "readme_shows_its_output",
+            |context| {
+                guide::run_guide(context, README, WASMTIME);
+            },
+        )
         .case_in(native, "a library", "readme_has_working_rust", |context| {
             rust_examples::with_settings(&context.path("node"), 9093).unwrap();
             let log_dirs = format!("log.dirs={}\n", context.path("other"));

@@ -4,6 +4,7 @@
 
 use krabka_format_tests::forms::{Form, guest};
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::tools::require_sandbox;
 use sha2::{Digest as _, Sha256};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
@@ -12,7 +13,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             let run = context.run(&["--version"]);
             run.assert_code(0).assert_stdout_contains("krabka-format ");
         })
-        .case_in(
+        .case_requiring(
+            &require_sandbox(),
             &[Form::Native],
             "only the native binary embeds a guest",
             "prints_the_digest_of_the_guest",

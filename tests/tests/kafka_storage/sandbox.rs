@@ -144,6 +144,9 @@ fn a_config_provider_is_not_resolved_and_never_guessed() {
 
 #[test]
 fn other_commands_and_the_environment_stay_outside() {
+    if skip_unless(require_sandbox()) {
+        return;
+    }
     for command in [
         "format --from-environment",
         "info -c p",
