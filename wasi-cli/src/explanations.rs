@@ -50,6 +50,7 @@ const WARNINGS: Section = Section {
 
 impl Section {
     /// Returns the section of a code's explanation. The rules decide which codes can refuse a format.
+    #[expect(clippy::too_many_lines, reason = "a table")]
     pub(crate) fn of(code: Code, explanation: &Explanation) -> Self {
         let may_refuse =
             |code: &Code| !code.is_note() || REGISTRY.format_effect(*code) >= FormatEffect::Warn;

@@ -105,7 +105,7 @@ impl InitialControllers {
         let config = NodeConfig::read(&file);
         // An error in reading the file may hide the key that has the controller's address.
         let mut read_findings = file.findings().into_iter();
-        let read_error = read_findings.find(|found| found.is_fatal());
+        let read_error = read_findings.find(Diagnostic::is_fatal);
         let config = read_error.map_or(config, Err);
         let review = Review::from_borrowed(&mut file, &NodeEnvironment::default());
         let others = review
@@ -149,7 +149,7 @@ impl InitialControllers {
             return Err(Diagnostic::new(Code::NoFirstVoter, text));
         }
         let between_files = rules::check_all(&self.nodes, false).into_iter();
-        let mut errors = between_files.filter(|found| found.is_fatal());
+        let mut errors = between_files.filter(Diagnostic::is_fatal);
         if let Some(error) = errors
             .next()
             .or_else(|| check_same_bootstrap_servers(&self.nodes))

@@ -103,7 +103,7 @@ impl Cluster {
         review: Review,
         node_environment: NodeEnvironment,
     ) -> Option<ClusterNode> {
-        let has_error = review.findings.iter().any(|finding| finding.is_fatal());
+        let has_error = review.findings.iter().any(Diagnostic::is_fatal);
         let suspicions = review.suspicions.into_iter();
         let at_first_start =
             suspicions.filter_map(|conditional| conditional.resolve(&ClusterFacts::default()));

@@ -98,7 +98,7 @@ pub(super) fn check(path: &str, bytes: &[u8], inputs: &dyn Inputs) -> Checked {
 }
 
 fn usage(text: &str) -> Diagnostic {
-    Diagnostic::new(Code::Usage, &text)
+    Diagnostic::new(Code::Usage, text)
 }
 
 /// The lines that have been checked so far.

@@ -263,7 +263,7 @@ impl Comparison<'_> {
             let nodes = self.check_routes(group.members, is_complete, &mut findings);
             findings.extend(rules::check_all(&nodes, is_complete));
         }
-        findings.retain(|finding| finding.is_fatal());
+        findings.retain(Diagnostic::is_fatal);
         findings
     }
 

@@ -496,7 +496,7 @@ impl FormatContainer {
             .config_errors
             .iter()
             .filter(|error| !is_reported(error));
-        problems.extend(errors.map(|error| error.cause()));
+        problems.extend(errors.map(Diagnostic::cause));
         node.generates_cluster_id = false;
         node.review
             .not_checked

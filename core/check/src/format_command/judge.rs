@@ -431,7 +431,7 @@ fn warnings(run: &FirstRun) -> Vec<Diagnostic> {
         let consent = how_to_accept(&[code], None);
         let mut refusing = note.cause();
         refusing.set_text(format!(
-            "the format command {cause} the warning {code}: {note}{consent}"
+            "the format command {cause} the warning {code}: {note}{consent} The format ends with the code {refusal}."
         ));
         refusing.having_refused(refusal)
     };

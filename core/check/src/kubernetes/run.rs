@@ -217,7 +217,7 @@ impl Manifests {
     fn add_unread(&mut self, finding: &Diagnostic) {
         self.no_node_place = None;
         if finding.code() == Code::ComposeFile {
-            let problem = Diagnostic::new(Code::ManifestFile, &finding.text());
+            let problem = Diagnostic::new(Code::ManifestFile, finding.text());
             return self.deployment.add_unread(&problem.at(finding.place()));
         }
         self.deployment.add_unread(finding);
@@ -454,7 +454,7 @@ impl<'a> PodReader<'_, 'a> {
                 format::FormatterImage::from_image_name(image_name(yaml)).map(|_| FORMATTER_UID);
             let process = format_container::read_process(&container, pod, image_uid);
             let mut findings = format_container::check(yaml, &process, self.pod_context(pod));
-            let has_error = findings.iter().any(|finding| finding.is_fatal());
+            let has_error = findings.iter().any(Diagnostic::is_fatal);
             findings.extend(container.environment.findings);
             match FormatContainer::read(process, name, self.formatter, &mut findings) {
                 Ok(None) => {}

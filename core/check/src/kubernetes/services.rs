@@ -176,10 +176,10 @@ impl<'a> ServiceChecker<'a> {
         let problems = listeners.filter_map(|listener| {
             let users = AddressUsers::for_listener(member, listener, self.has_several_brokers);
             let problem = self.check_route(member, pod, listener, users)?;
-            Some(if !problem.is_fatal() {
-                problem
-            } else {
+            Some(if problem.is_fatal() {
                 users.downgrade_if_unused(problem)
+            } else {
+                problem
             })
         });
         let most_severe = problems.min_by_key(|problem| !problem.is_fatal())?;

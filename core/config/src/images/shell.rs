@@ -237,7 +237,7 @@ impl<'a> ScriptState<'a> {
                     Ok(None)
                 }
                 _ => {
-                    let problem = Diagnostic::new(fault.code(), &fault.at(masked(path)));
+                    let problem = Diagnostic::new(fault.code(), fault.at(masked(path)));
                     Err(problem.at(self.container.place))
                 }
             },

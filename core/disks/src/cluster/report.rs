@@ -111,7 +111,7 @@ impl Reported {
     /// Converts back to a finding. The message names files on the node's own machine, so it is
     /// prefixed with `path`, under which the user gave the node.
     fn finding(&self, path: &str) -> Diagnostic {
-        let problem = Diagnostic::new(self.code, &Shown(&self.message));
+        let problem = Diagnostic::new(self.code, Shown(&self.message));
         problem.in_directory(path).with_effect(self.consequence)
     }
 }

@@ -177,7 +177,7 @@ pub(crate) fn check_ids(node: &NodeFacts) -> Vec<Diagnostic> {
     let errors = match first.map(|(_, first)| NodeId::new(first.node_id())) {
         Some(Ok(node_id)) => id_conflicts(node.broker, node.formatted().collect(), None, node_id),
         Some(Err(error)) => {
-            return [Diagnostic::new(Code::NodeIdMismatch, &error).with_effect(Fails)].into();
+            return [Diagnostic::new(Code::NodeIdMismatch, error).with_effect(Fails)].into();
         }
         None => Vec::new(),
     };

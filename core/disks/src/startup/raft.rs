@@ -243,7 +243,7 @@ impl LogLoadChecker<'_> {
     fn first_error(&self) -> Option<Diagnostic> {
         let records = &self.log.records;
         if let Err(cause) = records.replay.image() {
-            return Some(Diagnostic::new(Code::StateTooLarge, &cause).with_effect(Unknown));
+            return Some(Diagnostic::new(Code::StateTooLarge, cause).with_effect(Unknown));
         }
         if let Some(file) = &records.unread_file {
             return Some(not_read(&file.why).at_path(&file.path));

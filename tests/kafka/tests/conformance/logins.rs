@@ -145,7 +145,7 @@ fn a_principal_has_a_note_exactly_if_java_spells_it_differently() {
         let notes = notes_on_request(&request(Seed::default().with_acl(acl)));
         let has_note = notes
             .iter()
-            .any(|note| note.code == Code::PrincipalSpelling);
+            .any(|note| note.code() == Code::PrincipalSpelling);
         comparison.equal(format_args!("a note about {name}"), &differs, &has_note);
     }
     assert!(

@@ -61,7 +61,7 @@ pub(crate) fn translation(
     container.files = Some(context);
     container.omits_default_passwords = context.node.is_written;
     let translation = run_script(image(context)?, dialect, &container)
-        .map_err(|refused| refused.stricter_than_kafka())?;
+        .map_err(Diagnostic::stricter_than_kafka)?;
     if !translation.is_complete {
         return Err(usage_error(
             "--from-environment: cannot tell how the image's startup script uses these \

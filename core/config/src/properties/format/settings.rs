@@ -237,7 +237,7 @@ impl FormatCommand<'_> {
             if exists {
                 return Ok(());
             }
-            Err(flag_too_new(StaticText(flag), dialect.release.name()).into())
+            Err(flag_too_new(StaticText(flag), dialect.release.name()))
         };
         if !flags.credentials.is_empty() {
             require(dialect.tool().has_add_scram, "--add-scram")?;
@@ -255,7 +255,7 @@ impl FormatCommand<'_> {
             Quorum::NoInitialControllers => require(is_dynamic, "--no-initial-controllers")?,
         }
         if !self.reads_all_features() && flags.release.is_some() && !flags.features.is_empty() {
-            return Err(release_and_feature().into());
+            return Err(release_and_feature());
         }
         Ok(())
     }
@@ -314,7 +314,7 @@ impl FormatCommand<'_> {
         let flag_selects_quorum = !self.kafka.dialect.has_quorum_in_config();
         match self.arguments.quorum {
             Quorum::Static if self.lacks_quorum_flag(Some(config)) => {
-                return Err(quorum_flag_missing().into());
+                return Err(quorum_flag_missing());
             }
             Quorum::Static if flag_selects_quorum => settings.quorum = QuorumSettings::Static,
             Quorum::NoInitialControllers if flag_selects_quorum => {
@@ -323,7 +323,7 @@ impl FormatCommand<'_> {
             Quorum::Static | Quorum::NoInitialControllers => {}
             // Two voter sets would contradict each other.
             _ if config.quorum.is_static() && !flag_selects_quorum => {
-                return Err(two_voter_sets().into());
+                return Err(two_voter_sets());
             }
             Quorum::InitialControllers(()) => {
                 settings.controller_listener_name = listener_name(config)?;
@@ -350,7 +350,7 @@ fn standalone_listener(config: &NodeConfig) -> Result<ControllerListener, Diagno
     let listener = config.listeners.controller_endpoints().into_iter().next();
     let listener = match listener {
         Some(listener) if config.roles.is_controller => listener,
-        _ => return Err(standalone_broker().into()),
+        _ => return Err(standalone_broker()),
     };
     let address = match listener.host.as_str() {
         "" => format!("localhost:{}", listener.port),

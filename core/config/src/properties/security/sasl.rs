@@ -264,7 +264,7 @@ pub(super) fn check(
         match read_jaas_config(listener, &key) {
             Ok(None) => without_entry = without_entry.or(Some(mechanism)),
             Ok(Some(config)) => {
-                check_jaas_config(listener, &key, config, node_environment, findings)
+                check_jaas_config(listener, &key, config, node_environment, findings);
             }
             Err(UnknownValue(key)) => findings.mark_unchecked(format!("the value of {key}")),
         }
