@@ -59,7 +59,8 @@ mod kubernetes;
 pub mod registry;
 pub mod report;
 mod run;
-mod shell;
+mod script;
+pub mod shell;
 pub mod source_mask;
 
 pub use run::{Answer, run};

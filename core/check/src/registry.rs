@@ -95,6 +95,7 @@ register! {
         crate::kubernetes::controller_routes,
         crate::kubernetes::variables,
         crate::report::finding,
+        crate::script::verdict,
         crate::shell::builtins,
         crate::shell::processes,
     ],

@@ -84,6 +84,11 @@ fn check_inputs(
     files
         .properties
         .retain(|file| file.input.is_explicit || !is_mounted(&file.input));
+    let configs: Vec<String> = files
+        .properties
+        .iter()
+        .map(|file| file.input.path.clone())
+        .collect();
     let mut results = check_properties(
         files.properties,
         &projects.mounts_of_unchecked,
@@ -92,8 +97,12 @@ fn check_inputs(
         inputs,
     );
     results.extend(files.results.into_iter().chain(projects.results));
-    let unmounted = files.scripts.iter().filter(|script| !is_mounted(script));
-    results.extend(unmounted.filter_map(|script| scripts::check(script, inputs)));
+    for script in files.scripts.iter().filter(|script| !is_mounted(script)) {
+        if let Some(result) = scripts::check(script, &configs, dialect.is_known, inputs) {
+            files.in_other_languages.remove(&clean(&script.path));
+            results.push(result);
+        }
+    }
     results.sort_by_key(|result| result.position);
     let mut results: Vec<Checked> = results.into_iter().map(|result| result.checked).collect();
     results.extend(files.manifests.check(dialect, inputs, outside));
@@ -108,14 +117,7 @@ fn check_inputs(
         results.push(single_finding_result(&note.without_node()));
         files.has_configuration = true;
     }
-    // An unknown version matters only if some node fell back to it.
-    let uses_dialect = |result: &&mut Checked| result.releases.contains(&dialect.display_name());
-    if let Some(version) = kafka.unknown_version() {
-        let note = version_unknown(&version).at(&Place::file(first_path));
-        for result in results.iter_mut().filter(uses_dialect) {
-            result.add_to_each_cluster(Finding::from_diagnostic(&note));
-        }
-    }
+    note_unknown_version(&mut results, kafka, first_path);
     results.extend(check_index(request, trees));
     let mut checked = Checked::joined(results);
     checked.gitignored_paths = files.gitignored_paths;
@@ -133,6 +135,18 @@ fn check_inputs(
         checked,
         has_configuration: files.has_configuration,
     })
+}
+
+/// An unknown version matters only if some node fell back to it.
+fn note_unknown_version(results: &mut [Checked], kafka: &Kafka, first_path: &str) {
+    let uses_dialect =
+        |result: &&mut Checked| result.releases.contains(&kafka.dialect.display_name());
+    if let Some(version) = kafka.unknown_version() {
+        let note = version_unknown(&version).at(&Place::file(first_path));
+        for result in results.iter_mut().filter(uses_dialect) {
+            result.add_to_each_cluster(Finding::from_diagnostic(&note));
+        }
+    }
 }
 
 /// Returns the note that `--tracked` could not be applied to some path.

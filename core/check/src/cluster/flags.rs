@@ -5,10 +5,11 @@ use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
-use core::fmt;
+use core::{fmt, ptr};
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::features::Feature;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::format::{CheckedRequest, KafkaSupport, Quorum};
 use krabka_format_formatter::internal::layout::Layout;
 use krabka_format_formatter::internal::shown::Shown;
@@ -46,6 +47,21 @@ impl CheckedNode {
         self.has_unknown_credentials || !self.request.seed().credentials.is_empty()
     }
 
+    /// Returns whether another command formats another node with the same controllers.
+    pub(crate) fn is_peer_of(&self, other: &Self) -> bool {
+        let addresses = |node: &Self| match node.request.quorum() {
+            Quorum::InitialControllers(voters) if node.controllers.is_empty() => voters
+                .iter()
+                .map(|voter| voter.endpoint.to_string())
+                .collect(),
+            _ => node.controllers.clone(),
+        };
+        let own = addresses(self);
+        self.request.node_id() != other.request.node_id()
+            && !own.is_empty()
+            && own == addresses(other)
+    }
+
     /// Returns whether the node joins a quorum that other nodes start.
     fn only_joins(&self) -> bool {
         let has_flag = *self.request.quorum() == Quorum::NoInitialControllers;
@@ -81,6 +97,15 @@ pub(crate) fn compare_formats(nodes: &[CheckedNode]) -> Vec<Finding> {
     }));
     findings.sort_by_key(|finding| finding.line);
     findings
+}
+
+/// Compares two commands of a cluster whose other nodes may be formatted elsewhere.
+pub(crate) fn compare_two_formats(first: &CheckedNode, second: &CheckedNode) -> Vec<Diagnostic> {
+    let findings = compare_formats(&[first.clone(), second.clone()]).into_iter();
+    let contradictions = findings.filter(|finding| finding.other.is_some());
+    contradictions
+        .map(|it| Diagnostic::new(it.code, it.message))
+        .collect()
 }
 
 /// Finds nodes that have the same id. `id` returns the id of a node, if it is known.
@@ -162,7 +187,7 @@ fn check_quorum_modes(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Findin
     };
     let is_static = *bootstrapper.request.quorum() == Quorum::Static;
     let mut findings = Vec::new();
-    for node in all().filter(|node| node.line != bootstrapper.line) {
+    for node in all().filter(|node| !ptr::eq(*node, bootstrapper)) {
         let may_join = node.only_joins() && (!is_static || node.request.layout() == Layout::Kafka);
         if mode_of(node) != mode_of(bootstrapper) && !may_join {
             let text = format!(
@@ -354,7 +379,7 @@ fn check_bootstrap_records(nodes: &[CheckedNode]) -> Vec<Finding> {
         return Vec::new();
     };
     let mut findings = Vec::new();
-    for node in nodes.iter().filter(|node| node.line != first.line) {
+    for node in nodes.iter().filter(|node| !ptr::eq(*node, first)) {
         if node.request.layout() != first.request.layout() {
             let (found, expected) = match node.request.layout() {
                 Layout::Kafka => ("this node formats for Apache Kafka", "formats for krabka"),

@@ -325,6 +325,9 @@ impl Collector<'_> {
             }
             FileKind::Compose => self.collection.compose.push(input),
             FileKind::Manifest => self.collection.manifests.add(&input),
+            FileKind::Unsupported(Unsupported::Script) if input.is_explicit => {
+                self.collection.scripts.push(input);
+            }
             FileKind::Unsupported(kind) => {
                 let note = kind.note_for_content(&input.path, &TextFile::lossy(&input.bytes));
                 // A search passes on only the files that have a node.

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use krabka_format_config::properties::{Dialect, ServerProperties};
 use krabka_format_config::text::TextFile;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::filesystem::ErrorKind;
+use krabka_format_formatter::filesystem::{ErrorKind, Fault};
 use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place};
 use krabka_format_formatter::internal::filesystem::is_absolute;
 use krabka_format_formatter::internal::shown::Refused;
@@ -28,7 +28,33 @@ pub(super) struct NearbyFiles<'a> {
     pub(super) inputs: &'a dyn Inputs,
 }
 
+impl NearbyFiles<'_> {
+    fn read(&self, path: &str) -> Result<Vec<u8>, Fault> {
+        match self.path.rsplit_once('/') {
+            Some((folder, _)) if !is_absolute(path) => {
+                self.inputs.file(&format!("{folder}/{path}"))
+            }
+            _ => self.inputs.file(path),
+        }
+    }
+}
+
+/// Returns the text of a script, with the line ends of Unix.
+pub(super) fn script_text(bytes: &[u8]) -> Zeroizing<String> {
+    let mut text = Zeroizing::new(String::with_capacity(bytes.len().saturating_add(1)));
+    for (_, line) in TextFile::lossy(bytes).lines() {
+        text.extend([&*String::from_utf8_lossy(line), "\n"]);
+    }
+    text
+}
+
 impl CommandFiles for NearbyFiles<'_> {
+    fn script(&self, path: &str) -> Option<Zeroizing<String>> {
+        // An absolute path names a file of the node, and not one of the machine that checks.
+        let bytes = (!is_absolute(path)).then(|| self.read(path))?.ok()?;
+        Some(script_text(&Zeroizing::new(bytes)))
+    }
+
     fn config(
         &self,
         path: Option<&str>,
@@ -37,11 +63,7 @@ impl CommandFiles for NearbyFiles<'_> {
         let Some(path) = path else {
             return Ok(None);
         };
-        let resolved = match self.path.rsplit_once('/') {
-            Some((folder, _)) if !is_absolute(path) => format!("{folder}/{path}"),
-            _ => path.into(),
-        };
-        match self.inputs.file(&resolved) {
+        match self.read(path) {
             Ok(bytes) => Ok(Some(ServerProperties::of_file(
                 path,
                 bytes,

@@ -3,46 +3,56 @@
 //! A script defines no node here, and changes the verdict on no other file.
 
 use alloc::string::String;
+use alloc::vec::Vec;
 
-use krabka_format_config::text::TextFile;
 use krabka_format_formatter::internal::diagnostics::Place;
-use zeroize::Zeroizing;
+use krabka_format_formatter::internal::filesystem::clean;
 
-use super::flag_file::NearbyFiles;
-use crate::cluster::Cluster;
-use crate::deployment::cross_node::into_result;
+use super::flag_file::{NearbyFiles, script_text};
+use crate::container::files::split_path;
 use crate::discovery::input::{Input, InputResult};
 use crate::discovery::request::Inputs;
+use crate::discovery::unsupported::{Unsupported, single_finding_result};
 use crate::format_command::FormatVariables;
-use crate::format_command::script::Script;
+use crate::report::{Checked, Finding};
+use crate::script::{Origin, Script, mentions_formatter};
 
-/// Returns `None` if there is nothing to report.
-pub(crate) fn check(input: &Input, inputs: &dyn Inputs) -> Option<InputResult> {
+/// `configs` has the paths of all nodes' configurations. Returns `None` for a script without a format
+/// that a search has found.
+pub(crate) fn check(
+    input: &Input,
+    configs: &[String],
+    has_version: bool,
+    inputs: &dyn Inputs,
+) -> Option<InputResult> {
     let path = input.path.as_str();
-    let file = TextFile::lossy(&input.bytes);
-    let mut text = Zeroizing::new(String::new());
-    for (_, line) in file.lines() {
-        // Only a large file has malformed lines, such as an archive after an installer's commands.
-        text.extend([str::from_utf8(line).unwrap_or_default(), "\n"]);
-    }
+    let folder = clean(split_path(path).0);
+    let beside = configs.iter().map(|path| split_path(path));
+    let beside = beside.filter(|(other, _)| clean(other) == folder);
+    let configs: Vec<String> = beside.map(|(_, name)| name.into()).collect();
+    let text = script_text(&input.bytes);
     let script = Script {
         text: &text,
-        kafka: None,
+        origin: Origin::File {
+            has_version,
+            configs: &configs,
+        },
         variables: &FormatVariables::NONE,
         files: &NearbyFiles { path, inputs },
     };
-    let problems = script.check(inputs);
-    if problems.is_empty() {
-        return None;
-    }
-    let mut cluster = Cluster::default();
-    cluster.register_file(path);
-    for (line, problem) in problems {
-        let place = Place::line(path, line.saturating_add(1));
-        cluster.add_finding(&problem.at(&place));
-    }
+    let result = mentions_formatter(text.as_bytes()).then(|| script.check(inputs));
+    let checked = match result.filter(|result| result.has_format) {
+        Some(result) => {
+            let findings = result.problems.into_iter().map(|(line, problem)| {
+                Finding::from_diagnostic(&problem.at(&Place::line(path, line.saturating_add(1))))
+            });
+            Checked::with(0, findings.collect())
+        }
+        None if input.is_explicit => single_finding_result(&Unsupported::Script.note(path)),
+        None => return None,
+    };
     Some(InputResult {
         position: input.position,
-        checked: into_result(cluster),
+        checked,
     })
 }

@@ -22,6 +22,7 @@ use crate::container::mounted;
 use crate::container::mounts::MountedText;
 use crate::container::programs::{BITNAMI_ENTRYPOINT, file_name, is_bitnami};
 use crate::container::text::{Assignment, PartialText, Variables};
+use crate::shell::syntax::ShellParser;
 use crate::shell::{self, Interpretation, Invocation, ShellContext, Stop, Trace};
 
 declare_rules! {
@@ -241,13 +242,13 @@ fn classify_by_words(
 ) -> Launch {
     let mut scan = WordScan::default();
     for word in command {
-        scan.add(&word.value.text);
+        scan.add(&word.value.text, context.parser);
     }
     interpretation
         .trace
         .scripts
         .iter()
-        .for_each(|script| scan.add(&script.text));
+        .for_each(|script| scan.add(&script.text, context.parser));
     let scripts = scan_scripts(&mut scan, context, files);
     let unrecognized = |reason, is_client: bool| {
         let purpose = if !is_client {
@@ -278,7 +279,7 @@ fn classify_by_words(
     };
     let influence = match context.reference {
         Some(reference) if starts_from_variables(command, &scan, reference.image) => {
-            command_influence(command, &scripts, reference.image)
+            command_influence(command, &scripts, reference.image, context.parser)
         }
         Some(_) | None => Influence::Anything,
     };
@@ -318,8 +319,14 @@ fn starts_from_variables(command: &[Argument], scan: &WordScan, image: Image) ->
     }
 }
 
-fn command_influence(command: &[Argument], mounted: &MountedScripts, image: Image) -> Influence {
+fn command_influence(
+    command: &[Argument],
+    mounted: &MountedScripts,
+    image: Image,
+    parser: &dyn ShellParser,
+) -> Influence {
     let scripts = Scripts {
+        parser,
         image,
         examined: &mounted.paths,
     };
@@ -374,7 +381,7 @@ fn scan_scripts(
                     .charge(script.text.len(), context.place)
                     .is_ok() =>
             {
-                scan.add(&script.text);
+                scan.add(&script.text, context.parser);
                 scripts.paths.push(path.clone());
                 scripts.texts.push(script);
             }

@@ -14,13 +14,14 @@ use super::influence::Influence;
 use super::word_scan::is_client;
 use crate::container::programs::{BITNAMI_ENTRYPOINT, START_SCRIPTS, file_name};
 use crate::container::text::UNKNOWN;
-use crate::shell::SplitScript;
+use crate::shell::FlatScript;
+use crate::shell::syntax::ShellParser;
 
 /// The words after which a command follows.
-const PREFIXES: &str = "! { do elif else exec if nohup then timeout until while";
+const PREFIXES: &str = "exec nohup timeout";
 
-/// The programs and keywords that write no file.
-const READERS: &str = ": [ [[ } base64 break cat continue cub cut date done echo exit false fi \
+/// The programs and builtins that write no file.
+const READERS: &str = ": [ [[ base64 break cat continue cub cut date echo exit false \
     getent grep head hostname id kill ls nslookup ping printf seq set sleep stat tail test tr true \
     ulimit umask wait wc which whoami";
 
@@ -33,6 +34,7 @@ fn is_listed(list: &str, word: &str) -> bool {
 
 /// The scripts of a command, for the image that runs them.
 pub(super) struct Scripts<'a> {
+    pub(super) parser: &'a dyn ShellParser,
     pub(super) image: Image,
     /// The paths of the mounted scripts whose texts the caller also examines.
     pub(super) examined: &'a [String],
@@ -41,28 +43,19 @@ pub(super) struct Scripts<'a> {
 impl Scripts<'_> {
     /// Returns the influence of a script's text.
     pub(super) fn influence(&self, text: &str) -> Influence {
-        let script = SplitScript::new(text);
-        if !script.is_exact {
+        let script = FlatScript::new(text, self.parser);
+        if script.may_hide_effects {
             return Influence::Anything;
         }
-        let influences = script.commands.iter().map(|command| {
-            let words: Vec<&str> = command.words.iter().map(String::as_str).collect();
-            self.redirected_influence(&words)
+        let of_commands = script.commands.iter().map(|words| {
+            let words: Vec<&str> = words.iter().map(String::as_str).collect();
+            self.command_influence(&words)
         });
-        influences.max().unwrap_or(Influence::Nothing)
-    }
-
-    fn redirected_influence(&self, words: &[&str]) -> Influence {
-        let mut parts = words.split(|word| *word == ">");
-        let mut command = parts.next().unwrap_or_default().to_vec();
-        let mut influence = Influence::Nothing;
-        for (target, arguments) in parts.filter_map(<[&str]>::split_first) {
-            if !is_number(target) && !target.starts_with("/dev/") {
-                influence = influence.max(write_influence(&[target]));
-            }
-            command.extend(arguments);
-        }
-        influence.max(self.command_influence(&command))
+        let of_redirections = script.written.iter().map(|path| write_influence(&[path]));
+        of_commands
+            .chain(of_redirections)
+            .max()
+            .unwrap_or(Influence::Nothing)
     }
 
     /// Returns the influence of one command without redirections.

@@ -51,6 +51,7 @@ use crate::container::reference::{ImageVersion, KafkaImage};
 use crate::container::runtime::Runtime;
 use crate::container::text::{Assignment, PartialText, Variables, is_set};
 use crate::format_command::{FormatCall, FormatVariables, Formatter};
+use crate::shell::syntax::ShellParser;
 use crate::shell::{HostNames, ShellContext};
 
 declare_rules! {
@@ -273,7 +274,7 @@ impl ContainerSpec {
         for (name, assignment) in self.service_variables.clone() {
             self.variables.entry(name).or_insert(assignment);
         }
-        let launch = self.analyze_command(files)?;
+        let launch = self.analyze_command(formatter.shell_parser(), files)?;
         self.check_format_flags(&launch, formatter, files)?;
         if !self.is_node(&launch.start) {
             return Ok(None);
@@ -330,9 +331,7 @@ impl ContainerSpec {
             place: &self.command_place,
             mounts: &self.mounts,
             variables: &self.variables,
-            image: self
-                .reference
-                .filter(|_| !self.shell_context().may_have_unknown_files),
+            image: self.reference.filter(|_| !self.may_have_unknown_files()),
         }
     }
 
@@ -419,27 +418,36 @@ impl ContainerSpec {
         }
     }
 
-    fn shell_context(&self) -> ShellContext<'_> {
+    const fn may_have_unknown_files(&self) -> bool {
+        self.runtime.has_changed_image || self.mounts.may_be_incomplete
+    }
+
+    fn shell_context<'a>(&'a self, parser: &'a dyn ShellParser) -> ShellContext<'a> {
         ShellContext {
+            parser,
             reference: self.reference,
             place: &self.command_place,
             host: &self.host,
             mounts: &self.mounts,
             variables: &self.variables,
             has_all_variables: self.not_checked_notes.is_empty(),
-            may_have_unknown_files: self.runtime.has_changed_image || self.mounts.may_be_incomplete,
+            may_have_unknown_files: self.may_have_unknown_files(),
             is_formatted: false,
         }
     }
 
     /// Analyses the command, and updates the variables to those that the node receives.
-    fn analyze_command(&mut self, files: &mut FileCache<'_>) -> Result<Launch, Diagnostic> {
-        let mut launch = command::analyze(&self.command, self.shell_context(), files)?;
+    fn analyze_command(
+        &mut self,
+        parser: &dyn ShellParser,
+        files: &mut FileCache<'_>,
+    ) -> Result<Launch, Diagnostic> {
+        let mut launch = command::analyze(&self.command, self.shell_context(parser), files)?;
         if let Some(variables) = launch.variables.take() {
             self.variables = variables;
         }
         if is_bitnami(self.reference)
-            && let Some(id) = command::bitnami_node_id(self.shell_context(), files)
+            && let Some(id) = command::bitnami_node_id(self.shell_context(parser), files)
         {
             self.variables.remove("KAFKA_NODE_ID_COMMAND");
             self.variables.remove("KAFKA_NODE_ID");

@@ -1,6 +1,7 @@
 //! The rules about a format that runs at each start of a container, in an init container or in the
 //! node's own command.
 
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::properties::NoSources;
@@ -8,6 +9,7 @@ use krabka_format_config::properties::{Dialect, Review, ServerProperties};
 use krabka_format_formatter::internal::diagnostics::{Diagnostic, Place, declare_rules};
 use krabka_format_formatter::internal::format::Quorum;
 use krabka_format_formatter::internal::seed::parse_scram_file;
+use zeroize::Zeroizing;
 
 use super::command::Argument;
 use super::credentials;
@@ -18,10 +20,10 @@ use crate::container::mounts::Mounts;
 use crate::container::programs::file_name;
 use crate::container::reference::KafkaImage;
 use crate::container::text::{PartialText, Variables};
-use crate::format_command::script::{Script, mentions_formatter};
 use crate::format_command::{
     CheckedNode, CommandFiles, FormatCall, FormatVariables, Formatter, Tool,
 };
+use crate::script::{Origin, Script, mentions_formatter};
 
 declare_rules! {
     fn writes_nothing() {
@@ -97,6 +99,10 @@ impl CommandFiles for MountedFiles<'_> {
 
     fn credentials(&self, path: &str) -> Option<&str> {
         Self::credentials_in(self.0, path)
+    }
+
+    fn script(&self, path: &str) -> Option<Zeroizing<String>> {
+        self.0.text_at(path).map(|text| Zeroizing::new(text.into()))
     }
 }
 
@@ -178,11 +184,11 @@ impl OtherFormats<'_> {
             }
             let script = Script {
                 text,
-                kafka: Some(self.kafka()),
+                origin: Origin::Container(self.kafka()),
                 variables,
                 files: &mounted_files,
             };
-            let mut problems = script.check(formatter).into_iter();
+            let mut problems = script.check(formatter).problems.into_iter();
             if let Some((line, error)) = problems.find(|(_, problem)| is_error(problem)) {
                 let line = first_line.map(|first| first.saturating_add(line));
                 let in_script = line.map(|line| mounted::with_line_number(place, line));

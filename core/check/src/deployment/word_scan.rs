@@ -9,7 +9,8 @@ use krabka_format_config::image_table::steps::Step;
 
 use crate::container::limits::MAX_DEPTH;
 use crate::container::programs::{START_SCRIPTS, file_name};
-use crate::shell::SplitScript;
+use crate::shell::FlatScript;
+use crate::shell::syntax::ShellParser;
 
 /// Substrings of the words that may start a node.
 const NODE_START_HINTS: [&str; 6] = [
@@ -72,8 +73,8 @@ pub(super) struct WordScan {
 }
 
 impl WordScan {
-    pub(super) fn add(&mut self, text: &str) {
-        self.add_paths(text, 0);
+    pub(super) fn add(&mut self, text: &str, parser: &dyn ShellParser) {
+        self.add_paths(text, 0, parser);
         let text = text.replace("\\\n", " ");
         let lines = text
             .lines()
@@ -90,12 +91,16 @@ impl WordScan {
     }
 
     /// Records the paths that a script may run. A quoted text is a script only where a shell gets it.
-    fn add_paths(&mut self, text: &str, depth: usize) {
-        for command in SplitScript::new(text).commands {
-            let is_prefix = |word: &&String| {
-                word.contains('=') || matches!(word.as_str(), "exec" | "then" | "else" | "do")
-            };
-            let mut words = command.words.iter().skip_while(is_prefix).peekable();
+    fn add_paths(&mut self, text: &str, depth: usize, parser: &dyn ShellParser) {
+        let script = FlatScript::new(text, parser);
+        let unparsed_words = script
+            .unparsed
+            .split_whitespace()
+            .map(String::from)
+            .collect();
+        for command in script.commands.iter().chain([&unparsed_words]) {
+            let is_prefix = |word: &&String| word.contains('=') || *word == "exec";
+            let mut words = command.iter().skip_while(is_prefix).peekable();
             let program = words.peek().map_or("", |word| word.as_str());
             if matches!(program, "echo" | "printf") {
                 continue;
@@ -103,10 +108,10 @@ impl WordScan {
             self.paths
                 .extend(program.starts_with(['/', '.']).then(|| program.into()));
             let mut takes_script = false;
-            for word in command.words.iter().map(String::as_str) {
+            for word in command.iter().map(String::as_str) {
                 let path = word.rsplit('=').next().unwrap_or(word);
                 if takes_script && depth < MAX_DEPTH {
-                    self.add_paths(word, depth.saturating_add(1));
+                    self.add_paths(word, depth.saturating_add(1), parser);
                 } else if matches!(path.rsplit_once('.'), Some((_, "sh"))) && !path.contains(' ') {
                     self.paths.insert(path.into());
                 }

@@ -186,7 +186,7 @@ impl FileKind {
         let any_line = |predicate: fn(&[u8]) -> bool| lines.iter().copied().any(predicate);
         // Only the first line counts, since a compose file may have flags in a command.
         let first = lines.first().copied().unwrap_or_default().trim_ascii();
-        let is_script = bytes.starts_with(b"#!/") || has_extension(path, &["sh"]);
+        let is_script = bytes.starts_with(b"#!/") || has_extension(path, &["bash", "sh"]);
         if has_flags(first) && (!is_script || has_only_format_commands(&lines)) {
             return Some(Self::Flags);
         }
@@ -345,7 +345,7 @@ fn has_flags(line: &[u8]) -> bool {
         }
 }
 
-/// Returns whether a script does nothing but run formats, without variables. It can then be checked
+/// Returns whether a script does nothing but run formats, without variables and operators. It can then be checked
 /// as a flag file.
 fn has_only_format_commands(lines: &[&[u8]]) -> bool {
     let mut commands = lines.split_inclusive(|line| !line.trim_ascii_end().ends_with(b"\\"));
@@ -353,7 +353,15 @@ fn has_only_format_commands(lines: &[&[u8]]) -> bool {
         line.windows(2)
             .any(|pair| matches!(pair, [b' ' | b'"' | b'=', b'$']))
     };
+    let is_operator = |word: &[u8]| {
+        matches!(
+            word,
+            [b'|' | b'&' | b'>' | b'<' | b'`', ..] | [b'0'..=b'9', b'>', ..] | [.., b';' | b'`']
+        )
+    };
+    let has_operator = |line: &&[u8]| line.split(u8::is_ascii_whitespace).any(is_operator);
     !lines.iter().any(has_variable)
+        && !lines.iter().any(has_operator)
         && commands.all(|command| {
             command
                 .first()

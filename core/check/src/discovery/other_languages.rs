@@ -7,7 +7,8 @@ use zeroize::Zeroizing;
 
 use super::file_kind::has_extension;
 use super::keywords::has_node_keywords;
-use crate::format_command::script::mentions_formatter;
+use super::request::MAX_FILE_BYTES;
+use crate::script::mentions_formatter;
 
 const EXTENSIONS: [&str; 23] = [
     "bicep",
@@ -57,11 +58,13 @@ pub(super) struct Mentions {
 
 impl Mentions {
     pub(super) fn read(directory: &dyn Directory, name: &str) -> Self {
-        let bytes = Zeroizing::new(directory.read(name, MAX_BYTES).unwrap_or_default());
+        let is_shell = has_extension(name, &["bash", "sh"]);
+        let limit = if is_shell { MAX_FILE_BYTES } else { MAX_BYTES };
+        let bytes = Zeroizing::new(directory.read(name, limit).unwrap_or_default());
         let text = TextFile::lossy(&bytes);
         Self {
             has_node: has_node_keywords(&text),
-            has_formatter: has_extension(name, &["bash", "sh"]) && mentions_formatter(&text),
+            has_formatter: is_shell && mentions_formatter(&text),
         }
     }
 }

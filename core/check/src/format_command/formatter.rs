@@ -1,5 +1,6 @@
 //! The real format command, as `check` calls it.
 
+use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -11,6 +12,9 @@ use krabka_format_formatter::format::RunOptions;
 use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::flags::Command;
 use krabka_format_formatter::internal::format::CheckedRequest;
+use zeroize::Zeroizing;
+
+use crate::shell::syntax::ShellParser;
 
 /// The format commands of this program. The crate of the command line implements this.
 pub trait Formatter {
@@ -19,6 +23,9 @@ pub trait Formatter {
 
     /// Describes the flag that one argument has swallowed, whatever the rest of its text is.
     fn joined_flag(&self, argument: &str, command: Command) -> Option<String>;
+
+    /// Returns the parser for the scripts in which the commands stand.
+    fn shell_parser(&self) -> &dyn ShellParser;
 }
 
 /// A command whose words are all known.
@@ -63,6 +70,11 @@ pub trait CommandFiles {
     fn credentials(&self, _path: &str) -> Option<&str> {
         None
     }
+
+    /// Returns a file that a script sources.
+    fn script(&self, _path: &str) -> Option<Zeroizing<String>> {
+        None
+    }
 }
 
 /// The result of a first format that has no invalid value.
@@ -82,7 +94,7 @@ pub struct FirstRun {
 }
 
 /// One node's valid format command, and its line in the input.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct CheckedNode {
     /// The number of the line, from 1.
     pub line: usize,
@@ -93,6 +105,8 @@ pub struct CheckedNode {
     pub options: RunOptions,
     /// True if the configuration makes the node a static voter, whatever its quorum flag is.
     pub is_static_voter: bool,
+    /// The addresses of the controllers in the node's configuration.
+    pub controllers: BTreeSet<String>,
     /// The pod's name. If it is set, messages identify the node by it instead of by the line.
     pub name: Option<Arc<str>>,
 }

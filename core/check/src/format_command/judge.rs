@@ -25,7 +25,7 @@ use super::words::Words;
 use crate::container::text::PartialText;
 
 declare_rules! {
-    pub(super) fn format_needs(variable: &str) {
+    pub(crate) fn format_needs(variable: &str) {
         name: "formatter/format-needs",
         code: NotChecked,
         check: Note,
@@ -235,7 +235,7 @@ impl<'a> FormatCall<'a> {
     }
 
     /// Returns false if the first word is another subcommand, or may be one.
-    fn may_format(&self) -> bool {
+    pub(crate) fn may_format(&self) -> bool {
         let Some(first) = self.words.first() else {
             return !self.tool.is_kafka_storage();
         };
@@ -378,10 +378,22 @@ impl<'a> FormatCall<'a> {
         };
         let has_certain_warnings =
             lacking.is_none() && unknown.as_ref().is_none_or(|it| it.doubt < Doubt::Warnings);
+        let has_version =
+            !run.lacks_version && unknown.as_ref().is_none_or(|it| it.doubt < Doubt::Levels);
+        let mut accepted = words
+            .get(Flag::Ignore)
+            .into_iter()
+            .chain(&self.variables.ignored);
+        let may_be_accepted = accepted.any(|list| list.known().is_none());
         let gap = unknown
             .map(|it| it.gap)
             .or(lacking.map(|it| format_needs(&it)));
         let mut problems = match self.tool {
+            Tool::KrabkaFormat | Tool::DropIn if !has_certain_warnings && !may_be_accepted => {
+                let mut refusals = warnings(&run);
+                refusals.retain(|it| it.is_fatal() && is_about_one_word(it.code(), has_version));
+                refusals
+            }
             _ if !has_certain_warnings => Vec::new(),
             Tool::KrabkaFormat | Tool::DropIn => warnings(&run),
             // These programs have no warnings, so nothing refuses them.
@@ -404,6 +416,33 @@ impl<'a> FormatCall<'a> {
             refused_for: run.refused_for,
             config_findings: run.config_findings,
         }
+    }
+}
+
+/// Returns whether a warning rests on the text of one argument, which no placeholder causes.
+const fn is_about_one_word(code: Code, has_version: bool) -> bool {
+    match code {
+        Code::CredentialUnusable | Code::EntryForAddressRange | Code::EntryForNoOperation => {
+            has_version
+        }
+        Code::CredentialWithoutUser
+        | Code::EntryForNoCluster
+        | Code::EntryForNoHost
+        | Code::EntryForNoPrincipal
+        | Code::EntryForNoTopic
+        | Code::EntryWithoutResource
+        | Code::JoinedArgument
+        | Code::KeyRepeated
+        | Code::ListAsOneValue
+        | Code::LiteralWildcard
+        | Code::PastedText
+        | Code::PrincipalWithoutType
+        | Code::UnexpandedVariable
+        | Code::VoterAddressRepeated
+        | Code::VoterWithoutHost
+        | Code::VoterWithoutPort
+        | Code::VotersSameDirectoryId => true,
+        _ => false,
     }
 }
 

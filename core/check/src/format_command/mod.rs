@@ -9,7 +9,6 @@
 
 mod formatter;
 pub(crate) mod judge;
-pub(crate) mod script;
 mod tool;
 mod variables;
 mod words;

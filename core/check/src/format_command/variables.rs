@@ -33,17 +33,23 @@ impl FormatVariables {
         }
     }
 
-    /// Returns the variables of a command in a script that is not interpreted. The script may set or
-    /// change each one that it mentions, and so may any file that it sources.
-    pub(super) fn in_script(&self, script: &str) -> Self {
-        let unknown = |inherited: &Option<PartialText>, name| {
-            (inherited.is_some() || script.contains(name)).then(|| PartialText::unset(name))
+    /// Returns the variables of a command in a script. `assigned` has those that the script sets. An
+    /// entrypoint may have changed any other before the script.
+    pub(crate) fn in_script(&self, assigned: impl Fn(&str) -> Option<PartialText>) -> Self {
+        let value = |inherited: &Option<PartialText>, name| {
+            assigned(name).or_else(|| inherited.as_ref().map(|_| PartialText::unset(name)))
         };
         Self {
-            ignored: unknown(&self.ignored, IGNORE_VARIABLE),
-            found_until: unknown(&self.found_until, FOUND_UNTIL_VARIABLE),
-            replaced_nodes: unknown(&self.replaced_nodes, REPLACED_NODES_VARIABLE),
+            ignored: value(&self.ignored, IGNORE_VARIABLE),
+            found_until: value(&self.found_until, FOUND_UNTIL_VARIABLE),
+            replaced_nodes: value(&self.replaced_nodes, REPLACED_NODES_VARIABLE),
         }
+    }
+
+    pub(crate) fn values(&self) -> impl Iterator<Item = &PartialText> {
+        [&self.ignored, &self.found_until, &self.replaced_nodes]
+            .into_iter()
+            .flatten()
     }
 
     /// Returns the values to run the command with. An unknown one gets the placeholder of its flag.

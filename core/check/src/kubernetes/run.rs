@@ -36,8 +36,8 @@ use crate::deployment::format::{self, FORMATTER_UID, FormatContainer, unrecognis
 use crate::deployment::network::Placement;
 use crate::deployment::{krabka, probes};
 use crate::format_command::Formatter;
-use crate::format_command::script::mentions_formatter;
 use crate::report::result::Checked;
+use crate::script::mentions_formatter;
 
 declare_rules! {
     fn node_after_format_unknown() {

@@ -7,9 +7,9 @@ use krabka_format_formatter::internal::diagnostics::{Place, declare_rules};
 use super::filters::{is_short_line, matched_ordinal, number, ordinal_pattern_prefix};
 use super::outcome::{SPECIAL_VARIABLE, Status, Stop, UNSUPPORTED_CONDITION, UNSUPPORTED_SYNTAX};
 use super::scope::{Interpreter, is_special_variable};
-use super::syntax::{
-    Branch, ListItem, Parser, ShellCommand, SimpleCommand, Word, is_file_test, is_name,
-};
+use super::statements::Statements;
+use super::subset::check_list;
+use super::syntax::{Branch, CommandKind, ListItem, Word, is_file_test, is_name};
 use super::words::known;
 use crate::container::mounted;
 use crate::container::programs::has_directory;
@@ -40,15 +40,26 @@ impl Interpreter<'_, '_> {
     pub(super) fn run_script(&mut self, text: &str) -> Status {
         self.charge(text.len())?;
         let is_bash = self.scope.sh == Some(Sh::Bash);
-        let mut parser = Parser::new(text, is_bash);
+        let mut statements = Statements::new(text, 0, self.context.parser);
         let mut status = Ok(true);
         while let Ok(last_status) = status
-            && !parser.rest.is_empty()
+            && let Some(statement) = statements.next()
         {
-            self.move_to_line(parser.line);
-            status = parser
-                .list()
-                .and_then(|items| self.run_list(&items, last_status, false));
+            status = match statement {
+                Ok(statement) => {
+                    self.move_to_line(statement.line);
+                    check_list(&statement.items, is_bash)
+                        .and_then(|()| self.run_list(&statement.items, last_status, false))
+                }
+                Err(rest) => {
+                    self.move_to_line(rest.line);
+                    Err(if rest.is_syntax_error {
+                        Stop::SyntaxError
+                    } else {
+                        UNSUPPORTED_SYNTAX
+                    })
+                }
+            };
         }
         let problem = match (&status, self.scope.sh) {
             (Err(Stop::SyntaxError), sh) if sh.is_none() || text.contains(UNKNOWN) => {
@@ -70,28 +81,30 @@ impl Interpreter<'_, '_> {
     }
 
     /// Runs a command list. `is_tested` is true inside a condition, where `set -e` has no effect.
-    fn run_list(&mut self, items: &[ListItem<'_>], mut status: bool, is_tested: bool) -> Status {
+    fn run_list(&mut self, items: &[ListItem], mut status: bool, is_tested: bool) -> Status {
         let mut items = items.iter().peekable();
         while let Some(item) = items.next() {
             let is_joined = items.peek().is_some_and(|next| next.runs_after.is_some());
             let is_tested = is_tested || is_joined || item.is_negated;
-            let has_succeeded = match &item.command {
+            let command = item.pipeline.first().ok_or(UNSUPPORTED_SYNTAX)?;
+            let has_succeeded = match &command.kind {
                 _ if item.runs_after == Some(!status) => continue,
-                ShellCommand::Block(branches) => self.run_block(branches, is_tested)?,
-                ShellCommand::Wait(condition) => self.run_wait(condition)?,
-                ShellCommand::Simple(simple) => match self.run_simple(simple)? {
+                CommandKind::Block(branches) => self.run_block(branches, is_tested)?,
+                CommandKind::Loop { condition, .. } => self.run_wait(condition)?,
+                CommandKind::Simple(words) => match self.run_simple(words, command.line)? {
                     false if self.scope.exits_on_error && !is_tested => {
                         return Err(Stop::Exited(false));
                     }
                     status => status,
                 },
+                _ => return Err(UNSUPPORTED_SYNTAX),
             };
             status = has_succeeded != item.is_negated;
         }
         Ok(status)
     }
 
-    fn run_block(&mut self, branches: &[Branch<'_>], is_tested: bool) -> Status {
+    fn run_block(&mut self, branches: &[Branch], is_tested: bool) -> Status {
         for Branch { condition, body } in branches {
             if self.run_list(condition, true, true)? {
                 return self.run_list(body, true, is_tested);
@@ -101,7 +114,7 @@ impl Interpreter<'_, '_> {
     }
 
     /// Runs a loop that waits for something outside the command, and assumes that the wait ends.
-    fn run_wait(&mut self, condition: &[ListItem<'_>]) -> Status {
+    fn run_wait(&mut self, condition: &[ListItem]) -> Status {
         let earlier_count = self.trace.open_conditions.len();
         self.run_list(condition, true, true)?;
         let awaited = self.trace.open_conditions.get(earlier_count);
@@ -109,8 +122,8 @@ impl Interpreter<'_, '_> {
         Ok(true)
     }
 
-    fn run_simple(&mut self, SimpleCommand { words, line, .. }: &SimpleCommand<'_>) -> Status {
-        self.move_to_line(*line);
+    fn run_simple(&mut self, words: &[Word], line: usize) -> Status {
+        self.move_to_line(line);
         self.trace.last_place = Some(self.place.clone());
         let count = words.iter().take_while(|word| word.is_assignment()).count();
         let (assignments, words) = words.split_at_checked(count).ok_or(UNSUPPORTED_SYNTAX)?;
@@ -127,7 +140,7 @@ impl Interpreter<'_, '_> {
             })?;
             return (!is_exec).then_some(status).ok_or(Stop::Exited(status));
         }
-        match (first.raw, known(rest).as_deref()) {
+        match (first.raw.as_str(), known(rest).as_deref()) {
             (":", _) => {}
             ("export", _) => rest.iter().try_for_each(|word| self.set(word, true))?,
             ("unset", Some(names)) => names.iter().try_for_each(|name| self.unset(name))?,
@@ -154,7 +167,7 @@ impl Interpreter<'_, '_> {
     }
 
     /// Assigns from left to right, and returns the status of the last `$(…)`.
-    fn assign(&mut self, assignments: &[Word<'_>], exports: bool) -> Status {
+    fn assign(&mut self, assignments: &[Word], exports: bool) -> Status {
         assignments.iter().try_fold(true, |status, word| {
             let expanded = self.expand(word)?;
             self.set(&expanded.value, exports)?;

@@ -13,13 +13,13 @@ pub(super) fn is_short_line(text: &str) -> bool {
 }
 
 /// Parses a decimal number. A leading zero is rejected, because only the shell reads it as octal.
-pub(super) fn number(text: &str) -> Option<i64> {
+pub(crate) fn number(text: &str) -> Option<i64> {
     let number: u32 = text.parse().ok()?;
     (number.to_string() == text).then_some(number.into())
 }
 
 /// Evaluates sums and differences of products. `operand` gives the value of a number or a name.
-pub(super) fn evaluate_arithmetic(
+pub(crate) fn evaluate_arithmetic(
     expression: &str,
     operand: &dyn Fn(&str) -> Option<i64>,
 ) -> Option<i64> {
@@ -39,7 +39,7 @@ fn digits(line: &str) -> String {
 }
 
 /// Evaluates `${NAME<operator><operand>}`. A glob may have one `*`, at its outer end.
-pub(super) fn expand_parameter(operator: &str, operand: &str, value: &str) -> Option<String> {
+pub(crate) fn expand_parameter(operator: &str, operand: &str, value: &str) -> Option<String> {
     let starred = operand
         .strip_prefix('*')
         .filter(|_| operator.starts_with('#'));

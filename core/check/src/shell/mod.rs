@@ -7,22 +7,25 @@
 
 mod branches;
 pub(crate) mod builtins;
-mod filters;
+pub(crate) mod filters;
+mod flat;
 mod image_steps;
 mod outcome;
 pub(crate) mod processes;
 mod scope;
-mod split;
-mod syntax;
+mod statements;
+mod subset;
+pub mod syntax;
 mod words;
 
 use crate::container::files::FileCache;
 use crate::container::text::PartialText;
+pub(crate) use flat::FlatScript;
 use krabka_format_formatter::internal::diagnostics::Place;
 pub(crate) use outcome::{Invocation, Stop, Trace};
 pub(crate) use scope::{HostNames, ShellContext};
 use scope::{Interpreter, ProcessState};
-pub(crate) use split::{SplitCommand, SplitScript};
+pub(crate) use statements::{Statements, Unparsed};
 
 /// The result of interpreting a command.
 pub(crate) struct Interpretation {

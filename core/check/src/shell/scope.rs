@@ -7,7 +7,7 @@ use krabka_format_config::image_table::traits::Sh;
 use krabka_format_formatter::internal::diagnostics::Place;
 
 use super::outcome::{SPECIAL_VARIABLE, Stop, Trace, UNSET_VARIABLE};
-use super::syntax::{is_in_list, is_name};
+use super::syntax::{ShellParser, is_in_list, is_name};
 use crate::container::files::FileCache;
 use crate::container::mounts::Mounts;
 use crate::container::reference::KafkaImage;
@@ -37,6 +37,7 @@ pub(crate) struct HostNames {
 /// The container in which a command runs.
 #[derive(Clone, Copy)]
 pub(crate) struct ShellContext<'a> {
+    pub(crate) parser: &'a dyn ShellParser,
     pub(crate) reference: Option<KafkaImage>,
     /// The line of the command.
     pub(crate) place: &'a Place,

@@ -8,7 +8,8 @@ use krabka_format_config::image_table::traits::Sh;
 use super::filters::{self, is_short_line, number};
 use super::outcome::{Stop, UNSET_VARIABLE, UNSUPPORTED_EXPANSION};
 use super::scope::Interpreter;
-use super::syntax::{SimpleCommand, Word, WordPart};
+use super::subset::simple_pipeline;
+use super::syntax::{CommandKind, ListItem, Word, WordPart, is_name};
 use crate::container::programs::{Program, recognize};
 use crate::container::text::PartialText;
 
@@ -39,10 +40,10 @@ impl Interpreter<'_, '_> {
     /// an `echo` whose output is not captured.
     pub(super) fn expand_arguments(
         &self,
-        words: &[Word<'_>],
+        words: &[Word],
         is_output_ignored: bool,
     ) -> Result<Vec<PartialText>, Stop> {
-        let program = words.first().map_or("", |first| first.raw);
+        let program = words.first().map_or("", |first| &first.raw);
         let mut arguments = Vec::new();
         for word in words {
             let expanded = self.expand(word)?;
@@ -58,7 +59,7 @@ impl Interpreter<'_, '_> {
         Ok(arguments)
     }
 
-    pub(super) fn expand(&self, word: &Word<'_>) -> Result<ExpandedWord, Stop> {
+    pub(super) fn expand(&self, word: &Word) -> Result<ExpandedWord, Stop> {
         let mut result = ExpandedWord::default();
         for (part, is_quoted) in &word.parts {
             let value = match part {
@@ -68,7 +69,7 @@ impl Interpreter<'_, '_> {
                     operator,
                     operand,
                 } => self.expand_variable(name, operator, operand)?,
-                WordPart::CommandSubstitution(pipeline) => match self.capture_output(pipeline) {
+                WordPart::CommandSubstitution(list) => match self.capture_output(list) {
                     // Such an error ends only the shell of the substitution.
                     Err(Stop::SyntaxError) => return Err(UNSUPPORTED_EXPANSION),
                     output => {
@@ -80,6 +81,9 @@ impl Interpreter<'_, '_> {
                 WordPart::Arithmetic(expression) => self
                     .expand_arithmetic(&self.expand_nested(expression)?)
                     .ok_or(UNSUPPORTED_EXPANSION)?,
+                WordPart::Array(_) | WordPart::Other(_) | WordPart::Unparsed => {
+                    return Err(UNSUPPORTED_EXPANSION);
+                }
             };
             self.charge(value.text.len())?;
             let is_unquoted_expansion = !is_quoted && !matches!(part, WordPart::Literal(_));
@@ -91,7 +95,7 @@ impl Interpreter<'_, '_> {
 
     /// Expands a word inside another expansion. A failing substitution is unsupported there,
     /// because shells disagree on the resulting status.
-    fn expand_nested(&self, word: &Word<'_>) -> Result<PartialText, Stop> {
+    fn expand_nested(&self, word: &Word) -> Result<PartialText, Stop> {
         let ExpandedWord { value, status, .. } = self.expand(word)?;
         status
             .unwrap_or(true)
@@ -111,20 +115,21 @@ impl Interpreter<'_, '_> {
         &self,
         name: &str,
         operator: &str,
-        operand: &Word<'_>,
+        operand: &Word,
     ) -> Result<PartialText, Stop> {
         let is_filled = |value: &PartialText| !value.text.is_empty() && !value.needs_user_input();
         match (operator, self.get(name), self.scope.sh) {
-            ("[1]", _, Some(Sh::Ash | Sh::Dash)) => Err(Stop::SyntaxError),
+            (_, _, Some(Sh::Ash | Sh::Dash)) if !is_name(name) => Err(Stop::SyntaxError),
             (":" | "//", _, Some(Sh::Dash)) if !operand.raw.starts_with(['=', '+']) => {
                 Err(Stop::SyntaxError)
             }
             (":" | "//", _, None) => Err(UNSUPPORTED_EXPANSION),
-            ("[1]", ..) if name == "BASH_REMATCH" && operand.raw.is_empty() => self
+            ("", ..) if name == "BASH_REMATCH[1]" => self
                 .scope
                 .matched_group
                 .clone()
                 .ok_or(UNSUPPORTED_EXPANSION),
+            _ if !is_name(name) => Err(UNSUPPORTED_EXPANSION),
             ("" | "-", Some(value), _) => Ok(value.clone()),
             (":-" | ":?", Some(value), _) if is_filled(value) => Ok(value.clone()),
             (":-", Some(value), _) if value.text.is_empty() => self.expand_nested(operand),
@@ -153,12 +158,16 @@ impl Interpreter<'_, '_> {
     }
 
     /// Returns what a pipeline prints.
-    fn capture_output(&self, pipeline: &[SimpleCommand<'_>]) -> Result<ExpandedWord, Stop> {
+    fn capture_output(&self, list: &[ListItem]) -> Result<ExpandedWord, Stop> {
+        let pipeline = simple_pipeline(list).ok_or(UNSUPPORTED_EXPANSION)?;
         let mut result = ExpandedWord::default();
         let host = self.context.host;
         for command in pipeline {
-            let words = self.expand_arguments(&command.words, false)?;
-            let texts = known(&words).filter(|_| !command.redirects_stdout);
+            let CommandKind::Simple(words) = &command.kind else {
+                return Err(UNSUPPORTED_EXPANSION);
+            };
+            let words = self.expand_arguments(words, false)?;
+            let texts = known(&words).filter(|_| !command.redirects_stdout());
             let texts = texts.ok_or(UNSUPPORTED_OUTPUT)?;
             let input = &result.value;
             let has_input = result.status.replace(true).is_some();

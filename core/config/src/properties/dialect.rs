@@ -87,6 +87,15 @@ impl Dialect {
         }
     }
 
+    /// Returns the versions that are tried if none is given, the latest first.
+    pub fn possible_if_unknown() -> impl Iterator<Item = Self> {
+        let (major, minor) = OLDEST_ASSUMED_RELEASE;
+        let all = KafkaRelease::all()
+            .rev()
+            .map(|release| Self::new(release, None));
+        all.filter(move |dialect| dialect.is_at_least(major, minor))
+    }
+
     /// Creates the dialect of a parsed version.
     pub const fn of_build(version: KafkaVersion, build: Build) -> Self {
         Self {

@@ -1,6 +1,8 @@
 //! Runs a format command for `check`: the steps of the real command before its first write, on empty
 //! disks in memory.
 
+use std::collections::BTreeSet;
+
 use krabka_format_check::format_command::{CheckedNode, FirstFormat, FirstRun};
 use krabka_format_check::source_mask::HiddenWords;
 use krabka_format_command::format;
@@ -152,6 +154,12 @@ fn run_configured(
         .map_err(|rejection| describe(rejection, &configuration))?;
     let mut node = checked_node(&bound.prepared, &given);
     node.is_static_voter = config.is_some_and(NodeConfig::is_static_voter);
+    if let Some(quorum) = config.map(|config| &config.quorum) {
+        let addresses = quorum.voters.values().chain(&quorum.bootstrap_servers);
+        node.controllers = addresses
+            .map(|it| format!("{}:{}", it.host, it.port))
+            .collect();
+    }
     bound.prepared = for_planning(&node);
 
     // `doctor` would compare the configuration with the stored keys, which this plan lacks.
@@ -297,6 +305,7 @@ fn checked_node(prepared: &Prepared, given: &FormatArguments) -> CheckedNode {
         has_unknown_credentials: given.has_unknown_credentials,
         options: prepared.options.clone(),
         is_static_voter: false,
+        controllers: BTreeSet::new(),
         name: None,
     }
 }

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use krabka_format_check::discovery::{Inputs, MAX_FILE_BYTES};
 use krabka_format_check::format_command::{FirstFormat, FirstRun, Formatter};
 use krabka_format_check::report::Checked;
+use krabka_format_check::shell::syntax::ShellParser;
 use krabka_format_config::properties::{Kafka, Sources};
 use krabka_format_disks::doctor::is_server_log;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem};
@@ -16,6 +17,7 @@ use krabka_format_formatter::internal::flags::mistakes::KnownFlags;
 use krabka_format_os::HOST_WINDOWS_PATHS;
 
 use super::first_format;
+use super::shell_parser::BashParser;
 use crate::commands::configuration::CommandContext;
 use crate::commands::sandbox_inputs::{TRACKED_LISTING, WITHHELD_VARIABLES};
 use crate::render::SourceFiles;
@@ -132,6 +134,10 @@ impl Sources for CheckInputs<'_, '_> {
 impl Formatter for CheckInputs<'_, '_> {
     fn first_format(&self, format: &FirstFormat<'_>) -> Result<Option<FirstRun>, Diagnostic> {
         first_format::run(format, self.kafka)
+    }
+
+    fn shell_parser(&self) -> &dyn ShellParser {
+        &BashParser
     }
 
     fn joined_flag(&self, argument: &str, command: Command) -> Option<String> {

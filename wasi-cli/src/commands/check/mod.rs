@@ -4,6 +4,7 @@
 mod empty_disks;
 mod first_format;
 mod inputs;
+mod shell_parser;
 mod usage_errors;
 
 use clap::Parser;

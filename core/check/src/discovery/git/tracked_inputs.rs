@@ -16,6 +16,7 @@ use zeroize::Zeroize as _;
 use super::{WorkTree, WorkTrees, not_found};
 use crate::discovery::request::{Inputs, Request};
 use crate::format_command::{FirstFormat, FirstRun, Formatter};
+use crate::shell::syntax::ShellParser;
 
 /// The inputs of a check, as a clone of the next commit would have them.
 pub(crate) struct TrackedInputs<'a> {
@@ -106,5 +107,9 @@ impl Formatter for TrackedInputs<'_> {
 
     fn joined_flag(&self, argument: &str, command: Command) -> Option<String> {
         self.all.joined_flag(argument, command)
+    }
+
+    fn shell_parser(&self) -> &dyn ShellParser {
+        self.all.shell_parser()
     }
 }
