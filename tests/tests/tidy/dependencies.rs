@@ -26,8 +26,9 @@ const NOT_FOR_BROKERS: [&str; 5] = [
 ];
 
 /// Packages that only the other commands need.
-const NOT_FOR_INIT_CONTAINERS: [&str; 5] = [
+const NOT_FOR_INIT_CONTAINERS: [&str; 6] = [
     "annotate-snippets",
+    "brush-parser",
     "granit-parser",
     "krabka-format-check",
     "krabka-format-disks",
@@ -46,10 +47,14 @@ fn assert_independent_of(packages: &Packages, name: &str, excluded: &[&str]) {
 
 /// Checks the layering rules that neither the compiler nor `scripts/no-std-check` enforces.
 pub(crate) fn the_workspace_is_layered() {
-    let packages = Packages::resolved(None);
-    for core in ["krabka-format-check", "krabka-format-disks"] {
-        assert_independent_of(&packages, core, &["getrandom", "rustix"]);
+    // For browsers, which are no target, the shell parser turns on the generator of `uuid`.
+    for platform in ["x86_64-unknown-linux-gnu", "wasm32-wasip1"] {
+        let packages = Packages::resolved(Some(platform));
+        for core in ["krabka-format-check", "krabka-format-disks"] {
+            assert_independent_of(&packages, core, &["getrandom", "rustix"]);
+        }
     }
+    let packages = Packages::resolved(None);
     assert_independent_of(&packages, "krabka-format-check", &["krabka-format-disks"]);
     assert_independent_of(&packages, "krabka-format-disks", &["krabka-format-check"]);
     assert_independent_of(&packages, "krabka-format-cli", &IO_PACKAGES);
