@@ -46,6 +46,17 @@ fn texts(words: &[PartialText]) -> impl Iterator<Item = &str> + Clone {
     words.iter().map(|word| word.text.as_str())
 }
 
+/// Counts the words before a shell's first operand. `-o` takes a value, also as in `-euo pipefail`.
+fn count_shell_options(words: &[PartialText]) -> usize {
+    let mut is_value = false;
+    let belongs_to_option = |word: &&str| {
+        let is_option = word.starts_with(['-', '+']);
+        let takes_value = is_option && !word.starts_with("--") && word.ends_with(['o', 'O']);
+        core::mem::replace(&mut is_value, takes_value) || is_option
+    };
+    texts(words).take_while(belongs_to_option).count()
+}
+
 impl Walker<'_> {
     pub(super) fn run_program(
         &mut self,
@@ -134,8 +145,14 @@ impl Walker<'_> {
             word == "--command"
                 || word.starts_with('-') && !word.starts_with("--") && word.ends_with('c')
         };
-        let Some(position) = texts(rest).position(takes_text) else {
-            let options = texts(rest).take_while(|word| word.starts_with('-')).count();
+        // What follows the name of a shell's script is for that script. `su` reads on.
+        let options = count_shell_options(rest);
+        let end = if program.ends_with("sh") {
+            options
+        } else {
+            rest.len()
+        };
+        let Some(position) = texts(rest).take(end).position(takes_text) else {
             let words = rest.get(options..)?;
             if let Some((tool, arguments)) =
                 Tool::of_command(words).filter(|_| program.ends_with("sh"))
