@@ -40,7 +40,7 @@ pub(crate) fn check_result(checked: &Checked, layout: CheckLayout) -> Vec<Line> 
     );
     lines.extend(verbose_hint(checked, &groups));
     lines.extend(clusters(checked, layout));
-    lines.push(Line::stdout(totals(checked, layout)));
+    lines.extend(summary(checked, layout, "").into_iter().map(Line::stdout));
     lines.into_iter().map(without_workflow_command).collect()
 }
 
@@ -177,15 +177,21 @@ pub(crate) fn check_result_on_screen(
             if !releases.is_empty()
                 && (layout.is_verbose || checked.exit_code != ExitCode::Success) =>
         {
-            format!(" Checked for {releases}.")
+            format!("Checked for {releases}.")
         }
         _ => String::new(),
     };
-    let mut summary = wrap_escaped(&(totals(checked, layout) + &rules), screen.width);
-    if errors(checked).next().is_some() {
-        summary = Colour::Error.paint(&summary, screen);
+    let mut texts = summary(checked, layout, &rules);
+    for text in &mut texts {
+        *text = wrap_escaped(text, screen.width);
     }
-    lines.push(Line::stdout(summary));
+    if let Some(last) = texts
+        .last_mut()
+        .filter(|_| errors(checked).next().is_some())
+    {
+        *last = Colour::Error.paint(last, screen);
+    }
+    lines.extend(texts.into_iter().map(Line::stdout));
     lines
 }
 
@@ -219,44 +225,76 @@ fn diagnostic<'a>(finding: &'a Finding, files: &'a SourceFiles) -> Annotated<'a>
     diagnostic
 }
 
-/// Returns the last line of a run.
-fn totals(checked: &Checked, layout: CheckLayout) -> String {
+/// Returns the last lines of a run. After a failure, the last one is a single sentence that says what
+/// has failed, and what to do.
+fn summary(checked: &Checked, layout: CheckLayout, versions: &str) -> Vec<String> {
     let nodes = checked_nodes(checked.nodes, checked.nodes_in_part);
-    let error_count = errors(checked).count();
-    let note_count = notes(checked).count();
-    let note_total = counted(note_count, "note", "notes");
-    let ignored = checked
-        .findings
-        .len()
-        .saturating_sub(error_count + note_count);
-    let is_complete = checked.not_checked.is_empty();
-    let has_failed = checked.exit_code != ExitCode::Success;
-    let mut sentences = vec![if error_count > 0 {
-        format!(
-            "{nodes}: {} and {note_total}.",
-            counted(error_count, "error", "errors")
-        )
-    } else if let Some(obstacle) = obstacle(checked) {
-        let begin = if checked.has_looked() {
-            format!("{nodes}, but")
-        } else {
-            "No node was checked:".into()
-        };
-        format!("{begin} {obstacle}")
-    } else if !checked.has_looked() {
+    let mut remarks = remarks(checked, layout);
+    remarks.extend((!versions.is_empty()).then(|| versions.into()));
+    if let Some(failure) = failure(checked, &nodes) {
+        let remarks = (!remarks.is_empty()).then(|| remarks.join(" "));
+        return remarks.into_iter().chain([failure]).collect();
+    }
+    let has_ignored = checked.findings.iter().any(|finding| finding.ignored);
+    let result = if !checked.has_looked() {
         "No node was checked.".into()
-    } else if has_failed && checked.has_gaps() {
-        format!("{nodes}, but --strict needs each node fully checked.")
-    } else if has_failed {
-        format!(
-            "{nodes}, but --strict fails on {}.",
-            strict_failures(checked)
-        )
-    } else if ignored > 0 {
+    } else if has_ignored {
         format!("{nodes}: no other errors found.")
     } else {
         format!("{nodes}: no errors found.")
-    }];
+    };
+    remarks.insert(0, result);
+    vec![remarks.join(" ")]
+}
+
+/// Returns the sentence about a check that has failed.
+fn failure(checked: &Checked, nodes: &str) -> Option<String> {
+    if let Some(first) = errors(checked).next() {
+        let error_count = errors(checked).count();
+        let errors = counted(error_count, "error", "errors");
+        let note_total = counted(notes(checked).count(), "note", "notes");
+        let action = if error_count == 1 {
+            "fix"
+        } else {
+            "begin with"
+        };
+        let place = match &first.file {
+            Some(path) => format!("{}:{}", Shown(path), first.line),
+            None => format!("line {}", first.line),
+        };
+        return Some(format!(
+            "{nodes}: {errors} and {note_total}; {action} {place}."
+        ));
+    }
+    let begin = if checked.has_looked() {
+        format!("{nodes}, but")
+    } else {
+        "No node was checked:".into()
+    };
+    if let Some(obstacle) = obstacle(checked) {
+        return Some(format!("{begin} {obstacle}"));
+    }
+    if checked.exit_code == ExitCode::Success {
+        return None;
+    }
+    if !checked.has_looked() {
+        return Some(format!("{begin} pass the files that configure one."));
+    }
+    let failures = checked
+        .findings
+        .iter()
+        .filter(|it| it.is_gap() || it.is_defect());
+    let rules: BTreeSet<&str> = failures.map(Finding::selector).collect();
+    Some(format!(
+        "{begin} --strict fails on {}: follow the notes, or pass --ignore.",
+        short_list(&Vec::from_iter(rules))
+    ))
+}
+
+/// Returns the sentences about what was ignored, excluded or left out.
+fn remarks(checked: &Checked, layout: CheckLayout) -> Vec<String> {
+    let mut sentences = Vec::new();
+    let ignored = checked.findings.iter().filter(|it| it.ignored).count();
     if ignored > 0 {
         sentences.push(format!(
             "{} ignored.",
@@ -270,27 +308,30 @@ fn totals(checked: &Checked, layout: CheckLayout) -> String {
     if let [first, others @ ..] = &*checked.files_in_other_languages {
         let files = counted(
             checked.files_in_other_languages.len(),
-            "file in another language mentions a node, and was",
-            "files in other languages mention a node, and were",
+            "script or source file mentions a node, and was",
+            "scripts or source files mention a node, and were",
         );
         let more = if others.is_empty() { "" } else { " and more" };
         sentences.push(format!("{files} not checked: {}{more}.", Shown(first)));
     }
-    if error_count == 0 && checked.has_looked() && obstacle(checked).is_none() {
-        if note_count > 0 {
-            sentences.push(format!("{note_total}."));
-        }
-        if layout.is_verbose && checked.unread_files > 0 {
-            sentences.push("Credential files were not read.".into());
-        }
-        if !layout.is_verbose && (!is_complete || checked.unread_files > 0) {
-            sentences.push("--verbose says what was left out.".into());
-        } else if !is_complete {
-            let left_out = checked.not_checked.join("; ");
-            sentences.push(format!("Not checked: {}.", Shown(&left_out)));
-        }
+    if checked.exit_code != ExitCode::Success || !checked.has_looked() {
+        return sentences;
     }
-    sentences.join(" ")
+    let note_count = notes(checked).count();
+    if note_count > 0 {
+        sentences.push(format!("{}.", counted(note_count, "note", "notes")));
+    }
+    let is_complete = checked.not_checked.is_empty();
+    if layout.is_verbose && checked.unread_files > 0 {
+        sentences.push("Credential files were not read.".into());
+    }
+    if !layout.is_verbose && (!is_complete || checked.unread_files > 0) {
+        sentences.push("--verbose says what was left out.".into());
+    } else if !is_complete {
+        let left_out = checked.not_checked.join("; ");
+        sentences.push(format!("Not checked: {}.", Shown(&left_out)));
+    }
+    sentences
 }
 
 /// Says why the check has no verdict, and how to resolve or accept that.
@@ -312,22 +353,15 @@ fn obstacle(checked: &Checked) -> Option<String> {
         }
     };
     let cure = match causes.first()? {
-        Unjudged::KafkaVersion if causes.len() == 1 => "Pass --kafka-version, or accept that with",
-        Unjudged::Node => "Follow the notes, or accept that with --exclude PATH or",
-        _ => "Follow the notes, or accept that with",
+        Unjudged::KafkaVersion if causes.len() == 1 => "pass --kafka-version, or",
+        Unjudged::Node => "follow the notes, or pass --exclude PATH or",
+        _ => "follow the notes, or pass",
     };
     let causes: Vec<String> = causes.iter().map(describe).collect();
     Some(format!(
-        "{}. {cure} --ignore {rules}.",
+        "{}; {cure} --ignore {rules}.",
         causes.join(", and ")
     ))
-}
-
-/// Lists the rules of the notes that fail `--strict`.
-fn strict_failures(checked: &Checked) -> String {
-    let strict_failures = checked.findings.iter().filter(|found| found.is_defect());
-    let rules: BTreeSet<&str> = strict_failures.map(Finding::selector).collect();
-    Vec::from_iter(rules).join(", ")
 }
 
 fn finding(finding: &Finding, repeats: Option<String>, layout: CheckLayout) -> Line {

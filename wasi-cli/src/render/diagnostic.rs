@@ -12,6 +12,7 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::internal::shown::Shown;
 use zeroize::Zeroizing;
 
+use super::faulty_word::{command_lines, named_word};
 use super::wrap::{wrap_escaped, wrap_long_lines};
 
 /// The narrowest column of text beside a label. With less room, the text continues under the label.
@@ -183,6 +184,18 @@ impl<'a> Annotated<'a> {
         }
     }
 
+    /// Finds the argument that the finding names, if its line begins a command.
+    fn faulty_word(
+        &self,
+        location: Location<'_>,
+        files: &SourceFiles,
+    ) -> Option<(usize, String, Range<usize>)> {
+        let lines = (location.line..).map_while(|line| files.line(Location { line, ..location }));
+        let mut lines = command_lines(lines);
+        let (index, word) = named_word(&lines, self.title)?;
+        Some((location.line + index, lines.swap_remove(index), word))
+    }
+
     fn with_excerpt<'g>(
         &self,
         group: Group<'g>,
@@ -191,6 +204,13 @@ impl<'a> Annotated<'a> {
         files: &SourceFiles,
     ) -> Group<'g> {
         let path = Shown(location.path).to_string();
+        if kind == AnnotationKind::Primary
+            && !self.is_syntax_error()
+            && let Some((number, line, word)) = self.faulty_word(location, files)
+        {
+            let snippet: Snippet<'_, Annotation<'_>> = Snippet::source(line).line_start(number);
+            return group.element(snippet.path(path).annotation(kind.span(word)));
+        }
         let mut line = files.line(location).unwrap_or_default();
         if self.is_syntax_error() {
             line = without_value(&line);

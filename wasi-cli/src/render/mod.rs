@@ -9,6 +9,7 @@ mod diagnostic;
 mod doctor;
 mod examples;
 mod explain;
+mod faulty_word;
 mod features;
 mod info;
 mod note_groups;
