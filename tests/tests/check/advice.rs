@@ -59,6 +59,7 @@ fn advises_only_a_volume_that_the_node_reaches_and_can_write() {
             ] {
                 let advice = check_service(image, volume, path).stderr;
                 let volume = path_after(&advice, "a new volume at ")
+                    .or_else(|| path_after(&advice, "mount the volume at "))
                     .or_else(|| path_after(&advice, "a volume at "))
                     .unwrap_or(volume);
                 let path = path_after(&advice, "KAFKA_LOG_DIRS=").unwrap_or(path);

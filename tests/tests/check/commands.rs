@@ -135,10 +135,11 @@ fn refuses_a_program_that_the_image_lacks() {
     for program in [
         "/etc/confluent/docker/run",
         "kafka-server-start.sh",
-        "/usr/bin/kafka-storage",
+        "/usr/bin/kafka-storage format -t q7RbTzKxQ1e8mWc2VdYh5A -c /c/node.properties",
     ] {
+        let name = program.split(' ').next().unwrap();
         check(&project(), program)
-            .assert_output(2, &format!("runs {program}, which this image lacks"));
+            .assert_output(2, &format!("runs {name}, which this image lacks"));
     }
 }
 
@@ -209,5 +210,5 @@ fn needs_the_entrypoint_before_the_start_script_of_bitnami() {
 #[test]
 fn limits_the_depth_of_command_substitutions() {
     let script = format!("A={}\n/etc/kafka/docker/run", "$(".repeat(300_000));
-    check(&project(), &script).assert_output(4, "uses a shell expansion");
+    check(&project(), &script).assert_output(4, "uses a shell construct");
 }

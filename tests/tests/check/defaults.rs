@@ -44,7 +44,7 @@ fn the_reported_cases_have_their_answers() {
     let check = |case: &str| run_in_copy(&format!("commands/check/files/{case}"), "", "check .");
     check("far-script-a").assert_output(3, "metal/two/server.properties:");
     check("variants-merged-a").assert_output(0, "6 nodes checked: no errors found");
-    check("empty-item-a").assert_output(4, "Pass --kafka-version");
+    check("empty-item-a").assert_output(4, "pass --kafka-version");
 }
 
 #[test]
@@ -100,7 +100,7 @@ fn a_value_that_only_some_versions_refuse_needs_a_version() {
         "controller.listener.names=CONTROLLER,",
     ] {
         let setup = format!("cluster {line}");
-        assert_check(&setup, ".", 4, "Pass --kafka-version");
+        assert_check(&setup, ".", 4, "pass --kafka-version");
         assert_check(&setup, "--kafka-version 3.9.1 .", 0, "no errors");
         assert_check(&setup, "--kafka-version 4.3.1 .", 2, "error");
     }

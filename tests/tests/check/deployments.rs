@@ -63,7 +63,7 @@ fn each_case_has_its_expected_result() {
                     check(case, arguments).assert_output(*exit, message);
                 }
                 None if case == "unrelated-chart" => {
-                    check(case, "--strict --exclude web .").assert_output(0, "3 nodes checked");
+                    check(case, "--exclude web .").assert_output(0, "3 nodes checked");
                 }
                 None => panic!("{row}"),
             }

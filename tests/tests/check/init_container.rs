@@ -50,10 +50,7 @@ fn checks_the_user_the_mounts_and_a_restart() {
             ),
             ("s,=/run/secrets,=/secrets,", Error("nothing is mounted")),
             ("s/SCRAM-SHA-512=/SCRAM-SHA-1=/", Error("refuses the file")),
-            (
-                "s/secretName: kafka-users/secretName: other/",
-                NotChecked("--add-scram-file"),
-            ),
+            ("s/secretName: kafka-users/secretName: other/", Pass),
             (
                 &add_field("restartPolicy: Always"),
                 NotChecked("restartPolicy"),

@@ -62,7 +62,7 @@ fn the_totals_count_the_paths_that_gitignore_excludes() {
     let home = unchecked_services(3, |_| "IMAGE".into());
     home.write(".gitignore", "app1/\napp2/\n");
     home.bash("krabka-format check")
-        .assert_output(4, ". 2 paths excluded by .gitignore.\n");
+        .assert_output(4, "2 paths excluded by .gitignore.\n");
 }
 
 #[test]

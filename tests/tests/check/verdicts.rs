@@ -114,7 +114,7 @@ fn strict_needs_each_node_fully_checked() {
             .assert_output(0, "2 nodes checked: no errors");
         home.bash("sed s/SECOND:-2/SECOND/ compose.yaml >part.yaml");
         check("part.yaml").assert_output(0, "1 node checked, and 1 in part: no errors");
-        check("--strict part.yaml").assert_output(4, "--strict needs each node fully checked");
+        check("--strict part.yaml").assert_output(4, "--strict fails on reading/not-known-yet");
         check("--strict --ignore not-checked part.yaml").assert_output(0, "1 finding is ignored");
     }
 }
@@ -214,10 +214,10 @@ fn a_host_that_may_resolve_elsewhere_is_not_an_error() {
 #[test]
 fn following_the_volume_advice_clears_the_note() {
     let home = KafkaHome::without_jars();
-    for (case, exit) in [("unused-volume", 3), ("volume-of-root", 0)] {
+    for case in ["unused-volume", "volume-of-root"] {
         let setting = "KAFKA_LOG_DIRS=/var/lib/kafka/data";
         home.bash(&check_command(case, ""))
-            .assert_output(exit, setting);
+            .assert_output(3, setting);
         let path = cases_dir().join(case).join("compose.yaml");
         let advised = fs::read_to_string(path).unwrap();
         let advised = advised

@@ -16,7 +16,7 @@ use zeroize::Zeroizing;
 
 use super::flag_file;
 use super::manifests::ManifestFiles;
-use crate::container::files::split_path;
+use crate::container::files::{resolve, split_path};
 use crate::discovery::NameIndex;
 use crate::discovery::comments::IgnoreComments;
 use crate::discovery::evidence::{configures_node, has_server_image, runs_client_tool};
@@ -103,6 +103,12 @@ impl Collection {
         }
         let mut manifests = mem::take(&mut collector.collection.manifests);
         let index = mem::take(&mut collector.index);
+        // Such a file is checked with the pod that mounts it.
+        let generated = manifests.add_generated(inputs);
+        let properties = &mut collector.collection.properties;
+        properties.retain(|file| {
+            file.input.is_explicit || !generated.contains(&resolve(".", &file.input.path))
+        });
         manifests.add_referenced(index, &mut |path| collector.read_discovered(path));
         Ok(Self {
             manifests,

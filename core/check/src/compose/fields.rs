@@ -33,6 +33,11 @@ const SERVICE: FieldTable = FieldTable {
                 option.starts_with("no-new-privileges") || option.ends_with("unconfined")
             })
         }),
+        // The node needs only the permissions of the owner.
+        HarmlessIf("umask", |mask| {
+            let digits = mask.text().unwrap_or_default().trim_prefix("0o");
+            u32::from_str_radix(digits, 8).is_ok_and(|mask| mask < 0o100)
+        }),
         HarmlessIf("ulimits", |limits| {
             limits.pairs().all(|(_, limit)| match limit.text() {
                 Some(number) => is_sufficient(number),

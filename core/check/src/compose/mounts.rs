@@ -115,7 +115,10 @@ pub(super) fn unshared_volumes(
             .get(name)
             .is_some_and(|all| all.iter().all(is_bare))
     };
-    is_shared.retain(|name, shared| !*shared && is_plain(name));
+    let borrows_volumes = services
+        .iter()
+        .any(|service| service.last("volumes_from").is_some());
+    is_shared.retain(|name, shared| !*shared && !borrows_volumes && is_plain(name));
     is_shared.into_keys().collect()
 }
 

@@ -101,6 +101,8 @@ pub(super) struct Networks {
     published: BTreeSet<u16>,
     /// True if containers have names that the file does not show.
     pub(super) may_have_unknown_names: bool,
+    /// True if a network may give other machines a route to the containers, as `macvlan` does.
+    pub(super) may_reach_containers_directly: bool,
     /// The hosts that `--outside-name` declares.
     pub(super) outside: OutsideNames,
     /// The machines that `network_mode` shares between containers.

@@ -71,7 +71,7 @@ declare_rules! {
 }
 
 /// The name of the Docker host inside a container.
-const DOCKER_HOST_NAME: &str = "host.docker.internal";
+pub(super) const DOCKER_HOST_NAME: &str = "host.docker.internal";
 
 /// Returns the most severe finding about the published ports of a broker.
 pub(super) fn check(
@@ -216,7 +216,7 @@ fn check_port_mapping(
     Some(clients_may_fail(&error))
 }
 
-fn is_published_by_node(port: i32, members: &[Member], networks: &Networks) -> bool {
+pub(super) fn is_published_by_node(port: i32, members: &[Member], networks: &Networks) -> bool {
     let services = members
         .iter()
         .filter_map(|member| networks.service(member.placement.index));

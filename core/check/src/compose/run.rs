@@ -23,7 +23,7 @@ use super::pipelines::{self, Job};
 use super::project::{Layer, Project, Selection};
 use super::service::{ScopedValue, Service};
 use super::service_container::{self, ProjectContext};
-use super::{consistency, host_ports, mounts, published, schema_validation};
+use super::{consistency, host_ports, mounts, published, schema_validation, voter_ports};
 use crate::cluster::Cluster;
 use crate::cluster::outside::OutsideNames;
 use crate::container::file::File;
@@ -187,7 +187,11 @@ fn read_services<'a>(
         fragments: fragments(project, files),
         builders: Builders::new(&services, files),
         waiting: HealthDependents::collect(&services, files),
-        unshared_volumes: mounts::unshared_volumes(&services, &volumes, files),
+        unshared_volumes: if project.section("jobs").is_empty() {
+            mounts::unshared_volumes(&services, &volumes, files)
+        } else {
+            BTreeSet::new()
+        },
         volumes,
         networks: Networks::default(),
         deployment: Deployment::default(),
@@ -198,6 +202,13 @@ fn read_services<'a>(
     // Another file may add services and networks.
     let is_partial = !reader.fragments.is_empty() || notes.any(|finding| !finding.is_fatal());
     reader.networks.may_have_unknown_names = project.has_external_network || is_partial;
+    let mut definitions = project.section("networks").into_values().flatten();
+    let has_other_driver = |network: ScopedValue| {
+        let driver = network.get("driver").map(|driver| driver.known(files));
+        driver.is_some_and(|name| name.as_deref() != Some("bridge"))
+    };
+    reader.networks.may_reach_containers_directly =
+        reader.networks.may_have_unknown_names || definitions.any(has_other_driver);
     reader.networks.outside = options.outside.clone();
     for note in &project.notes {
         reader.deployment.add_unread(note);
@@ -242,6 +253,7 @@ fn check_ports_and_health(
                 .chain(clients.check(member, networks));
             findings.extend(both.min_by_key(|finding| !finding.is_fatal()));
         }
+        findings.extend(voter_ports::check(member, members, networks));
         if let Some(service) = services.get(member.placement.index) {
             findings.extend(health::check(service, member, waiting, networks, files));
         }

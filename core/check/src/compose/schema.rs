@@ -1,4 +1,4 @@
-//! The schema of a compose file: the keys that Compose 5.5 knows, and the types of their values.
+//! The schema of a compose file: the keys that its specification has, and the types of their values.
 
 use Shape::{Any, Either, Enum, Fields, List, MapOf, Null, Scalar, Text};
 
@@ -61,7 +61,7 @@ const PAIRS: Shape = Either(&[TEXTS, MapOf(&Either(&[Scalar, Null]))]);
 
 /// The top-level keys. Services are validated separately, once their definitions are merged.
 pub(super) const DOCUMENT: Keys = Keys::new(&[
-    ("services models", MAP),
+    ("services jobs models", MAP),
     ("version name", Text),
     ("include", Either(&[List(&Any), Null])),
     ("networks", MapOf(&Either(&[Fields(NETWORK), Null]))),
@@ -102,6 +102,7 @@ pub(super) const SERVICE: Keys = Keys::new(&[
     ("extra_hosts models", Either(&[TEXTS, MAP])),
     ("dns dns_search label_file tmpfs", TEXT_OR_TEXTS),
     ("expose group_add", List(&Scalar)),
+    ("umask", Either(&[Scalar, Null])),
     (
         "blkio_config credential_spec logging provider storage_opt ulimits",
         MAP,

@@ -40,8 +40,8 @@ declare_rules! {
         name: "compose/key-unknown",
         code: NotChecked,
         check: Note,
-        message: "not checked: Compose 5.5 refuses the key {key}, but a newer version may accept \
-                  it.",
+        message: "not checked: the key {key}, which Compose refuses unless it is newer than this \
+                  program.",
         help: "Prefix custom keys with x-.",
     }
 

@@ -174,6 +174,23 @@ fn all_mounts(
             mounts.mark_empty(directory);
         }
     }
+    // A hook may run as root, and a driver may choose the owner.
+    let has_hook = service
+        .last("pre_start")
+        .or(service.last("post_start"))
+        .is_some();
+    let has_no_options = |name: &str| {
+        let mut definitions = project.volumes.get(name).into_iter().flatten();
+        definitions.all(|definition| definition.yaml.pairs().next().is_none())
+    };
+    for target in mounts.targets().iter().filter(|_| !has_hook) {
+        if let Some(name) = mounts::volume_at(service, target, files)
+            && project.unshared_volumes.contains(&name)
+            && has_no_options(&name)
+        {
+            mounts.mark_untouched(target);
+        }
+    }
     Ok(mounts)
 }
 

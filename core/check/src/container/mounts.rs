@@ -68,6 +68,8 @@ pub(crate) struct Mount {
     pub(crate) is_sub_path: bool,
     /// True if the volume brings no files, and no other container can write to the volume.
     pub(crate) starts_empty: bool,
+    /// True for a Docker volume that the project creates, and that no other container or hook touches.
+    pub(crate) is_untouched: bool,
 }
 
 impl Mount {
@@ -82,6 +84,7 @@ impl Mount {
             is_read_only: kind == VolumeKind::ConfigFiles,
             is_sub_path: false,
             starts_empty: kind == VolumeKind::EmptyDir,
+            is_untouched: false,
         }
     }
 }
@@ -161,6 +164,13 @@ impl Mounts {
     pub(crate) fn mark_empty(&mut self, target: &str) {
         if let Some(mount) = self.by_target.get_mut(target) {
             mount.starts_empty = true;
+        }
+    }
+
+    /// Records that nothing else prepares the volume at a path.
+    pub(crate) fn mark_untouched(&mut self, target: &str) {
+        if let Some(mount) = self.by_target.get_mut(target) {
+            mount.is_untouched = true;
         }
     }
 

@@ -65,11 +65,15 @@ impl PartialText {
 
     /// Creates a value that the platform chooses, such as the address of a pod.
     pub(crate) fn runtime_value(name: &'static str) -> Self {
-        let mut text = Self::unset(name);
-        if let Some(unset) = &mut text.unset {
+        Self::unset(name).supplied_at_run_time()
+    }
+
+    /// Marks an unknown value as one that the files are not expected to have.
+    pub(crate) fn supplied_at_run_time(mut self) -> Self {
+        if let Some(unset) = &mut self.unset {
             unset.is_runtime_value = true;
         }
-        text
+        self
     }
 
     /// Creates the output of `kafka-storage random-uuid`.

@@ -11,6 +11,7 @@ use alloc::vec::Vec;
 use krabka_format_config::image_table::Image;
 use krabka_format_config::image_table::steps::Step;
 use krabka_format_config::rule::StaticText;
+use krabka_format_formatter::Code;
 use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 
 use super::command_influence::Scripts;
@@ -198,7 +199,9 @@ pub(super) fn analyze(
             StartMethod::Server(Invocation::clone(call)),
             call.variables.clone(),
         ),
-        Stop::Error(finding) => return Err(finding),
+        Stop::Error(ref error) => {
+            return unless_client(error, classify_by_words(command, &first, context, files));
+        }
         _ => return Ok(classify_by_words(command, &first, context, files)),
     };
     Ok(Launch {
@@ -210,6 +213,17 @@ pub(super) fn analyze(
         starts_only_once,
         unformatted_note,
     })
+}
+
+/// Fails with an error of the command. But a program that a client lacks keeps no node from starting.
+fn unless_client(error: &Diagnostic, launch: Launch) -> Result<Launch, Diagnostic> {
+    match launch.start {
+        StartMethod::Unrecognized {
+            purpose: Purpose::Client | Purpose::OtherServer,
+            ..
+        } if error.code() == Code::CommandFails => Ok(launch),
+        _ => Err(error.clone()),
+    }
 }
 
 fn interpret(
@@ -263,7 +277,11 @@ fn classify_by_words(
     let to_finding = |problem: Diagnostic| problem.at(&interpretation.place);
     let Stop::Unsupported(what) = interpretation.stop else {
         let is_client = !scan.may_start_node();
-        let reason = match &interpretation.trace.failure {
+        let error = match &interpretation.stop {
+            Stop::Error(error) => Some(error),
+            _ => interpretation.trace.failure.as_ref(),
+        };
+        let reason = match error {
             Some(failure) => failure.clone(),
             None if is_client => command_replaces_script().at(context.place),
             None => {

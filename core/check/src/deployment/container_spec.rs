@@ -39,6 +39,7 @@ use super::env_references::EnvReferences;
 use super::first_format::{MountedFiles, OtherFormats};
 use super::influence::Influence;
 use super::member::InitialVoters;
+use super::provider_references::{self, forget_provider_values};
 use super::rules;
 use super::rules::node_container::{ConfigSource, NodeContainer};
 use super::storage_commands::{self, FormattedNode, StorageCommands, resolve_argument};
@@ -431,7 +432,7 @@ impl ContainerSpec {
             mounts: &self.mounts,
             variables: &self.variables,
             has_all_variables: self.not_checked_notes.is_empty(),
-            may_have_unknown_files: self.may_have_unknown_files(),
+            may_have_unknown_files: self.may_have_unknown_files() || self.is_newer(),
             is_formatted: false,
         }
     }
@@ -463,6 +464,10 @@ impl ContainerSpec {
         machine: &str,
         dialect: Dialect,
     ) -> Result<CheckedContainer, Diagnostic> {
+        let lacks_variable =
+            |name: &str| start.has_all_variables && !self.variables.contains_key(name);
+        let unresolved = provider_references::check(&keys.entries, &lacks_variable);
+        self.findings.extend(unresolved);
         forget_provider_values(&mut keys.entries);
         let file = ServerProperties::of_keys(
             self.place.clone(),
@@ -478,7 +483,7 @@ impl ContainerSpec {
             self.not_checked_notes.push(problem.at(&self.place));
         }
         let node_environment = NodeEnvironment {
-            java_options: keys.java_options,
+            java_options: keys.java_options.take(),
             is_complete: keys.is_complete,
             ..self.node_environment(machine, start.config_source)
         };
@@ -509,22 +514,12 @@ impl ContainerSpec {
         {
             return Err(not_checked.clone());
         }
-        if !keys.script_faults.is_empty() {
-            // Kafka would report the same missing setting as the start script.
-            let is_omission = |finding: &Diagnostic| *finding.place() == self.place;
-            review
-                .findings
-                .retain(|finding| !finding.is_fatal() || !is_omission(finding));
-        }
-        let findings = [
-            keys.script_faults,
-            keys.script_notes,
-            take(&mut self.not_checked_notes),
-            take(&mut self.findings),
-        ];
-        review.findings.extend(findings.into_iter().flatten());
+        self.add_findings(&mut keys, start, &mut review);
         self.check_container(&keys.entries, keys.cluster_id.as_ref(), start, &mut review);
         self.list_missing_inputs(&mut review);
+        review
+            .findings
+            .retain(|finding| !self.is_newer() || !rests_on_known_image(finding));
         Ok(CheckedContainer {
             review,
             node_environment,
@@ -534,6 +529,43 @@ impl ContainerSpec {
             unformatted_note: None,
             mounts: self.mounts,
         })
+    }
+
+    /// Moves the findings about the start script and the container into the review.
+    fn add_findings(&mut self, keys: &mut Translation, start: &StartInfo<'_>, review: &mut Review) {
+        if !keys.script_faults.is_empty() {
+            // Kafka would report the same missing setting as the start script.
+            let is_omission = |finding: &Diagnostic| *finding.place() == self.place;
+            review
+                .findings
+                .retain(|finding| !finding.is_fatal() || !is_omission(finding));
+        }
+        if self.shows_identity(keys.cluster_id.as_ref(), start) {
+            self.not_checked_notes
+                .retain(|note| !self.references.unread_secrets.contains(note.place()));
+        }
+        let findings = [
+            &mut keys.script_faults,
+            &mut keys.script_notes,
+            &mut self.not_checked_notes,
+            &mut self.findings,
+        ];
+        review.findings.extend(findings.into_iter().flat_map(take));
+    }
+
+    /// Returns whether the files show which node of which cluster this is, so that a Secret need not.
+    fn shows_identity(&self, cluster_id: Option<&Variable>, start: &StartInfo<'_>) -> bool {
+        let is_given = |suffix: &str| self.variables.keys().any(|name| name.ends_with(suffix));
+        start.config_source == ConfigSource::File
+            || cluster_id.is_some_and(|id| id.value.is_some())
+                && is_given("_NODE_ID")
+                && is_given("_PROCESS_ROLES")
+                && (is_given("_QUORUM_VOTERS") || is_given("_QUORUM_BOOTSTRAP_SERVERS"))
+    }
+
+    fn is_newer(&self) -> bool {
+        self.reference
+            .is_some_and(|image| image.release == ImageVersion::Newer)
     }
 
     /// Returns whether the image tag stands for the latest known Kafka, or a later one.
@@ -561,10 +593,7 @@ impl ContainerSpec {
         review
             .not_checked
             .extend(unset.map(|name| format!("values that need {name}")));
-        let is_newer = self
-            .reference
-            .is_some_and(|image| image.release == ImageVersion::Newer);
-        if !review.dialect.is_known && !is_newer {
+        if !review.dialect.is_known && !self.is_newer() {
             let what = "the Kafka version of an image without a version tag (pass \
                         --kafka-version)";
             review.not_checked.insert(what.into());
@@ -662,6 +691,7 @@ impl ContainerSpec {
         let docker_volumes = self
             .mounts
             .targets_where(|mount| mount.kind == VolumeKind::DockerVolume);
+        let is_known = self.influence == Influence::Nothing && !self.may_have_unknown_files();
         ContainerDetails {
             image: self.reference.map(|reference| reference.image),
             traits: self.reference.map(KafkaImage::traits),
@@ -670,6 +700,12 @@ impl ContainerSpec {
             runs_as_root: self.runtime.security.may_be_root(),
             ephemeral: self.mounts.targets_where(|mount| !mount.is_persistent),
             docker_volumes,
+            untouched_volumes: self
+                .mounts
+                .targets_where(|mount| mount.is_untouched)
+                .into_iter()
+                .filter(|_| is_known)
+                .collect(),
         }
     }
 
@@ -874,6 +910,21 @@ impl ContainerSpec {
     }
 }
 
+/// Returns whether an error follows from the scripts, users or files of the known images. A newer image
+/// may have others.
+fn rests_on_known_image(finding: &Diagnostic) -> bool {
+    let is_about_image = matches!(
+        finding.code(),
+        Code::StartScript
+            | Code::NotWritable
+            | Code::UserRefused
+            | Code::VolumeHidden
+            | Code::VolumeOfRoot
+            | Code::ServiceVariable
+    );
+    is_about_image && finding.is_check_error()
+}
+
 /// Reports the errors in these lines as not checked, because an unread variable may replace them.
 fn skip_overridable_errors(review: &mut Review, overridable: &[Place]) {
     for finding in &mut review.findings {
@@ -881,15 +932,6 @@ fn skip_overridable_errors(review: &mut Review, overridable: &[Place]) {
         if is_overridable && finding.is_check_error() {
             let problem = may_be_changed(&finding.text().trim_end_matches('.'));
             *finding = problem.at(finding.place());
-        }
-    }
-}
-
-/// Marks the values that a config provider resolves as unknown, since it runs in the container.
-fn forget_provider_values(entries: &mut [Entry]) {
-    if entries.iter().any(|entry| entry.key == "config.providers") {
-        for entry in entries {
-            entry.value.take_if(|value| value.contains("${"));
         }
     }
 }

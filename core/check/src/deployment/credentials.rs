@@ -31,7 +31,7 @@ declare_rules! {
         code: NotChecked,
         check: Note,
         message: "not checked: the file passed to --add-scram-file, which {reason}.",
-        advice: "Pass the Secret too. Test a mounted file with --dry-run, and accept the note.",
+        advice: "Test the file with --dry-run, and accept the note.",
     }
 
     fn credentials_refused(cause: Detail<'_>) {
@@ -69,14 +69,8 @@ pub(super) fn check(path: &PartialText, mounts: &Mounts) -> Option<Diagnostic> {
                 Some(credentials_refused(&error))
             }
         },
-        // A Compose secret or config is mounted at exactly this path. The host supplies its
-        // content.
-        MountSource::Unknown
-            if mounted.mount.kind == VolumeKind::ConfigFiles
-                && mounted.relative_path.is_empty() =>
-        {
-            None
-        }
+        // The platform supplies the content of a secret, which belongs in no repository.
+        MountSource::Unknown if mounted.mount.kind == VolumeKind::ConfigFiles => None,
         MountSource::Unknown => Some(credentials_not_known(NOT_GIVEN)),
         MountSource::Path(_) => Some(credentials_not_known(NOT_OPENED)),
     }

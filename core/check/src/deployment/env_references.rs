@@ -32,6 +32,8 @@ declare_rules! {
 /// The `$(NAME)` references in a Kubernetes container.
 #[derive(Default)]
 pub(crate) struct EnvReferences {
+    /// The lines that take variables from a Secret that is not among the files.
+    pub(crate) unread_secrets: Vec<Place>,
     pub(crate) names: BTreeSet<String>,
     pub(crate) unexpanded: Vec<UnexpandedReference>,
 }

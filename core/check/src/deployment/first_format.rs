@@ -37,7 +37,9 @@ declare_rules! {
     fn founding_unguarded() {
         name: "formatter/founding-unguarded",
         code: FoundingUnguarded,
-        check: Note,
+        format: Silent,
+        check: Strict,
+        doctor: Note,
         message: "the format command sets initial controllers at each start, so nodes that lose \
                   their volumes bootstrap a new, empty cluster.",
         help: "Add --found-until and --replaced-nodes.",

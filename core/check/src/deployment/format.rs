@@ -92,7 +92,9 @@ declare_rules! {
     fn lost_and_found(path: &str) {
         name: "formatter/lost-and-found",
         code: LostAndFound,
-        check: Note,
+        format: Silent,
+        check: Strict,
+        doctor: Note,
         message: "the log directory {path} is the root of a PVC. On ext4 it contains lost+found, \
                   which makes the format fail.",
         help: "For a new node, use a directory below it.",

@@ -84,7 +84,7 @@ pub(crate) struct Member {
     pub(super) cluster_id: Option<Variable>,
     pub(super) generates_cluster_id: bool,
     /// False if the roles, the controllers or the bound listeners are unknown.
-    pub(super) knows_endpoints: bool,
+    pub(crate) knows_endpoints: bool,
     pub(super) initial_voters: Option<InitialVoters>,
     pub(super) directories: Vec<StoredDirectory>,
     /// The ports that it may open in addition to its listeners, if they are known.

@@ -24,6 +24,7 @@ pub(crate) mod krabka;
 pub(crate) mod member;
 pub(crate) mod network;
 pub(crate) mod probes;
+pub(crate) mod provider_references;
 pub(crate) mod reachability;
 pub(crate) mod rules;
 pub(crate) mod shared_namespace;

@@ -138,17 +138,15 @@ impl FileKind {
             let mut lines = text.split(|byte| matches!(byte, b'\r' | b'\n' | 0x80..));
             lines.any(|line| line.trim_ascii_start().starts_with(key.as_bytes()))
         };
-        if !KRAFT_KEYS.into_iter().any(sets) {
-            let has_id = sets("node.id") || sets("broker.id");
-            let has_server_key = sets("log.dir") || sets("advertised.listeners");
-            if sets("zookeeper.connect") && (has_id || has_server_key) {
-                return Some(Self::Unsupported(Unsupported::ZooKeeper));
-            }
-            // A file with both an id and a server key belongs to a node whose roles are set
-            // elsewhere.
-            if !has_id || !has_server_key {
-                return None;
-            }
+        let has_id = sets("node.id") || sets("broker.id");
+        let has_server_key = sets("log.dir") || sets("advertised.listeners");
+        // During a migration, such a broker also names the controllers.
+        if sets("zookeeper.connect") && !sets("process.roles") && (has_id || has_server_key) {
+            return Some(Self::Unsupported(Unsupported::ZooKeeper));
+        }
+        // A file with both an id and a server key belongs to a node whose roles are set elsewhere.
+        if !KRAFT_KEYS.into_iter().any(sets) && (!has_id || !has_server_key) {
+            return None;
         }
         // Without a config provider, `${…}` must be a placeholder that a script replaces.
         let mut lines = text.split(|byte| matches!(byte, b'\r' | b'\n'));
@@ -175,7 +173,14 @@ impl FileKind {
             return Some(Self::Compose);
         }
         let Ok(file) = TextFile::decode(bytes) else {
-            return has_yaml_name(path).then_some(Self::Compose);
+            // The reader of either kind reports the encoding.
+            let text = TextFile::lossy(bytes);
+            let is_manifest = is_manifest(text.lines().map(|(_, line)| line));
+            return has_yaml_name(path).then_some(if is_manifest {
+                Self::Manifest
+            } else {
+                Self::Compose
+            });
         };
         let has_content = |line: &&[u8]| !matches!(line.trim_ascii().first(), None | Some(b'#'));
         let lines: Vec<&[u8]> = file
@@ -204,6 +209,13 @@ impl FileKind {
         }
         if any_line(has_placeholder) || any_line(has_marked_name) {
             return Some(Self::Unsupported(Unsupported::Template));
+        }
+        let is_migrating = |line: &[u8]| line.starts_with(b"zookeeper.metadata.migration.enable");
+        if !is_properties
+            && any_line(is_migrating)
+            && any_line(|line| line.starts_with(b"broker.id"))
+        {
+            return Some(Self::Unsupported(Unsupported::ZooKeeper));
         }
         any_line(|line| sets_a_key(line.trim_ascii())).then_some(Self::Properties)
     }
@@ -259,6 +271,47 @@ impl FileKind {
             None
         }
     }
+}
+
+/// Returns whether a file that a search would otherwise skip is named like a node's template.
+pub(super) fn may_be_template_name(name: &str) -> bool {
+    const HINTS: [&str; 8] = [
+        ".properties.",
+        ".yaml.",
+        ".yml.",
+        "broker",
+        "controller",
+        "kafka",
+        "kraft",
+        "server",
+    ];
+    const NOT_TEMPLATES: [&str; 12] = [
+        "adoc", "diff", "gz", "html", "jar", "log", "md", "out", "patch", "rst", "tgz", "txt",
+    ];
+    let name = name.to_ascii_lowercase();
+    has_extension(&name, &TEMPLATE_EXTENSIONS)
+        || HINTS.iter().any(|hint| name.contains(hint)) && !has_extension(&name, &NOT_TEMPLATES)
+}
+
+/// Returns whether a text sets a key that only a node has, and has a placeholder.
+pub(super) fn is_template_of_node(text: &[u8]) -> bool {
+    let lines = || {
+        let all = text
+            .split(|byte| matches!(byte, b'\r' | b'\n'))
+            .map(<[u8]>::trim_ascii_start);
+        all.filter(|line| !line.starts_with(b"#"))
+    };
+    let sets_node_key = |line: &[u8]| {
+        KRAFT_KEYS
+            .iter()
+            .any(|key| line.starts_with(key.as_bytes()))
+            || contains_text(line, "_PROCESS_ROLES")
+    };
+    let has_variable = |line: &[u8]| contains_text(line, "${") || contains_text(line, "=$");
+    !text.starts_with(b"#!")
+        && !text.contains(&0)
+        && lines().any(sets_node_key)
+        && lines().any(|line| has_placeholder(line) || has_marked_name(line) || has_variable(line))
 }
 
 fn is_template_without_containers(text: &[u8]) -> bool {

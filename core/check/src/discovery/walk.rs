@@ -17,15 +17,16 @@ use zeroize::Zeroizing;
 
 use super::file_kind::{
     has_compose_name, has_extension, has_kustomization_name, has_values_name, has_yaml_name,
-    without_template_extension,
+    is_template_of_node, may_be_template_name, without_template_extension,
 };
 use super::git::{MAX_TEXT_BYTES, WorkTree};
 use super::index::NameIndex;
 use super::other_languages;
 use super::patterns::Patterns;
-use super::request::Inputs;
+use super::request::{Inputs, MAX_CONFIG_BYTES};
 use super::scanner::{ScanResult, Scanner};
 use crate::container::files::unreadable;
+use crate::container::yaml::template;
 
 declare_rules! {
     pub(crate) fn nothing_found(skipped: Detail<'_>) {
@@ -261,6 +262,12 @@ impl<'a> DirectoryWalk<'a> {
         if entry.kind == EntryKind::File && other_languages::has_source_name(name) {
             return self.add_source_file(directory, name, join(folder, name));
         }
+        if entry.kind == EntryKind::File
+            && !may_be_configuration(name)
+            && may_be_template_name(name)
+        {
+            return self.add_if_template(directory, name, &join(folder, name));
+        }
         let is_directory = entry.kind == EntryKind::Directory;
         let may_link_to_directory =
             entry.kind == EntryKind::SymbolicLink && !may_be_configuration(name);
@@ -317,6 +324,18 @@ impl<'a> DirectoryWalk<'a> {
         }
         if mentions.has_node {
             self.found.in_other_languages.push(path);
+        }
+    }
+
+    /// Reports the template of a node, whatever its extension. A chart is reported as a whole.
+    fn add_if_template(&mut self, directory: &dyn Directory, name: &str, path: &str) {
+        if self.is_in_chart || self.exclusion(path, false).is_some() {
+            return;
+        }
+        let bytes = Zeroizing::new(directory.read(name, MAX_CONFIG_BYTES).unwrap_or_default());
+        if is_template_of_node(&TextFile::lossy(&bytes)) {
+            let note = template(path).at(&Place::file(path));
+            self.found.unchecked.push(note.omitting_node());
         }
     }
 

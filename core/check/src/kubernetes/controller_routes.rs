@@ -70,7 +70,9 @@ declare_rules! {
     fn name_may_need_readiness(name: &str) {
         name: "kubernetes/name-may-need-readiness",
         code: ServiceUnclear,
-        check: Note,
+        format: Silent,
+        check: Strict,
+        doctor: Note,
         message: "the Service {name} routes to a controller only once its pod is ready, which \
                   may be too late for an election.",
         help: "Set publishNotReadyAddresses: true.",

@@ -196,7 +196,7 @@ fn may_change(key: &str, value: &Yaml, workload: &Workload<'_>) -> bool {
     let mut items = value.items().iter();
     let mut names = items.clone().filter_map(|item| item.text_at(&["name"]));
     match key {
-        // A newly generated object is reported as missing where a node refers to it.
+        // A new `ConfigMap` has been added to the objects, and a new Secret is not read.
         "configMapGenerator" | "secretGenerator" => {
             items.any(|item| item.get("behavior").is_some())
         }

@@ -91,6 +91,17 @@ const YAML_1_1_BOOLEANS: [&str; 16] = [
     "OFF",
 ];
 
+/// The endings of the variables that say which node of which cluster a container runs.
+const IDENTITY_SUFFIXES: [&str; 7] = [
+    "CLUSTER_ID",
+    "NODE_ID",
+    "BROKER_ID",
+    "PROCESS_ROLES",
+    "QUORUM_VOTERS",
+    "QUORUM_BOOTSTRAP_SERVERS",
+    "INITIAL_CONTROLLERS",
+];
+
 /// A pod, with the objects that it can refer to.
 #[derive(Clone, Copy)]
 pub(super) struct PodContext<'a> {
@@ -239,7 +250,7 @@ impl Environment {
     }
 
     /// Looks up the object that `source` refers to. Adds a note if it is missing and not optional,
-    /// since the pod does not start without it.
+    /// since the pod does not start without it. A Secret is expected to be kept outside the files.
     pub(super) fn require<'a>(
         &mut self,
         kind: ObjectKind,
@@ -250,7 +261,7 @@ impl Environment {
         if let Lookup::Found(object) = context.find(kind, name) {
             return Some(object);
         }
-        if !is_optional(source) {
+        if !is_optional(source) && kind != ObjectKind::Secret {
             let not_checked = object_missing(StaticText(kind.name()), name);
             self.missing_objects.push(not_checked.at(&source.place));
         }
@@ -300,6 +311,9 @@ impl Environment {
                 self.variables.clear();
                 let problem = object_not_given(StaticText(kind.name()), name);
                 self.not_checked_notes.push(problem.at(&source.place));
+                if kind == ObjectKind::Secret {
+                    self.references.unread_secrets.push(source.place.clone());
+                }
                 return Ok(());
             }
         };
@@ -370,7 +384,7 @@ impl Environment {
                 let error = value_beside_source(name).at(&place);
                 self.findings.push(error);
             }
-            match self.resolve_value_from(source, context) {
+            match self.resolve_value_from(name, source, context) {
                 Some(assignment) if !is_name_of_secret(name) => {
                     place = assignment.place;
                     assignment.value
@@ -398,7 +412,12 @@ impl Environment {
         Ok(())
     }
 
-    fn resolve_value_from(&mut self, source: &Yaml, context: PodContext<'_>) -> Option<Assignment> {
+    fn resolve_value_from(
+        &mut self,
+        variable: &str,
+        source: &Yaml,
+        context: PodContext<'_>,
+    ) -> Option<Assignment> {
         let place = source.place.clone();
         if let Some(path) = source.text_at(&["fieldRef", "fieldPath"]) {
             if !is_field_path(path) {
@@ -413,6 +432,18 @@ impl Environment {
         let key = named.text_at(&["key"])?;
         let value = unknown_key(kind, name);
         let Some(object) = self.require(kind, name, named, context) else {
+            if kind != ObjectKind::Secret {
+                return Some(Assignment { place, value });
+            }
+            if !IDENTITY_SUFFIXES
+                .iter()
+                .any(|suffix| variable.ends_with(suffix))
+            {
+                let value = value.supplied_at_run_time();
+                return Some(Assignment { place, value });
+            }
+            let not_checked = object_missing(StaticText(kind.name()), name);
+            self.missing_objects.push(not_checked.at(&named.place));
             return Some(Assignment { place, value });
         };
         if let Some(entry) = find_entry(object, key) {

@@ -34,7 +34,9 @@ declare_rules! {
     pub(crate) fn some_builds_need(name: &str) {
         name: "images/some-builds-need",
         code: StartScriptVaries,
-        check: Note,
+        format: Silent,
+        check: Strict,
+        doctor: Note,
         message: "the image's start script may fail without {name}.",
         help: "Set the variable.",
     }

@@ -37,7 +37,9 @@ declare_rules! {
     pub(crate) fn refused_by_some_builds(releases: &str, fault: &Diagnostic) {
         name: "values/refused-by-some-builds",
         code: ValueRefused,
-        check: Note,
+        format: Silent,
+        check: Strict,
+        doctor: Note,
         message: "Apache Kafka {releases} would refuse this value: {fault}",
         advice: "Verify that your build of Kafka accepts the value, or choose one that all accept.",
     }

@@ -72,6 +72,8 @@ pub struct ContainerDetails {
     pub ephemeral: Vec<String>,
     /// The mount points of Docker volumes, as opposed to bind mounts.
     pub docker_volumes: Vec<String>,
+    /// Those of them whose owner nothing in the deployment can change.
+    pub untouched_volumes: Vec<String>,
 }
 
 impl Default for NodeEnvironment {

@@ -24,7 +24,9 @@ declare_rules! {
     fn nothing_mounted(path: &str, data: &str) {
         name: "deployment/nothing-mounted",
         code: NoVolume,
-        check: Note,
+        format: Silent,
+        check: Strict,
+        doctor: Note,
         message: "{path} is not on a volume, so its data is lost with the container.",
         help: "For a new node, mount a volume at {data}.",
     }
@@ -32,7 +34,9 @@ declare_rules! {
     fn no_volume(path: &str, data: &str, setting: &str) {
         name: "deployment/no-volume",
         code: NoVolume,
-        check: Note,
+        format: Silent,
+        check: Strict,
+        doctor: Note,
         message: "{path} is not on a volume, so its data is lost with the container.",
         help: "For a new node, mount a volume at {data}, and set {setting}.",
     }
@@ -83,6 +87,29 @@ declare_rules! {
         help: "For a new node, mount a volume at {data}, and set {setting}.",
     }
 
+    fn new_volume_of_root(volume: &str, data: &str, setting: &str) {
+        name: "deployment/new-volume-of-root",
+        code: VolumeOfRoot,
+        format: Silent,
+        check: Defect,
+        doctor: Note,
+        message: "the image lacks {volume}, so the new volume there belongs to root, and the node \
+            cannot write to it. No other service mounts it.",
+        help: "For a new node, mount the volume at {data}, and set {setting}.",
+    }
+
+    fn partly_on_volume(path: &str, kept: &str, target: &str) {
+        name: "deployment/partly-on-volume",
+        code: NoVolume,
+        format: Silent,
+        check: Defect,
+        doctor: Note,
+        message: "{path} is not on a volume, but {kept} is. A new container has only a part of the \
+                  node's data.",
+        help: "Keep that volume, and mount another one at {target}. If the node has data, stop it \
+               and copy {path} there first.",
+    }
+
     fn owner_not_known() {
         name: "deployment/owner-not-known",
         code: NotChecked,
@@ -94,7 +121,9 @@ declare_rules! {
     fn no_persistent_volume(path: &str, source: StaticText, target: &str) {
         name: "deployment/no-persistent-volume",
         code: NoVolume,
-        check: Note,
+        format: Silent,
+        check: Strict,
+        doctor: Note,
         message: "{path} is not on a persistent volume, so its data is lost with the pod.",
         help: "For a new node, mount {source} at {target} with a subPath. The pod needs an \
             fsGroup to write there.",
@@ -133,6 +162,17 @@ declare_rules! {
                has data, copy it out before the container stops.",
     }
 
+    fn shared_volume_hidden(volume: &str, path: &str, inner: &str, below: &str, kept: &str) {
+        name: "deployment/shared-volume-hidden",
+        code: VolumeHidden,
+        check: Error,
+        message: "the image's VOLUME {inner} hides the volume at {volume}, so the data in {path} \
+                  is lost with the container.",
+        help: "Keep that mount, which {kept} needs. Mount the volume a second time at {inner}, \
+               with {below} at the end of its subPath. If the node has data, copy it out before \
+               the container stops.",
+    }
+
     fn unused_and_hidden(volume: &str, path: &str, data: &str, setting: &str) {
         name: "deployment/unused-and-hidden",
         code: VolumeHidden,
@@ -157,7 +197,7 @@ declare_rules! {
         name: "node/default-directory",
         code: TemporaryLogDirectory,
         format: Warn,
-        check: Note,
+        check: Strict,
         doctor: Note,
         message: "log.dirs is not set, so the data goes to {path}, in a temporary directory that \
                   the system empties.",
@@ -168,7 +208,9 @@ declare_rules! {
     fn temporary(key: &str, path: &str) {
         name: "node/temporary",
         code: TemporaryLogDirectory,
-        check: Note,
+        format: Silent,
+        check: Strict,
+        doctor: Note,
         message: "{path} is in a temporary directory that the system empties.",
         help: "Set {key} to a persistent path. If the node has data, stop it and move {path} \
                there first.",
@@ -215,11 +257,12 @@ pub(crate) fn review(
     };
     if let Some(error) = first_finding(&|named| container.check_image_volumes(named)) {
         findings.add(error);
-    } else if let Some(note) = first_finding(&|named| container.check_volume_owner(named)) {
-        // An init container or an operator may change the owner, so this is not an error.
-        let unchecked = owner_not_known().at(note.place());
-        findings.add(note);
-        findings.add(unchecked);
+    } else if let Some(error) = first_finding(&|named| container.check_all_or_none(named)) {
+        findings.add(error);
+    } else if let Some(found) = first_finding(&|named| container.check_volume_owner(named)) {
+        let unchecked = (!found.is_check_error()).then(|| owner_not_known().at(found.place()));
+        findings.add(found);
+        findings.extend(unchecked);
     } else {
         findings.extend(first_finding(&|named| container.check_has_volume(named)));
     }
@@ -324,13 +367,44 @@ impl MountedContainer<'_> {
         // `VOLUME`. It also keeps `lost+found` out of the log directory.
         let below = components(inner).into_iter().skip(components(volume).len());
         let below = below.collect::<Vec<_>>().join("/");
-        Some(persistent_volume_hidden(volume, path, inner, &below))
+        let needs_mount = |other: &&str| {
+            self.persistent_volume_of(other) == Some(volume) && !is_below(other, inner)
+        };
+        let kept = self
+            .storage
+            .named_paths()
+            .map(|named| named.path)
+            .find(needs_mount);
+        Some(match kept {
+            Some(kept) => shared_volume_hidden(volume, path, inner, &below, kept),
+            None => persistent_volume_hidden(volume, path, inner, &below),
+        })
     }
 
     fn check_volume_owner(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<Diagnostic> {
         let volume = self.persistent_volume_of(path)?;
+        // Another container or an operator may change the owner of any other volume.
+        let rule = if self.details.untouched_volumes.contains(volume) {
+            new_volume_of_root
+        } else {
+            volume_of_root
+        };
         self.is_unwritable(volume)
-            .then(|| volume_of_root(volume, self.data_path(), &self.recommended_setting(key)))
+            .then(|| rule(volume, self.data_path(), &self.recommended_setting(key)))
+    }
+
+    /// Reports a directory with data that is not on a volume, although another one is. A node without
+    /// any volume may be meant to be thrown away.
+    fn check_all_or_none(&self, NamedPath { path, .. }: NamedPath<'_>) -> Option<Diagnostic> {
+        let mut all = self.storage.named_paths();
+        let has_data = self.storage.is_broker || path == self.storage.metadata_log_dir;
+        let kept = all.find(|other| {
+            other.path.starts_with('/') && self.persistent_volume_of(other.path).is_some()
+        })?;
+        let target = if is_below(path, DATA) { DATA } else { path };
+        // If a volume stays empty, the cure is to use it.
+        (has_data && self.persistent_volume_of(path).is_none() && self.unused_volume().is_none())
+            .then(|| partly_on_volume(path, kept.path, target))
     }
 
     /// Returns whether the node cannot write to a new Docker volume. Docker makes root the owner if

@@ -154,7 +154,7 @@ impl Rule {
     ///
     /// # Panics
     /// If other columns are given. Or if a named rule and its code disagree on whether the node stops:
-    /// the exit code relies on the code. Rules are constants, so the panic fails the build.
+    /// the exit code relies on the code. Or if `check --strict` would pass a predicted loss. Rules are constants, so the panic fails the build.
     #[expect(clippy::panic, reason = "it runs at compile time")]
     pub const fn new(
         name: Option<&'static str>,
@@ -186,6 +186,13 @@ impl Rule {
         assert!(
             name.is_none() || matches!(check, CheckEffect::Error) != code.is_note(),
             "an error needs the code of an error, and any other rule the code of a note"
+        );
+        let is_harmful = matches!(doctor, DoctorColumn::Fixed(effect) if effect.is_harmful());
+        assert!(
+            name.is_none()
+                || !matches!(check, CheckEffect::Note)
+                || !(is_harmful || predicts_harm(code)),
+            "a rule that predicts lost data or a failed start must fail `check --strict` (INV-19)"
         );
         Self {
             name,
@@ -269,4 +276,17 @@ fn with_readable_placeholders(template: &str) -> String {
         });
     }
     text
+}
+
+/// Returns whether the code of a note says that data is lost, or that a node stops.
+const fn predicts_harm(code: Code) -> bool {
+    matches!(
+        code,
+        Code::FoundingUnguarded
+            | Code::HeapAboveLimit
+            | Code::LostAndFound
+            | Code::NoVolume
+            | Code::TemporaryLogDirectory
+            | Code::VolumeOfRoot
+    )
 }

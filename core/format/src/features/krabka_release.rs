@@ -5,6 +5,9 @@ use core::str::FromStr;
 use derive_more::Display;
 
 use super::check_suffix;
+use super::feature::Feature;
+use super::finalized::FinalizedFeatures;
+use super::metadata_version::MetadataVersion;
 
 /// A version of krabka's broker, such as `1.1.5` or `v1.2`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Display)]
@@ -29,6 +32,18 @@ impl KrabkaRelease {
         minor: 2,
         patch: 0,
     };
+
+    /// Returns a level with which this version does not start, unless it enables unstable features.
+    pub(crate) fn unsupported_level(self, features: &FinalizedFeatures) -> Option<(Feature, i16)> {
+        let is_too_new = |(feature, level): &(Feature, i16)| match feature {
+            Feature::MetadataVersion => {
+                self < Self::V1_2 && *level > MetadataVersion::LATEST_PRODUCTION.feature_level()
+            }
+            Feature::KrabkaVersion => *level > self.max_own_level(),
+            _ => false,
+        };
+        features.all().find(is_too_new)
+    }
 
     /// Returns the highest level of krabka.version that this version supports.
     pub(super) const fn max_own_level(self) -> i16 {

@@ -10,7 +10,8 @@ use super::error::FormatError;
 use super::quorum::Quorum;
 use super::seed::Seed;
 use crate::features::{
-    self, Feature, FeatureError, FeatureSettings, FinalizedFeatures, MetadataVersion, QuorumKind,
+    self, Feature, FeatureError, FeatureSettings, FinalizedFeatures, KrabkaRelease,
+    MetadataVersion, QuorumKind,
 };
 use crate::ids::{DirectoryId, GivenClusterId, InvalidDirectoryId, NodeId};
 use crate::layout::{DirectoryKind, Layout};
@@ -199,6 +200,13 @@ pub struct CheckedRequest {
 }
 
 impl CheckedRequest {
+    /// Returns a level that this format writes, and with which a krabka of that version does not start.
+    pub fn level_unsupported_by(&self, krabka: KrabkaRelease) -> Option<(Feature, i16)> {
+        krabka
+            .unsupported_level(self.features())
+            .filter(|_| !self.feature_settings.unstable)
+    }
+
     /// Returns the log directories as they were given, the metadata log directory first.
     pub fn log_directories(&self) -> &[String] {
         &self.log_directories

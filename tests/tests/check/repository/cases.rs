@@ -21,7 +21,7 @@ fn assert_expected_output(case: &str) {
             check(".").assert_output(4, "Cluster compose-kraft.yaml: 1 node checked");
         }
         "image-withdrawn" => {
-            check("--strict .").assert_output(0, "bitnamilegacy/kafka");
+            check("--strict --ignore no-volume .").assert_output(0, "bitnamilegacy/kafka");
         }
         "overlay-port" => {
             let output = check("--strict .");

@@ -16,7 +16,7 @@ use crate::compose::{ComposeOptions, Layer, Outline, Selection, check_compose, i
 use crate::container::files::split_path;
 use crate::discovery::evidence::defines_node;
 use crate::discovery::input::InputResult;
-use crate::discovery::keywords::mentions_kafka;
+use crate::discovery::keywords::{contains_text, mentions_kafka};
 use crate::report::finding::Finding;
 use crate::report::result::Checked;
 
@@ -120,6 +120,17 @@ impl CheckedProject<'_> {
             .and_then(|(other, _)| other.strip_prefix(stem));
         suffix.is_some_and(|suffix| suffix.starts_with(['.', '-', '_']))
             || (self.has_default_name() && !other.has_default_name())
+    }
+
+    /// Returns whether the files say if a node runs in KRaft mode or with `ZooKeeper`, or take that from others.
+    pub(super) fn defines_mode(&self) -> bool {
+        let mut contents = self.layers.iter().filter_map(|layer| layer.bytes);
+        let keys = ["_PROCESS_ROLES", "_ZOOKEEPER_CONNECT", "_QUORUM_VOTERS"];
+        self.has_read_kafka_file
+            || contents.any(|bytes| {
+                keys.iter()
+                    .any(|key| contains_text(&TextFile::lossy(bytes), key))
+            })
     }
 
     /// Returns false for discovered files that have nothing to do with Kafka.

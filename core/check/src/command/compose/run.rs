@@ -15,6 +15,7 @@ use crate::compose::{ComposeOptions, Layer, Selection};
 use crate::discovery::input::{Input, InputResult};
 use crate::discovery::request::{Inputs, Request};
 use crate::discovery::unsupported::single_finding_result;
+use crate::report::Finding;
 
 /// The results of all projects.
 #[derive(Default)]
@@ -154,7 +155,8 @@ fn add_with_bases(projects: &[&CheckedProject<'_>], checker: &Checker<'_>, outpu
         let bases = folders
             .filter_map(|folder| by_folder.get(&folder))
             .map(|candidates| overlays::possible_bases(project, candidates))
-            .find(|bases| !bases.is_empty());
+            .find(|bases| !bases.is_empty())
+            .or_else(|| bases_of_node_overlay(project, &by_folder));
         let Some(bases) = bases else {
             standalone.push(project);
             continue;
@@ -184,6 +186,35 @@ fn add_with_bases(projects: &[&CheckedProject<'_>], checker: &Checker<'_>, outpu
             output.add(project);
         }
     }
+}
+
+/// Returns the bases of a file that Compose accepts alone, but whose nodes have no roles. It only changes
+/// the nodes of a file beside or above it, such as their image.
+fn bases_of_node_overlay<'p, 'a>(
+    project: &CheckedProject<'a>,
+    by_folder: &BTreeMap<String, Vec<&'p CheckedProject<'a>>>,
+) -> Option<Vec<&'p CheckedProject<'a>>> {
+    let has_error = project.checked.findings.iter().any(Finding::counts);
+    if project.selection.is_exact() || !has_error || project.defines_mode() {
+        return None;
+    }
+    let is_base = |base: &&&CheckedProject<'_>| {
+        base.defines_mode()
+            && base.outline.is_complete()
+            && project.outline.changes_node_of(&base.outline)
+    };
+    // Compose runs a file with a default name without the files beside it.
+    let folders = selected::ancestors(project.path()).skip(project.has_default_name().into());
+    folders
+        .filter_map(|folder| by_folder.get(&folder))
+        .map(|candidates| {
+            candidates
+                .iter()
+                .filter(is_base)
+                .copied()
+                .collect::<Vec<_>>()
+        })
+        .find(|bases| !bases.is_empty())
 }
 
 /// Returns how many folders to search for a base file, starting with the project's own and going

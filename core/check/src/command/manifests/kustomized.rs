@@ -146,7 +146,15 @@ impl<'a> KustomizedFiles<'a> {
             if object.kind == ObjectKind::Workload {
                 workload_folders.extend(self.kustomizations.folders_applying(path));
             }
-            if !matches!(object.kind, ObjectKind::Kustomization | ObjectKind::Other) {
+            // A generated object has the file of its kustomization.
+            let is_generated = self
+                .files
+                .get(object.file)
+                .is_some_and(|it| kustomizations_in(it).next().is_some());
+            if !is_generated
+                && object.kind != ObjectKind::Other
+                && object.kind != ObjectKind::Kustomization
+            {
                 paths.insert(path);
             }
         }

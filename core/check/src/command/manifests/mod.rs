@@ -7,14 +7,17 @@
 
 mod catalog;
 mod file;
+mod generators;
 pub(crate) mod kustomized;
 mod object;
 mod sets;
 mod stream;
 
 use alloc::collections::BTreeSet;
+use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_config::properties::Sources;
 use krabka_format_config::properties::dialect::Dialect;
 use krabka_format_formatter::internal::diagnostics::{Place, declare_rules};
 
@@ -55,6 +58,14 @@ pub(crate) struct ManifestFiles(Vec<ManifestFile>);
 impl ManifestFiles {
     pub(super) fn add(&mut self, input: &Input) {
         self.0.push(ManifestFile::new(input));
+    }
+
+    /// Adds the `ConfigMap`s that the kustomizations generate. Returns the paths of their files.
+    pub(super) fn add_generated(&mut self, sources: &dyn Sources) -> BTreeSet<String> {
+        let files = self.0.iter_mut();
+        files
+            .flat_map(|file| generators::add_config_maps(file, sources))
+            .collect()
     }
 
     /// Adds the files that do not mention Kafka, but may have an object that a node uses.
@@ -120,6 +131,8 @@ impl ManifestFiles {
         let mut results = Vec::new();
         let mut without_node = None;
         let kustomized = KustomizedFiles::new(&self.0);
+        let mut with_node = BTreeSet::<usize>::new();
+        let mut unused = Vec::new();
         for set in group_into_sets(&self.0) {
             let mut manifests = self.manifests_of(&set);
             if let Some(kustomized) = &kustomized {
@@ -131,12 +144,20 @@ impl ManifestFiles {
                 if node_file.is_some() {
                     checked.expect_node();
                 }
+                with_node.extend(set.files.iter().chain(set.borrowed.keys()).copied());
                 results.push(checked);
-            } else if let Some(file) = node_file {
-                let note = keys_without_node().at(&Place::file(&*file.path));
-                results.push(single_finding_result(&note.omitting_node()));
+            } else if node_file.is_some() {
+                unused.push(set);
             } else if set.is_explicit {
                 without_node.get_or_insert(checked);
+            }
+        }
+        // Another workload may use one object of a file, and a node another.
+        for mut set in unused {
+            set.files.retain(|file| !with_node.contains(file));
+            if let Some(file) = self.find_file_with_node_keywords(&set) {
+                let note = keys_without_node().at(&Place::file(&*file.path));
+                results.push(single_finding_result(&note.omitting_node()));
             }
         }
         if results.is_empty() {

@@ -3,7 +3,9 @@
 //! `tests/kafka/tests/krabka/check.rs` starts a real broker for each error.
 
 mod config_file;
+pub(crate) mod rules;
 pub(crate) mod settings;
+mod syntax;
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
@@ -19,7 +21,7 @@ use krabka_format_formatter::internal::voters::reachability::is_loopback;
 use super::format::{ContainerProcess, FormatContainer, other_cluster_id};
 use crate::container::files::FileCache;
 use crate::container::text::Variables;
-use settings::{BrokerSettings, Setting, krabka_value};
+use settings::{BrokerSettings, Setting};
 
 declare_rules! {
     fn krabka_doubt(cause: StaticText) {
@@ -67,11 +69,10 @@ pub(crate) fn check(
     }
     let settings = BrokerSettings::read(broker.process, broker.variables, files);
     let mut problems = Vec::new();
-    match settings.get(Setting::BrokerId).map(str::parse) {
-        Some(Ok(id)) => problems.extend(format.check_node_id(id)),
-        Some(Err(_)) => problems.push(krabka_value("--broker-id")),
-        None => {}
+    if let Some(Ok(id)) = settings.get(Setting::BrokerId).map(str::parse) {
+        problems.extend(format.check_node_id(id));
     }
+    problems.extend(rules::check_image(request, &broker.process.image));
     if let Some(paths) = settings.directories() {
         problems.extend(format.check_directories(&paths, &broker.process.mounts));
     }
@@ -86,6 +87,7 @@ pub(crate) fn check(
 
     let voters = format.initial_voters().voters;
     let mut of_broker = settings.problems.clone();
+    of_broker.extend(rules::check_settings(&settings));
     if let Some(own) = voters.get(&request.node_id().get()) {
         of_broker.extend(check_own_voter(own, &voters, &settings, broker));
     }
@@ -98,15 +100,6 @@ pub(crate) fn check(
     findings
 }
 
-fn has_role(settings: &BrokerSettings, role: &str) -> Option<bool> {
-    Some(
-        settings
-            .get(Setting::Roles)?
-            .to_ascii_lowercase()
-            .contains(role),
-    )
-}
-
 /// Checks that an initial controller listens where the format says.
 fn check_own_voter(
     own: &Address,
@@ -115,7 +108,7 @@ fn check_own_voter(
     broker: &Broker<'_>,
 ) -> Option<Diagnostic> {
     let doubt = |cause| Some(krabka_doubt(StaticText(cause)));
-    if has_role(settings, "controller") == Some(false) {
+    if settings.has_role("controller") == Some(false) {
         return doubt("it is an initial controller without the controller role");
     }
     let address = settings.controller_address()?;
@@ -137,7 +130,7 @@ fn check_own_voter(
 
 /// Returns the reasons why clients may not reach a broker that has its listener in flags.
 fn client_doubts(settings: &BrokerSettings) -> impl Iterator<Item = &'static str> {
-    let uses_flags = has_role(settings, "broker") == Some(true) && !settings.has_file_listeners;
+    let uses_flags = settings.has_role("broker") == Some(true) && settings.listeners.is_empty();
     let address = settings
         .get(Setting::ListenAddress)
         .and_then(Address::<u16>::parse);

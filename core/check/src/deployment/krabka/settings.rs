@@ -2,15 +2,16 @@
 //!
 //! Each flag, `KRABKA_*` variable and key is checked, listed as harmless, or reported as not checked.
 
-use alloc::collections::BTreeMap;
-use alloc::string::{String, ToString as _};
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_config::properties::address::Address;
 use krabka_format_config::rule::StaticText;
 use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 
-use super::config_file::ConfigFile;
+use super::config_file::{ConfigFile, Listener, has_placeholder};
+use super::syntax::Syntax;
 use crate::container::files::FileCache;
 use crate::container::mounted;
 use crate::container::mounts::MountSource;
@@ -26,7 +27,7 @@ declare_rules! {
         advice: "Compare the option with krabka's documentation, then accept the note.",
     }
 
-    pub(super) fn krabka_value(name: &str) {
+    fn krabka_value(name: &str) {
         name: "formatter/krabka-value",
         code: NotChecked,
         check: Note,
@@ -65,6 +66,23 @@ declare_rules! {
         check: Error,
         message: "krabka cannot parse line {line} of {path}: {reason}.",
         advice: "Correct that line of the TOML file.",
+    }
+
+    fn value_refused(name: &str, expected: StaticText) {
+        name: "formatter/krabka-value-refused",
+        code: CommandFails,
+        check: Error,
+        message: "krabka refuses the value of {name}.",
+        help: "Write {expected}.",
+        advice: "Write the value in the form that the finding names.",
+    }
+
+    fn flag_repeated(name: &str) {
+        name: "formatter/krabka-flag-repeated",
+        code: CommandFails,
+        check: Error,
+        message: "krabka refuses a second {name}.",
+        help: "Keep one.",
     }
 
     fn flag_beside_config(flag: StaticText) {
@@ -128,6 +146,11 @@ const HARMLESS_FLAG_PREFIXES: [&str; 7] = [
     "--readiness-max-metadata-lag",
 ];
 
+/// The name of the listener of `--listen-addr`, and of the one between the brokers.
+pub(super) const DEFAULT_LISTENER: &str = "PLAINTEXT";
+
+const AUTO_JOIN: &str = "--controller-auto-join";
+
 const DEFAULT_CONTROLLER_PORT: u16 = 9093;
 
 impl Setting {
@@ -149,14 +172,23 @@ impl Setting {
     }
 }
 
+/// The value of a flag, and the flag or the variable that has set it.
+struct GivenValue {
+    spelling: String,
+    value: PartialText,
+}
+
 /// The checked settings of a broker. A list is separated by commas.
 #[derive(Default)]
 pub(super) struct BrokerSettings {
     values: BTreeMap<Setting, PartialText>,
+    given: BTreeMap<String, GivenValue>,
     /// True if a script or an unread file may set whatever no flag sets.
     has_unknown_source: bool,
-    /// True if the file has the listeners for clients.
-    pub(super) has_file_listeners: bool,
+    /// The listeners for clients, if the file has them.
+    pub(super) listeners: Vec<Listener>,
+    /// `None` if it is not known.
+    pub(super) inter_broker_listener: Option<String>,
     /// The errors, and the notes about what cannot be checked.
     pub(super) problems: Vec<Diagnostic>,
 }
@@ -167,7 +199,10 @@ impl BrokerSettings {
         variables: &Variables,
         files: &mut FileCache<'_>,
     ) -> Self {
-        let mut settings = Self::default();
+        let mut settings = Self {
+            inter_broker_listener: Some(DEFAULT_LISTENER.into()),
+            ..Self::default()
+        };
         for (name, assignment) in variables {
             if let Some(rest) = name.strip_prefix("KRABKA_") {
                 let flag = ["--", &rest.to_ascii_lowercase().replace('_', "-")].concat();
@@ -175,6 +210,7 @@ impl BrokerSettings {
             }
         }
         settings.add_arguments(broker);
+        settings.check_syntax();
         if let Some(path) = settings.values.get(&Setting::ConfigFile).cloned() {
             for (setting, flag, _) in FLAGS {
                 let conflicts = matches!(
@@ -202,27 +238,73 @@ impl BrokerSettings {
             let name = program.text.rsplit('/').next();
             !program.text.starts_with('-') && matches!(name, Some("krabka" | "krabka-broker"))
         });
+        let mut seen = BTreeSet::new();
         while let Some(word) = words.next() {
             if !word.text.starts_with("--") {
                 self.problems.push(krabka_word());
                 self.has_unknown_source = true;
                 return;
             }
-            let (flag, value) = match word.text.split_once('=') {
-                Some((flag, value)) => (flag, Some(word.derive(value))),
-                None => (
-                    &**word.text,
-                    words.next_if(|next| !next.text.starts_with("--")).cloned(),
-                ),
-            };
-            self.add(flag, flag, value.unwrap_or_default());
+            let (flag, attached) = word
+                .text
+                .split_once('=')
+                .map_or((&**word.text, None), |(flag, value)| (flag, Some(value)));
+            let is_list = Syntax::of_flag(flag).is_some_and(Syntax::is_list);
+            let is_known =
+                FLAGS.iter().any(|(_, name, _)| *name == flag) || Syntax::of_flag(flag).is_some();
+            let is_repeated = !seen.insert(flag);
+            if is_repeated && is_known && !is_list {
+                self.problems.push(flag_repeated(flag));
+            }
+            let mut value = attached.map(|value| word.derive(value));
+            if flag == AUTO_JOIN {
+                self.problems.extend(
+                    value.map(|_| value_refused(flag, StaticText("the flag without a value"))),
+                );
+                continue;
+            }
+            // A list takes every word up to the next flag.
+            while attached.is_none()
+                && (is_list || value.is_none())
+                && let Some(next) = words.next_if(|next| !next.text.starts_with("--"))
+            {
+                value = Some(with_item(value, next.clone()));
+            }
+            let earlier = self
+                .given
+                .get(flag)
+                .filter(|_| is_repeated && is_list)
+                .map(|it| it.value.clone());
+            self.add(flag, flag, with_item(earlier, value.unwrap_or_default()));
+        }
+    }
+
+    /// Reports each value that krabka cannot parse. A flag replaces its variable.
+    fn check_syntax(&mut self) {
+        for (flag, GivenValue { spelling, value }) in &self.given {
+            if let Some((syntax, text)) = Syntax::of_flag(flag).zip(value.known())
+                && !syntax.accepts(text)
+                // An empty variable counts as unset for some flags.
+                && (!text.is_empty() || spelling == flag && !syntax.is_list())
+            {
+                self.problems
+                    .push(value_refused(spelling, StaticText(syntax.description())));
+            }
         }
     }
 
     /// Records a flag. `spelling` is the flag itself, or the name of the variable that sets it.
     fn add(&mut self, flag: &str, spelling: &str, value: PartialText) {
         let is_harmless = |prefix: &&str| flag.starts_with(prefix);
-        match FLAGS.into_iter().find(|(_, name, _)| *name == flag) {
+        let row = FLAGS.into_iter().find(|(_, name, _)| *name == flag);
+        if spelling == flag || row.is_none_or(|(_, _, has_variable)| has_variable) {
+            let given = GivenValue {
+                spelling: spelling.into(),
+                value: value.clone(),
+            };
+            self.given.insert(flag.into(), given);
+        }
+        match row {
             Some((setting, _, has_variable)) if has_variable || spelling == flag => {
                 // A run-time value, such as the pod's address, needs no note.
                 if value.needs_user_input() {
@@ -239,15 +321,21 @@ impl BrokerSettings {
     /// value was typed. Its quorum and roles replace the flags.
     fn add_file(&mut self, file: ConfigFile) {
         let list = |items: Vec<String>| (!items.is_empty()).then(|| items.join(","));
+        let text = |value: String| {
+            if has_placeholder(&value) {
+                PartialText::unset("a placeholder")
+            } else {
+                PartialText::new(value)
+            }
+        };
         for (setting, value) in [
-            (Setting::BrokerId, file.broker_id.map(|id| id.to_string())),
+            (Setting::BrokerId, file.broker_id),
             (Setting::LogDir, file.log_dir),
             (Setting::MetadataLogDir, file.metadata_log_dir),
             (Setting::ExtraLogDirs, list(file.extra_log_dirs)),
         ] {
             if self.get(setting) == Some(setting.default_value()) {
-                self.values
-                    .extend(value.map(|it| (setting, PartialText::new(it))));
+                self.values.extend(value.map(|it| (setting, text(it))));
             }
         }
         for (setting, value) in [
@@ -255,10 +343,14 @@ impl BrokerSettings {
             (Setting::BootstrapServers, list(file.bootstrap_servers)),
             (Setting::Roles, list(file.roles)),
         ] {
-            self.values
-                .extend(value.map(|it| (setting, PartialText::new(it))));
+            self.values.extend(value.map(|it| (setting, text(it))));
         }
-        self.has_file_listeners = file.has_listeners;
+        self.listeners = file.listeners;
+        if let Some(name) = file.inter_broker_listener {
+            self.inter_broker_listener = text(name).known().map(String::from);
+        }
+        self.problems
+            .extend(file.templated_keys.iter().map(|key| krabka_value(key)));
         if !file.unchecked_keys.is_empty() {
             self.problems
                 .push(krabka_flag(&file.unchecked_keys.join(", ")));
@@ -267,6 +359,7 @@ impl BrokerSettings {
 
     fn forget_what_a_file_sets(&mut self) {
         self.has_unknown_source = true;
+        self.inter_broker_listener = None;
         self.values.retain(|setting, value| {
             let is_replaced = matches!(
                 setting,
@@ -282,6 +375,13 @@ impl BrokerSettings {
             Some(value) => value.known(),
             None => (!self.has_unknown_source).then_some(setting.default_value()),
         }
+    }
+
+    /// Returns whether the node has a role, if its roles are known. An empty list means the default.
+    pub(super) fn has_role(&self, role: &str) -> Option<bool> {
+        let roles = Some(self.get(Setting::Roles)?).filter(|roles| !roles.is_empty());
+        let mut roles = roles.unwrap_or(Setting::Roles.default_value()).split(',');
+        Some(roles.any(|own| own.eq_ignore_ascii_case(role)))
     }
 
     /// Returns the log directories, that of the metadata log first.
@@ -330,10 +430,29 @@ fn read_file(
             Some(MountSource::Path(_) | MountSource::Unknown) | None => config_not_given(),
         });
     };
-    // A CI pipeline may still substitute placeholders.
-    let is_template = file.text.contains("${") || file.text.contains("{{");
-    if is_template || files.budget.charge(file.text.len(), &broker.place).is_err() {
+    if files.budget.charge(file.text.len(), &broker.place).is_err() {
         return Err(config_not_given());
     }
-    ConfigFile::parse(&file.text).map_err(|error| config_refused(path, error.line, &error.reason))
+    ConfigFile::parse(&file.text).map_err(|error| {
+        // A CI pipeline may still substitute a placeholder that is no TOML.
+        let mut lines = file
+            .text
+            .lines()
+            .filter(|line| !line.trim_start().starts_with('#'));
+        if error.is_syntax_error && lines.any(has_placeholder) {
+            config_not_given()
+        } else {
+            config_refused(path, error.line, &error.reason)
+        }
+    })
+}
+
+/// Appends an item to a list that is separated by commas.
+fn with_item(list: Option<PartialText>, item: PartialText) -> PartialText {
+    let Some(mut list) = list else {
+        return item;
+    };
+    list.append(PartialText::new(","));
+    list.append(item);
+    list
 }

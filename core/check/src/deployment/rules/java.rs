@@ -127,7 +127,10 @@ pub(super) fn check<'a>(
             jvm.apply_variable(name, options, &place, container)
         } else {
             let needed = assignment.value.missing_variable(name).unwrap_or_default();
-            Some(value_needs(name, &needed))
+            assignment
+                .value
+                .needs_user_input()
+                .then(|| value_needs(name, &needed))
         };
         findings.extend(problem.map(|problem: Diagnostic| problem.at(&place)));
     }
@@ -158,7 +161,7 @@ impl<'a> JvmOptions<'a> {
             return Some(option_not_known(StaticText(name), 1));
         }
         let mut words = (1..).zip(options.split_ascii_whitespace());
-        let is_lenient = options
+        let mut may_be_excused = options
             .split_ascii_whitespace()
             .any(|word| word == "-XX:+IgnoreUnrecognizedVMOptions");
         let mut not_checked = None;
@@ -170,8 +173,6 @@ impl<'a> JvmOptions<'a> {
                 _ if is_native => JavaOption::Unknown,
                 option => option,
             };
-            // An unknown option may take the next word, or make Java more lenient.
-            let is_certain = not_checked.is_none() && !is_lenient;
             let error = match option {
                 JavaOption::TakesNextWord => {
                     words.next();
@@ -193,9 +194,12 @@ impl<'a> JvmOptions<'a> {
                     Err(error) => Some(error),
                 },
             };
-            if error.is_some() && is_certain {
+            if error.is_some() && !may_be_excused {
                 return error;
             }
+            // Any other unknown option may take the next word, or make Java more lenient.
+            may_be_excused |=
+                !word.starts_with("-D") && !word.starts_with("-XX:+") && !word.starts_with("-XX:-");
             not_checked.get_or_insert_with(|| option_not_known(StaticText(name), number));
         }
         not_checked
@@ -244,17 +248,16 @@ impl<'a> JvmOptions<'a> {
     }
 }
 
-/// Returns the oldest Java that the image may have. Kafka 4 needs Java 17, and Apache's image has
-/// never had an older one. From 4.4.0 on, that image has Java 25.
+/// Returns the oldest Java that the image may have, according to its Dockerfile. Kafka 4 needs Java 17.
 fn earliest_java(container: &NodeContainer<'_>) -> u16 {
-    let image = container.reference.map(|reference| reference.image);
     let dialect = container.review.dialect;
-    if image == Some(Image::Apache) && dialect.is_known && dialect.is_at_least(4, 4) {
-        25
-    } else if image == Some(Image::Apache) || container.review.dialect.is_at_least(4, 0) {
-        17
-    } else {
-        11
+    match container.reference.map(|reference| reference.image) {
+        Some(Image::Apache) if dialect.is_known && dialect.is_at_least(4, 4) => 25,
+        Some(Image::Apache) => 21,
+        Some(Image::Bitnami) if dialect.is_at_least(3, 5) => 17,
+        Some(Image::Confluent | Image::ConfluentServer) if dialect.is_at_least(3, 7) => 17,
+        _ if dialect.is_at_least(4, 0) => 17,
+        _ => 11,
     }
 }
 

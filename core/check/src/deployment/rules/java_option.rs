@@ -46,16 +46,27 @@ const PERCENTAGE_FLAGS: &str = "InitialRAMPercentage MaxRAMPercentage MinRAMPerc
 const PATH_FLAGS: &str = "ErrorFile HeapDumpPath SharedArchiveFile";
 
 /// The flags of Java 8 that Java 11 refuses.
-const REMOVED_IN_11: &str = "GCLogFileSize NumberOfGCLogFiles PrintGCApplicationStoppedTime \
-    PrintGCDateStamps PrintGCTimeStamps PrintTenuringDistribution UseCGroupMemoryLimitForHeap \
-    UseGCLogFileRotation UseParNewGC";
+const REMOVED_IN_11: &str = "CMSIncrementalMode ExplicitGCInvokesConcurrentAndUnloadsClasses GCLogFileSize \
+    NumberOfGCLogFiles PrintAdaptiveSizePolicy PrintFLSStatistics PrintGCApplicationConcurrentTime \
+    PrintGCApplicationStoppedTime PrintGCCause PrintGCDateStamps PrintGCTimeStamps PrintHeapAtGC \
+    PrintPromotionFailure PrintReferenceGC PrintTenuringDistribution UnlockCommercialFeatures \
+    UseCGroupMemoryLimitForHeap UseCMSCompactAtFullCollection UseCompressedStrings \
+    UseFastAccessorMethods UseGCLogFileRotation UseParNewGC UseStringCache";
 
 /// The additional flags that Java 17 refuses.
-const REMOVED_IN_17: &str = "AggressiveOpts CMSClassUnloadingEnabled CMSInitiatingOccupancyFraction \
-    CMSScavengeBeforeRemark MaxPermSize PermSize UseCMSInitiatingOccupancyOnly UseConcMarkSweepGC";
+const REMOVED_IN_17: &str = "AggressiveOpts CMSClassUnloadingEnabled CMSConcurrentMTEnabled \
+    CMSInitiatingOccupancyFraction CMSMaxAbortablePrecleanTime CMSParallelRemarkEnabled \
+    CMSScavengeBeforeRemark MaxPermSize PermSize UseCMSInitiatingOccupancyOnly UseConcMarkSweepGC \
+    UseLargePagesInMetaspace UseParallelOldGC";
+
+/// The additional flags that Java 21 refuses.
+const REMOVED_IN_21: &str = "UseBiasedLocking";
 
 /// The additional flags that Java 25 refuses.
-const REMOVED_IN_25: &str = "UseBiasedLocking";
+const REMOVED_IN_25: &str = "InitialRAMFraction MaxRAMFraction MinRAMFraction ScavengeBeforeFullGC";
+
+/// The options of Java 8, other than `-XX:` flags, that Java 11 refuses.
+const REMOVED_OPTIONS: &str = "-d64 -Xincgc";
 
 /// The meaning of one word on Java's command line.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -149,6 +160,9 @@ impl<'a> JavaOption<'a> {
             }
             return Self::Unknown;
         }
+        if let Some(flag) = find_in(REMOVED_OPTIONS, word) {
+            return Self::Removed { flag, since: 11 };
+        }
         if let Some(agent) = word.strip_prefix("-javaagent:") {
             let (jar, options) = agent.split_once('=').unwrap_or((agent, ""));
             return Self::Agent { jar, options };
@@ -187,6 +201,7 @@ impl<'a> JavaOption<'a> {
         for (names, since) in [
             (REMOVED_IN_11, 11),
             (REMOVED_IN_17, 17),
+            (REMOVED_IN_21, 21),
             (REMOVED_IN_25, 25),
         ] {
             if let Some(flag) = find_in(names, name) {

@@ -52,7 +52,9 @@ declare_rules! {
     fn heap_above_limit() {
         name: "container/heap-above-limit",
         code: HeapAboveLimit,
-        check: Note,
+        format: Silent,
+        check: Strict,
+        doctor: Note,
         message: "-Xmx exceeds this memory limit, so the node is OOM-killed if its heap grows.",
         help: "Lower -Xmx.",
     }

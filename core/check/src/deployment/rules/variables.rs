@@ -130,7 +130,7 @@ pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<Diagnostic
         let needed = assignment
             .value
             .missing_variable(name)
-            .filter(|_| name.ends_with("_JAAS_CONFIG"));
+            .filter(|_| name.ends_with("_JAAS_CONFIG") && assignment.value.needs_user_input());
         if is_covered && needed.is_none() {
             continue;
         }

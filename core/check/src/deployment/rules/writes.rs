@@ -102,7 +102,9 @@ declare_rules! {
     fn claim_of_root(uid: Detail<'_>) {
         name: "container/claim-of-root",
         code: VolumeOfRoot,
-        check: Note,
+        format: Silent,
+        check: Strict,
+        doctor: Note,
         message: "a new PVC belongs to root in most storage classes, so the node cannot write to \
                   it.",
         help: "Set fsGroup: {uid} in the pod's securityContext.",
@@ -111,7 +113,9 @@ declare_rules! {
     fn host_path_of_root(uid: Detail<'_>) {
         name: "container/host-path-of-root",
         code: VolumeOfRoot,
-        check: Note,
+        format: Silent,
+        check: Strict,
+        doctor: Note,
         message: "a new hostPath belongs to root, regardless of fsGroup, so the node cannot \
                   write to it.",
         help: "Change the directory's owner to user {uid}.",
@@ -120,7 +124,9 @@ declare_rules! {
     fn directory_of_root(uid: Detail<'_>) {
         name: "container/directory-of-root",
         code: VolumeOfRoot,
-        check: Note,
+        format: Silent,
+        check: Strict,
+        doctor: Note,
         message: "this directory is missing, and Docker on Linux creates it as root, so the node \
                   cannot write to it.",
         help: "Create the directory, owned by user {uid}.",
@@ -129,7 +135,9 @@ declare_rules! {
     fn lost_and_found(path: &str) {
         name: "container/lost-and-found",
         code: LostAndFound,
-        check: Note,
+        format: Silent,
+        check: Strict,
+        doctor: Note,
         message: "the log directory {path} is the root of this PVC. On ext4 it contains \
                   lost+found, which keeps a broker from starting.",
         help: "For a new node, add a subPath.",

@@ -32,7 +32,9 @@ declare_rules! {
     fn may_be_dynamic() {
         name: "images/may-be-dynamic",
         code: StartScriptVaries,
-        check: Note,
+        format: Silent,
+        check: Strict,
+        doctor: Note,
         message: "the image's start script may format a dynamic quorum although \
                   controller.quorum.voters is set, which Kafka refuses from 4.1.1 on.",
         help: "Set KAFKA_KRAFT_VERSION=0, which the images read from 4.2 on.",

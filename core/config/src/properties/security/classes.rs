@@ -35,7 +35,9 @@ declare_rules! {
     fn class_may_be_removed(key: &str, class: &str, release: StaticText, successor: StaticText) {
         name: "security/class-may-be-removed",
         code: ClassNotKnown,
-        check: Note,
+        format: Silent,
+        check: Strict,
+        doctor: Note,
         message: "{key} names {class}, which Apache Kafka lacks from {release} on.",
         help: "Use {successor}.",
         advice: "Use the replacement class that the finding names.",

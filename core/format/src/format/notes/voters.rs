@@ -56,10 +56,11 @@ declare_rules! {
     fn not_a_voter(node_id: NodeId) {
         code: VotersWithoutThisNode,
         format: Note,
-        message: "node {node_id} is not in --initial-controllers. Add it, or pass \
-                  --no-initial-controllers if it is a broker or joins the quorum later.",
+        message: "node {node_id} is not in --initial-controllers, so it joins a quorum that the \
+                  listed nodes start. Leave the list unchanged once the cluster has run.",
         meaning: "This node is not in `--initial-controllers`, so it does not vote.",
-        advice: "Add the node to the list, or use `--no-initial-controllers`.",
+        advice: "That is right for a broker, and for a node that is added later. \
+                 Only if no node has started yet, an intended voter belongs in the list of every node.",
     }
 
     /// A voter has a local address such as `localhost`, although this node is not the only
