@@ -106,8 +106,107 @@ fn brokers() -> Vec<(u16, String, String, &'static str)> {
     ]
 }
 
+/// Returns more rows for [`brokers`], about values and their combinations.
+fn brokers_with_values() -> Vec<(u16, String, String, &'static str)> {
+    let of_flags = |(flags, rule)| {
+        (
+            9093,
+            format!("--broker-id=7 --log-dir=@/a {flags}"),
+            String::new(),
+            rule,
+        )
+    };
+    let of_file = |(lines, rule): (String, _)| {
+        let toml = format!("broker_id = 7\nlog_dir = \"@/a\"\n{lines}\n");
+        (9093, "--config-file=b.toml".to_owned(), toml, rule)
+    };
+    let listener = |name: &str, address: &str, protocol: &str| {
+        format!(
+            "[[listeners]]\nname = \"{name}\"\nbind_addr = \"{address}\"\nadvertised = \"localhost:9092\"\nprotocol = \"{protocol}\"\n"
+        )
+    };
+    let plain = |address| listener("PLAINTEXT", address, "Plaintext");
+    let main = listener("MAIN", "127.0.0.1:9092", "Plaintext");
+    let (value, refused) = ("krabka-value-refused", "krabka-config-refused");
+    let (roles, twice) = ("krabka-roles-refused", "krabka-port-twice");
+    let flags = [
+        (
+            "--listen-addr=127.0.0.1:9092 --process-roles Controller BROKER --controller-auto-join",
+            "",
+        ),
+        (
+            "--process-roles=controller --process-roles=broker --readiness-max-metadata-lag=5",
+            "",
+        ),
+        (
+            "--process-roles=controller --listen-addr=127.0.0.1:9093",
+            "",
+        ),
+        (
+            "--listen-addr=127.0.0.2:9093 --controller-listen-addr=127.0.0.1:9093",
+            "",
+        ),
+        ("--listen-addr=localhost:9092", value),
+        ("--controller-listen-addr=:9093", value),
+        ("--process-roles=controller,brokers", value),
+        ("--controller-auto-join=true", value),
+        ("--controller-quorum-voters=localhost:9093", value),
+        ("--controller-bootstrap-servers=localhost", value),
+        ("--readiness-max-metadata-lag=1s", value),
+        ("--log-dir=@/a", "krabka-flag-repeated"),
+        ("--listen-addr=127.0.0.1:9093", twice),
+        ("--process-roles=witness,controller", roles),
+        ("--process-roles=broker", roles),
+        (
+            "--process-roles=broker --controller-quorum-voters=7@localhost:9093",
+            roles,
+        ),
+    ];
+    let files = [
+        (
+            format!(
+                "# ${{RACK}}\nrack = \"${{RACK}}\"\n{}",
+                plain("127.0.0.1:9092")
+            ),
+            "",
+        ),
+        (format!("inter_broker_listener_name = \"MAIN\"\n{main}"), ""),
+        (main.clone(), "krabka-listener-missing"),
+        (
+            "inter_broker_listener_name = \"MAIN\"".into(),
+            "krabka-listener-missing",
+        ),
+        (plain("127.0.0.1:9093"), twice),
+        (plain("127.0.0.1:9092") + &main, twice),
+        (plain("localhost:9092"), refused),
+        (
+            listener("PLAINTEXT", "127.0.0.1:9092", "PLAINTEXT"),
+            refused,
+        ),
+        ("[[listeners]]\nname = \"PLAINTEXT\"".into(), refused),
+        ("auto_join = \"true\"".into(), refused),
+        ("rack = 1".into(), refused),
+        (
+            "controller_quorum_voters = [\"7@localhost\"]".into(),
+            refused,
+        ),
+        ("bootstrap_servers = [\"localhost\"]".into(), refused),
+        ("[process]\nroles = [\"brokers\"]".into(), refused),
+        ("[process]\nrole = [\"broker\"]".into(), refused),
+        (
+            plain("127.0.0.1:9092") + "[process]\nroles = [\"controller\"]",
+            roles,
+        ),
+    ];
+    flags
+        .map(of_flags)
+        .into_iter()
+        .chain(files.map(of_file))
+        .collect()
+}
+
 fn a_broker_starts_unless_check_has_an_error() {
-    for (port, broker, toml, rule) in brokers() {
+    for (port, broker, toml, rule) in [brokers(), brokers_with_values()].concat() {
         let context = Context::new(Form::Native);
         let format = format_line(&format!(
             "--log-dir=@/a --standalone --controller-listener=localhost:{port}"
