@@ -11,3 +11,12 @@ fn main() -> std::process::ExitCode {
         krabka_format_cli::run(inputs, system, &mut console)
     })
 }
+
+/// Replaces the function of WASI's libc, so that the module does not import the scheduler. The cache
+/// of the shell parser calls it while it waits for a lock, which a single thread never does.
+#[cfg(target_os = "wasi")]
+#[expect(unsafe_code, reason = "the signature is that of libc's function")]
+#[unsafe(no_mangle)]
+const extern "C" fn sched_yield() -> core::ffi::c_int {
+    0
+}
