@@ -14,7 +14,7 @@ use crate::shell::syntax::{ShellCommand, ShellParser};
 use crate::shell::{Statements, Unparsed};
 
 /// Only this much of a script is parsed. An installer may have an archive after its commands.
-const MAX_SCRIPT_BYTES: usize = 1 << 20;
+const MAX_SCRIPT_BYTES: usize = 256 << 10;
 
 /// The most work for a script, in commands run and bytes expanded. Loops and functions multiply it.
 const MAX_WORK: usize = 32 << 20;
