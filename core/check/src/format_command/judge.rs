@@ -33,11 +33,11 @@ declare_rules! {
         advice: "Supply the named variable, object or file to the check.",
     }
 
-    fn flag_misspelt(meant: StaticText) {
+    fn flag_misspelt(name: &str, meant: StaticText) {
         name: "deployment/format-flag-misspelt",
         code: FormatMismatch,
         check: Error,
-        message: "kafka-storage format fails on an unknown flag.",
+        message: "kafka-storage format fails on the unknown flag {name}.",
         help: "Write {meant}.",
         advice: "Correct the flag's spelling, as the finding suggests.",
     }
@@ -270,12 +270,15 @@ impl<'a> FormatCall<'a> {
         let mut unknown_flags = self
             .unknown_flags(words)
             .filter(|_| may_be_other && self.tool.is_kafka_storage());
-        let meant = unknown_flags.find_map(|name| {
+        let mistake = unknown_flags.find_map(|name| {
             let is_near =
                 |flag: &Flag| is_within_edit_distance(name.as_bytes(), flag.long().as_bytes(), 2);
-            own.flags().find(is_near)
+            Some(flag_misspelt(
+                name,
+                StaticText(own.flags().find(is_near)?.long()),
+            ))
         });
-        meant.map_or(Ok(()), |flag| Err(flag_misspelt(StaticText(flag.long()))))
+        mistake.map_or(Ok(()), Err)
     }
 
     /// Returns the names of the long flags that this program lacks.

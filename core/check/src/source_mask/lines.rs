@@ -189,7 +189,8 @@ impl DocumentMasker {
             }
             self.hidden_value_indentation
                 .get_or_insert(line.indentation);
-            return hide_suffix(raw_line, line.text);
+            let command = mask_format_in(raw_line, line.text).filter(|_| !self.is_secret);
+            return command.unwrap_or_else(|| hide_suffix(raw_line, line.text));
         };
         let is_shown = is_harmless(name)
             || is_harmless_field(name)
@@ -225,6 +226,24 @@ fn looks_like_key(setting: &Setting<'_>) -> bool {
         name.contains('_') && !name.contains(|next: char| next.is_ascii_lowercase());
     let has_separator = setting.separator != Separator::Whitespace;
     (has_separator && (is_property_name || is_variable_name)) || is_known(name)
+}
+
+/// Masks a line of a script that runs a formatter. All before the program's name is hidden.
+fn mask_format_in(raw_line: &str, text: &str) -> Option<String> {
+    const PROGRAMS: [&str; 3] = ["kafka-storage.sh ", "kafka-storage ", "krabka-format "];
+    let (program, (before, arguments)) = PROGRAMS
+        .into_iter()
+        .find_map(|program| Some((program, text.split_once(program)?)))?;
+    // Inside quotation marks, the end of a password could look like a flag.
+    let is_quoted = before.matches(QUOTES).count() % 2 == 1;
+    if is_quoted || !CommandMasker::is_command_start(arguments.split(' ').next()?) {
+        return None;
+    }
+    let indentation = raw_line.strip_suffix(text)?;
+    let hidden = if before.is_empty() { "" } else { HIDDEN };
+    let space = if before.ends_with(' ') { " " } else { "" };
+    let arguments = mask_command(arguments, arguments);
+    Some([indentation, hidden, space, program, &arguments].concat())
 }
 
 /// Masks a line of flags. Between quotation marks, only the first word may be shown.

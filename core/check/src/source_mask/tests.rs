@@ -114,3 +114,21 @@ fn decodes_a_file_as_its_readers_do() {
     );
     assert_eq!(masked_lines(b"p\0\0\0w\0\0\0"), [""; 0]);
 }
+
+#[test]
+fn shows_only_the_format_in_a_line_of_a_script() {
+    for (line, expected) in [
+        (
+            "  sudo -u kafka bin/kafka-storage.sh format -c a --add-scram b",
+            "  ***kafka-storage.sh format -c a --add-scram ***",
+        ),
+        (
+            "Pin=1234 kafka-storage format -g",
+            "*** kafka-storage format -g",
+        ),
+        ("echo 'a kafka-storage --pin'", "***"),
+        ("run kafka-storage secret", "***"),
+    ] {
+        assert_eq!(masked_lines(line.as_bytes()), [expected]);
+    }
+}
