@@ -471,7 +471,7 @@ fn warnings(run: &FirstRun) -> Vec<Diagnostic> {
             return as_printed(note).at_most(FormatEffect::Warn);
         }
         let consent = how_to_accept(&[code], None);
-        let mut refusing = note.cause();
+        let mut refusing = note.statement();
         refusing.set_text(format!(
             "the format command {cause} the warning {code}: {note}{consent} The format ends with the code {refusal}."
         ));

@@ -169,6 +169,12 @@ impl Diagnostic {
         restated
     }
 
+    /// Returns what the diagnostic says, without a place.
+    #[must_use]
+    pub fn statement(&self) -> Self {
+        Self::stating(self.0.statement.clone())
+    }
+
     /// Returns what the diagnostic said before it was [restated](Self::restated), without a place.
     #[must_use]
     pub fn cause(&self) -> Self {
