@@ -135,7 +135,7 @@ fn refuses_a_program_that_the_image_lacks() {
     for program in [
         "/etc/confluent/docker/run",
         "kafka-server-start.sh",
-        "/usr/bin/kafka-storage format -t q7RbTzKxQ1e8mWc2VdYh5A -c /c/node.properties",
+        &format!("/usr/bin/kafka-storage random-uuid && {START_SERVER}"),
     ] {
         let name = program.split(' ').next().unwrap();
         check(&project(), program)
