@@ -271,7 +271,10 @@ fn check_gives_each_case_its_code() {
     for case in CASES {
         let home = KafkaHome::without_jars();
         home.write("k.yaml", case.manifest());
-        let output = home.bash("krabka-format check --strict --ignore too-few-brokers k.yaml");
+        let ignored = "too-few-brokers,formatter/founding-unguarded";
+        let output = home.bash(&format!(
+            "krabka-format check --strict --ignore {ignored} k.yaml"
+        ));
         let is_valid = case.code.is_empty();
         assert!(
             output.stderr.contains(case.code),
