@@ -19,6 +19,9 @@ const MAX_SCRIPT_BYTES: usize = 256 << 10;
 /// The most work for a script, in commands run and bytes expanded. Loops and functions multiply it.
 const MAX_WORK: usize = 32 << 20;
 
+/// Parsing is slow, and a file that sources itself is parsed again and again.
+const WORK_PER_PARSED_BYTE: usize = 32;
+
 /// The maximum nesting of blocks, functions, sourced files and shells together.
 const MAX_NESTING: usize = 48;
 
@@ -134,7 +137,7 @@ impl<'a> Walker<'a> {
 
     /// Runs the commands of a text that begins at the current line.
     pub(super) fn run_text(&mut self, text: &str, mut paths: Vec<Path>) -> Vec<Path> {
-        if !self.charge(text.len()) {
+        if !self.charge(text.len().saturating_mul(WORK_PER_PARSED_BYTE)) {
             return paths;
         }
         for statement in Statements::new(text, self.line, self.parser) {
