@@ -29,105 +29,112 @@ fn each_example_passes_strict() {
     all.assert_output(0, "10 nodes checked: no errors found.");
 }
 
+const ADD_PROVIDER: &str = "s|    log.dirs=.*|&\\n    broker.rack=${env:ZONE}\\n    config.providers=env\\n    \
+        config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider|";
+
+/// The file, the mistake, its rule, and whether the files make it certain.
+const MISTAKES: [(&str, &str, &str, bool); 16] = [
+    (
+        COMPOSE,
+        "s|, \"data-1:[^]]*||",
+        "deployment/nothing-mounted",
+        false,
+    ),
+    (
+        COMPOSE,
+        "s|data/node$|&,/tmp/second|",
+        "deployment/partly-on-volume",
+        true,
+    ),
+    (
+        COMPOSE,
+        "s|/var/lib/kafka/data|/data|",
+        "deployment/new-volume-of-root",
+        true,
+    ),
+    (
+        COMPOSE,
+        "s|^  KAFKA_PROCESS_ROLES.*|&\\n  KAFKA_OPTS: -Da=b -XX:+UseBiasedLocking|",
+        "container/option-gone",
+        true,
+    ),
+    (
+        COMPOSE,
+        "s|--found-until \"[^\"]*\"||",
+        "formatter/founding-unguarded",
+        false,
+    ),
+    (
+        COMPOSE,
+        "s|\\(@kafka-.\\):9093|\\1:9095|g",
+        "deployment/all-first-ports-differ",
+        true,
+    ),
+    (
+        WASM,
+        "s|requests: {memory: 2Gi}|limits: {memory: 1Gi}|; s|LOG_DIR, value: /tmp/logs}|&\\n            - {name: KAFKA_HEAP_OPTS, value: -Xmx2g}|",
+        "container/heap-above-limit",
+        false,
+    ),
+    (
+        WASM,
+        "s|/data/node|/data|",
+        "container/lost-and-found",
+        false,
+    ),
+    (
+        WASM,
+        "s|/data/node|/tmp/node|; /mountPath: \\/data}/d",
+        "deployment/no-persistent-volume",
+        false,
+    ),
+    (
+        WASM,
+        ADD_PROVIDER,
+        "container/provider-variable-missing",
+        false,
+    ),
+    (
+        KAFKA,
+        "/^ *- --found-until/d",
+        "formatter/founding-unguarded",
+        false,
+    ),
+    (
+        KRABKA,
+        "s|0.0.0.0:9092|controller:9092|",
+        "formatter/krabka-value-refused",
+        true,
+    ),
+    (
+        KRABKA,
+        "s|0.0.0.0:9092|0.0.0.0:9093|",
+        "formatter/krabka-port-twice",
+        true,
+    ),
+    (
+        KRABKA,
+        "s|roles=controller,|roles=|",
+        "formatter/krabka-roles-refused",
+        true,
+    ),
+    (
+        KRABKA,
+        "/--controller-auto-join$/p",
+        "formatter/krabka-flag-repeated",
+        true,
+    ),
+    (
+        KRABKA,
+        "s|krabka:VERSION|krabka:1.1.5|",
+        "formatter/krabka-image-too-old",
+        true,
+    ),
+];
+
 #[test]
 fn a_planted_mistake_fails_strict() {
-    let provider = "s|    log.dirs=.*|&\\n    broker.rack=${env:ZONE}\\n    config.providers=env\\n    \
-        config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider|";
-    let variable = |line: &str| format!("s|^  KAFKA_PROCESS_ROLES.*|&\\n  {line}|");
-    // The file, the mistake, its rule, and whether the files make it certain.
-    for (file, edit, rule, is_error) in [
-        (
-            COMPOSE,
-            "s|, \"data-1:[^]]*||",
-            "deployment/nothing-mounted",
-            false,
-        ),
-        (
-            COMPOSE,
-            "s|data/node$|&,/tmp/second|",
-            "deployment/partly-on-volume",
-            true,
-        ),
-        (
-            COMPOSE,
-            "s|/var/lib/kafka/data|/data|",
-            "deployment/new-volume-of-root",
-            true,
-        ),
-        (
-            COMPOSE,
-            &variable("KAFKA_OPTS: -Da=b -XX:+UseBiasedLocking"),
-            "container/option-gone",
-            true,
-        ),
-        (
-            COMPOSE,
-            "s|--found-until \"[^\"]*\"||",
-            "formatter/founding-unguarded",
-            false,
-        ),
-        (
-            COMPOSE,
-            "s|\\(@kafka-.\\):9093|\\1:9095|g",
-            "deployment/all-first-ports-differ",
-            true,
-        ),
-        (
-            WASM,
-            "s|requests: {memory: 2Gi}|limits: {memory: 1Gi}|; s|LOG_DIR, value: /tmp/logs}|&\\n            - {name: KAFKA_HEAP_OPTS, value: -Xmx2g}|",
-            "container/heap-above-limit",
-            false,
-        ),
-        (
-            WASM,
-            "s|/data/node|/data|",
-            "container/lost-and-found",
-            false,
-        ),
-        (
-            WASM,
-            "s|/data/node|/tmp/node|; /mountPath: \\/data}/d",
-            "deployment/no-persistent-volume",
-            false,
-        ),
-        (WASM, provider, "container/provider-variable-missing", false),
-        (
-            KAFKA,
-            "/^ *- --found-until/d",
-            "formatter/founding-unguarded",
-            false,
-        ),
-        (
-            KRABKA,
-            "s|0.0.0.0:9092|controller:9092|",
-            "formatter/krabka-value-refused",
-            true,
-        ),
-        (
-            KRABKA,
-            "s|0.0.0.0:9092|0.0.0.0:9093|",
-            "formatter/krabka-port-twice",
-            true,
-        ),
-        (
-            KRABKA,
-            "s|roles=controller,|roles=|",
-            "formatter/krabka-roles-refused",
-            true,
-        ),
-        (
-            KRABKA,
-            "/--controller-auto-join$/p",
-            "formatter/krabka-flag-repeated",
-            true,
-        ),
-        (
-            KRABKA,
-            "s|krabka:VERSION|krabka:1.1.5|",
-            "formatter/krabka-image-too-old",
-            true,
-        ),
-    ] {
+    for (file, edit, rule, is_error) in MISTAKES {
         let output = check(file, edit);
         let report = output.json();
         let severity = findings(&report)

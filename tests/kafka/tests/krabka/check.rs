@@ -106,8 +106,8 @@ fn brokers() -> Vec<(u16, String, String, &'static str)> {
     ]
 }
 
-/// Returns more rows for [`brokers`], about values and their combinations.
-fn brokers_with_values() -> Vec<(u16, String, String, &'static str)> {
+/// Returns more rows for [`brokers`], about the values of flags and their combinations.
+fn brokers_with_flags() -> Vec<(u16, String, String, &'static str)> {
     let of_flags = |(flags, rule)| {
         (
             9093,
@@ -116,18 +116,7 @@ fn brokers_with_values() -> Vec<(u16, String, String, &'static str)> {
             rule,
         )
     };
-    let of_file = |(lines, rule): (String, _)| {
-        let toml = format!("broker_id = 7\nlog_dir = \"@/a\"\n{lines}\n");
-        (9093, "--config-file=b.toml".to_owned(), toml, rule)
-    };
-    let listener = |name: &str, address: &str, protocol: &str| {
-        format!(
-            "[[listeners]]\nname = \"{name}\"\nbind_addr = \"{address}\"\nadvertised = \"localhost:9092\"\nprotocol = \"{protocol}\"\n"
-        )
-    };
-    let plain = |address| listener("PLAINTEXT", address, "Plaintext");
-    let main = listener("MAIN", "127.0.0.1:9092", "Plaintext");
-    let (value, refused) = ("krabka-value-refused", "krabka-config-refused");
+    let value = "krabka-value-refused";
     let (roles, twice) = ("krabka-roles-refused", "krabka-port-twice");
     let flags = [
         (
@@ -162,6 +151,24 @@ fn brokers_with_values() -> Vec<(u16, String, String, &'static str)> {
             roles,
         ),
     ];
+    flags.map(of_flags).into()
+}
+
+/// Like [`brokers_with_flags`], for the keys of the TOML file.
+fn brokers_with_keys() -> Vec<(u16, String, String, &'static str)> {
+    let of_file = |(lines, rule): (String, _)| {
+        let toml = format!("broker_id = 7\nlog_dir = \"@/a\"\n{lines}\n");
+        (9093, "--config-file=b.toml".to_owned(), toml, rule)
+    };
+    let listener = |name: &str, address: &str, protocol: &str| {
+        format!(
+            "[[listeners]]\nname = \"{name}\"\nbind_addr = \"{address}\"\nadvertised = \"localhost:9092\"\nprotocol = \"{protocol}\"\n"
+        )
+    };
+    let plain = |address| listener("PLAINTEXT", address, "Plaintext");
+    let main = listener("MAIN", "127.0.0.1:9092", "Plaintext");
+    let refused = "krabka-config-refused";
+    let (roles, twice) = ("krabka-roles-refused", "krabka-port-twice");
     let files = [
         (
             format!(
@@ -198,15 +205,13 @@ fn brokers_with_values() -> Vec<(u16, String, String, &'static str)> {
             roles,
         ),
     ];
-    flags
-        .map(of_flags)
-        .into_iter()
-        .chain(files.map(of_file))
-        .collect()
+    files.map(of_file).into()
 }
 
 fn a_broker_starts_unless_check_has_an_error() {
-    for (port, broker, toml, rule) in [brokers(), brokers_with_values()].concat() {
+    for (port, broker, toml, rule) in
+        [brokers(), brokers_with_flags(), brokers_with_keys()].concat()
+    {
         let context = Context::new(Form::Native);
         let format = format_line(&format!(
             "--log-dir=@/a --standalone --controller-listener=localhost:{port}"
