@@ -171,8 +171,8 @@ fn directory_ids_of_another_voter_are_not_used(context: &Context) {
             summary_line(1, CLUSTER),
         ],
         &[
-            "Note: node 1 is not in --initial-controllers. Add it, or pass \
-             --no-initial-controllers if it is a broker or joins the quorum later.",
+            "Note: node 1 is not in --initial-controllers, so it joins a quorum that the \
+             listed nodes start. Leave the list unchanged once the cluster has run.",
         ],
     );
     let id = directory_id(context, "d");
