@@ -46,6 +46,8 @@ impl Cluster {
         let context = Context::new(Form::Native);
         let first_address = free_address();
         let mut page = guide::read("format").replace("k1:9092", &first_address);
+        // With all voters on 127.0.0.1, `check` has a note about the script. `cli` runs it as written.
+        page = page.replace(" start.sh k1.properties", " k1.properties");
         for address in ["k2:9092", "k3:9092", "k1:9093", "k2:9093", "k3:9093"] {
             page = page.replace(address, &free_address());
         }
