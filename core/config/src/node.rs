@@ -47,6 +47,8 @@ pub struct ConfiguredQuorum {
     pub is_static: bool,
     /// The node's own controller address. An empty host stands for the machine's host name.
     pub own: Option<Destination>,
+    /// The name of the listener at which the node connects to the voters.
+    pub listener_name: Option<String>,
     /// The value of `controller.quorum.bootstrap.servers`.
     pub bootstrap_servers: Vec<Destination>,
 }

@@ -11,6 +11,7 @@ register! {
         crate::cluster::listeners,
         crate::cluster::replicas,
         crate::cluster::voters,
+        crate::finding::broker_login,
         crate::images::apache,
         crate::images::bitnami::format,
         crate::images::bitnami::names,

@@ -121,6 +121,9 @@ impl<'a> ClusterFacts<'a> {
 pub trait LoggedUsers: core::fmt::Debug {
     /// Returns whether the user has a credential for this mechanism.
     fn has(&self, user: &str, mechanism: ScramMechanism) -> bool;
+
+    /// Returns whether the user can log in with this password, if it has a readable credential.
+    fn accepts(&self, user: &str, mechanism: ScramMechanism, password: &str) -> Option<bool>;
 }
 
 /// The SCRAM users of a cluster, from the most current source.
@@ -169,11 +172,11 @@ impl<'a> ScramUsers<'a> {
         }
     }
 
-    /// Returns true only if the user's bootstrap credential is known to have another password. If
+    /// Returns true only if the user's credential is known to have another password. If
     /// there are several credentials, the last one applies.
     pub(super) fn rejects(self, user: &str, mechanism: ScramMechanism, password: &str) -> bool {
         let is_accepted = match self {
-            Self::InLog(_) => None,
+            Self::InLog(users) => users.accepts(user, mechanism, password),
             Self::InBootstrapFiles(records) => scram_credentials(records)
                 .rfind(|credential| credential.user == user && credential.mechanism == mechanism)
                 .and_then(|credential| credential.accepts_password(password)),

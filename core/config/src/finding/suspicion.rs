@@ -11,6 +11,7 @@ use krabka_format_formatter::records::ScramMechanism;
 use zeroize::Zeroizing;
 
 use super::bootstrap::Expectation;
+use super::broker_login::BrokerLogin;
 use super::history::ClusterFacts;
 use super::history::MigrationState;
 
@@ -41,6 +42,8 @@ pub enum Suspicion {
     TooFewBrokers { place: Place, problem: Diagnostic },
     /// A controller authenticates to the voters with SCRAM.
     Scram(Box<ScramLogin>),
+    /// A broker authenticates to the other brokers with SCRAM.
+    BrokerLogin(Box<BrokerLogin>),
     /// The configuration works only with certain voters or users from the format.
     Format(Box<Expectation>),
     /// A controller has the migration from `ZooKeeper` enabled.
@@ -166,6 +169,7 @@ impl Suspicion {
             Self::TooFewBrokers { .. } if history.has_other_brokers => None,
             Self::TooFewBrokers { place, problem } => Some(problem.at(&place)),
             Self::Scram(login) => login.check(history),
+            Self::BrokerLogin(login) => login.check(history),
             Self::Format(expectation) => expectation.check(history),
             Self::Migration(migration) => migration.check(history),
         }

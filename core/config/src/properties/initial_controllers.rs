@@ -132,6 +132,7 @@ impl NodeConfig {
         ConfiguredQuorum {
             is_static: self.quorum.is_static(),
             own: self.controller_address(),
+            listener_name: self.listeners.quorum_listener_name(),
             bootstrap_servers: servers.map(Address::destination).collect(),
         }
     }

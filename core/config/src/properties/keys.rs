@@ -13,7 +13,7 @@ pub(crate) const PROTOCOL_VERSION: &str = "inter.broker.protocol.version";
 
 pub(crate) const LOG_DIR: &str = "log.dir";
 pub(crate) const LOG_DIRS: &str = "log.dirs";
-pub(crate) const METADATA_LOG_DIR: &str = "metadata.log.dir";
+pub const METADATA_LOG_DIR: &str = "metadata.log.dir";
 pub(crate) const CORDONED_LOG_DIRS: &str = "cordoned.log.dirs";
 
 pub const VOTERS: &str = "controller.quorum.voters";
@@ -23,7 +23,7 @@ pub(crate) const AUTO_JOIN: &str = "controller.quorum.auto.join.enable";
 pub const LISTENERS: &str = "listeners";
 pub const ADVERTISED: &str = "advertised.listeners";
 pub(crate) const EARLY_START: &str = "early.start.listeners";
-pub(crate) const CONTROLLER_NAMES: &str = "controller.listener.names";
+pub const CONTROLLER_NAMES: &str = "controller.listener.names";
 pub(crate) const PROTOCOL_MAP: &str = "listener.security.protocol.map";
 pub(crate) const INTER_BROKER: &str = "inter.broker.listener.name";
 pub(crate) const INTER_BROKER_PROTOCOL: &str = "security.inter.broker.protocol";

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::format::QuorumSettings;
 use krabka_format_formatter::ids::NodeId;
+use krabka_format_formatter::internal::diagnostics::Place;
 use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use krabka_format_formatter::internal::features::KafkaVersion;
 use krabka_format_formatter::internal::format::{
@@ -23,6 +24,7 @@ use super::security::plain::PlainLogin;
 use super::security::voter_access::VoterAccess;
 use super::server_properties::{Places, ServerProperties};
 use super::storage::{self, Storage};
+use crate::finding::BrokerLogin;
 use crate::mask::Secret;
 
 declare_rules! {
@@ -54,6 +56,8 @@ pub struct NodeConfig {
     pub(crate) protocol_version: Option<String>,
     /// The SASL/PLAIN logins between nodes. Only a `Review` fills them in.
     pub plain_logins: Vec<PlainLogin>,
+    /// The SCRAM login between brokers. Only a `Review` fills this in.
+    pub broker_login: Option<BrokerLogin>,
     /// Only a `Review` fills this in.
     pub voter_access: Option<VoterAccess>,
     /// False if the node certainly has no authorizer.
@@ -121,11 +125,22 @@ impl NodeConfig {
             is_unstable,
             protocol_version,
             plain_logins: Vec::new(),
+            broker_login: None,
             voter_access: None,
             has_authorizer: !file.is_blank(AUTHORIZER),
             uses_scram: uses_scram(file),
             places: file.places.clone(),
         })
+    }
+
+    /// Replaces the path in the place of each key.
+    pub fn rename_file(&mut self, rename: &dyn Fn(&str) -> String) {
+        let login = self.broker_login.iter_mut().map(|login| &mut login.place);
+        for place in self.places.all_mut().chain(login) {
+            if let Place::Line(line) = place {
+                line.path = rename(&line.path).into();
+            }
+        }
     }
 
     /// Returns the Kafka version that will run with this configuration, if it is known.

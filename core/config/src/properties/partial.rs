@@ -99,6 +99,7 @@ impl PartialConfig {
             is_unstable: false,
             protocol_version: None,
             plain_logins: Vec::new(),
+            broker_login: None,
             voter_access: None,
             has_authorizer: !file.is_blank(super::keys::AUTHORIZER),
             uses_scram: false,

@@ -110,7 +110,7 @@ pub struct QuorumConfig {
     pub voters: BTreeMap<i32, Address>,
     pub bootstrap_servers: Vec<Address>,
     /// `controller.quorum.auto.join.enable`, which Kafka has from 4.2 on.
-    auto_join: bool,
+    pub auto_join: bool,
 }
 
 impl QuorumConfig {

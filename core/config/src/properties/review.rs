@@ -1,6 +1,7 @@
 //! Runs all rules on the configuration of one node, for `check` and `doctor`. A format needs only
 //! the rules of [`NodeConfig`].
 
+use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -93,6 +94,11 @@ impl Review {
         if let Some(config) = &mut config {
             config.voter_access = VoterAccess::read(file, config.view());
             config.plain_logins = security::sasl::plain_logins(file, config.view());
+            config.broker_login = security::broker_login::read(file, config.view());
+            let login = config.broker_login.clone().map(Box::new);
+            findings
+                .suspicions
+                .extend(login.map(Suspicion::BrokerLogin));
             findings.suspicions.extend(config.voter_expectations());
             findings.suspicions.extend(config.expect_no_acls());
             for finding in config.review_passwords(file, node_environment) {

@@ -197,7 +197,11 @@ impl Places {
         self.by_key.contains_key(key)
     }
 
-    pub(crate) fn for_key(&self, key: &str) -> Place {
+    pub(super) fn all_mut(&mut self) -> impl Iterator<Item = &mut Place> {
+        self.by_key.values_mut().chain([&mut self.whole])
+    }
+
+    pub fn for_key(&self, key: &str) -> Place {
         match self.by_key.get(key) {
             Some(place) => place.clone().with_key(key),
             None => self.whole.clone(),

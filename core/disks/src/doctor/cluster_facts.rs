@@ -1,7 +1,9 @@
 //! Reads from a node's disks what the rules about its configuration need to know about the cluster.
 
+use alloc::vec::Vec;
 use krabka_format_config::finding::{ClusterFacts, LoggedUsers, ScramUsers};
 use krabka_format_formatter::features::Feature;
+use krabka_format_formatter::records::ScramCredential;
 use krabka_format_formatter::records::{MetadataRecord, ScramMechanism};
 
 use crate::metadata_log::image::Metadata;
@@ -60,5 +62,18 @@ impl LoggedUsers for Metadata {
     fn has(&self, user: &str, mechanism: ScramMechanism) -> bool {
         let credentials = self.users.get(user);
         credentials.is_some_and(|credentials| credentials.contains_key(mechanism.name()))
+    }
+
+    fn accepts(&self, user: &str, mechanism: ScramMechanism, password: &str) -> Option<bool> {
+        let stored = self.users.get(user)?.get(mechanism.name())?;
+        let credential = ScramCredential {
+            user: user.into(),
+            mechanism,
+            salt: stored.salt.clone(),
+            stored_key: Some(stored.stored_key.clone()).filter(|key| !key.is_empty())?,
+            server_key: Vec::new(),
+            iterations: stored.iterations.try_into().ok()?,
+        };
+        credential.accepts_password(password)
     }
 }

@@ -40,6 +40,7 @@ use krabka_format_formatter::internal::log_directories::{
 };
 
 use crate::diagnostics::identity;
+use crate::metadata_log::output::Silent;
 use crate::metadata_log::{Output, order};
 use crate::node::search::Search;
 use crate::node::{HIGH_WATERMARK, NodeFiles, OpenNode, ReplayScope, SegmentReader};
@@ -157,6 +158,15 @@ pub fn examine(
     output: &mut dyn Output,
 ) -> Examination {
     examine_for_repair(options, filesystem, open_linked, output).examination
+}
+
+/// Like [`examine`], for disks that take no time to read.
+pub fn examine_silently(
+    options: &DoctorOptions,
+    filesystem: &dyn Filesystem,
+    open_linked: OpenLinked<'_>,
+) -> Examination {
+    examine(options, filesystem, open_linked, &mut Silent::default())
 }
 
 /// The result of `doctor`, and the repairs that its commands stand for.

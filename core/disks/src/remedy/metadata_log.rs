@@ -110,6 +110,10 @@ pub(crate) fn list_the_voters() -> Remedy {
     Remedy::new("Set controller.quorum.voters back to its previous value.")
 }
 
+pub(crate) fn restore_the_listener_name() -> Remedy {
+    Remedy::new("Put the former listener first in controller.listener.names.")
+}
+
 pub(crate) fn restore_the_addresses() -> Remedy {
     Remedy::new("Start the controllers at the addresses that are stored in the log.")
 }

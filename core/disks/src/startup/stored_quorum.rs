@@ -4,13 +4,16 @@
 use alloc::collections::BTreeSet;
 
 use krabka_format_config::node::ConfiguredQuorum;
+use krabka_format_formatter::internal::diagnostics::DoctorEffect;
 use krabka_format_formatter::internal::diagnostics::{Detail, Diagnostic, declare_rules};
 use krabka_format_formatter::internal::records::{VoterEndpoint, VoterRecord};
+use krabka_format_formatter::internal::shown::Shown;
 use krabka_format_formatter::internal::voters::reachability::Destination;
 
 use super::Startup;
 use super::voters::last_voters;
 use crate::node::LoadedLog;
+use crate::remedy::metadata_log::restore_the_listener_name;
 use crate::remedy::metadata_log::{format_with_voters, list_the_voters, restore_the_addresses};
 
 declare_rules! {
@@ -61,17 +64,54 @@ declare_rules! {
     fn voters_moved(stored: Detail<'_>, configured: Detail<'_>) {
         code: VoterAddressesChanged,
         doctor: Unknown,
-        message: "has this voter at {stored}, but the configuration has {configured}, and none of \
-                  its bootstrap servers is in the log. The voters elect a leader only if a \
+        message: "has this voter at {stored}, but the configuration has {configured}, and too few of \
+                  its bootstrap servers are in the log. The voters elect a leader only if a \
                   majority is reachable at the addresses in the log",
         meaning: "`doctor`: the configured controller addresses of a dynamic quorum differ from \
                   those in the metadata log.",
         advice: "Give the controllers their former addresses, or [restore the \
                  cluster](../guide/restore.md) with `--new-addresses`.",
     }
+
+    fn listener_renamed(stored: Detail<'_>, configured: Detail<'_>) {
+        code: VoterListenerRenamed,
+        doctor: ByState,
+        message: "has a voter whose listener is {stored}, but the first name in \
+                  controller.listener.names is {configured}. The node stops if that voter leads",
+        logs: "Unknown endpoint for leader",
+        meaning: "`doctor`: the voters of a dynamic quorum have not recorded the controller listener \
+                  that the configuration names first.",
+        advice: "Put the former name first in `controller.listener.names`. To rename the listener, \
+                 [add the new one first](../guide/ci.md#change-a-running-cluster).",
+    }
 }
 
 pub(crate) fn check(quorum: &ConfiguredQuorum, startup: &Startup<'_>) -> Option<Diagnostic> {
+    check_listener_name(quorum, startup).or_else(|| check_controller(quorum, startup))
+}
+
+/// A node reaches the leader at the recorded endpoint that has the name of its own first controller
+/// listener (`FollowerState.leaderNode`). A sole voter follows nobody.
+fn check_listener_name(quorum: &ConfiguredQuorum, startup: &Startup<'_>) -> Option<Diagnostic> {
+    let name = quorum.listener_name.as_ref()?;
+    let voters = startup.image()?.voters.iter();
+    let mut others = voters.filter(|voter| Some(voter.voter_id) != startup.node_id);
+    let lacks_name = |voter: &VoterRecord| {
+        let mut endpoints = voter.endpoints.iter();
+        !endpoints.any(|endpoint| endpoint.name.eq_ignore_ascii_case(name))
+    };
+    let stored = others.clone().find(|voter| lacks_name(voter))?;
+    let effect = if others.all(lacks_name) {
+        DoctorEffect::Fails
+    } else {
+        DoctorEffect::MayNotStart
+    };
+    let problem = listener_renamed(&Shown(&stored.endpoints.first()?.name), &Shown(name));
+    let problem = problem.at_path(&startup.log?.path).with_effect(effect);
+    Some(problem.with(restore_the_listener_name()))
+}
+
+fn check_controller(quorum: &ConfiguredQuorum, startup: &Startup<'_>) -> Option<Diagnostic> {
     let id = startup.node_id.filter(|_| !startup.is_observer())?;
     let Some(log) = startup.log else {
         return check_initial_voters(quorum, startup);
@@ -128,10 +168,19 @@ fn check_addresses(
     if stored.any(|stored| stored == *own || own.host.is_empty() && stored.port == own.port) {
         return None;
     }
-    let all = recorded.iter().flat_map(|voter| &voter.endpoints);
-    let all: BTreeSet<Destination> = all.map(destination).collect();
-    let servers = &quorum.bootstrap_servers;
-    if servers.is_empty() || servers.iter().any(|server| all.contains(server)) {
+    let servers: BTreeSet<&Destination> = quorum.bootstrap_servers.iter().collect();
+    let is_listed = |voter: &&VoterRecord| {
+        let mut endpoints = voter.endpoints.iter();
+        endpoints.any(|endpoint| servers.contains(&destination(endpoint)))
+    };
+    let unmoved = recorded.iter().filter(is_listed).count();
+    // A candidate also has its own vote. A shorter list says nothing about the voters that it omits.
+    let needed = if servers.len() < recorded.len() {
+        1
+    } else {
+        recorded.len() / 2
+    };
+    if servers.is_empty() || unmoved >= needed {
         return None;
     }
     let problem = voters_moved(&destination(voter.endpoints.first()?), own);

@@ -498,6 +498,11 @@ codes! {
         NoVolume "no-volume" Note;
         VotersNotConfigured "voters-not-configured" Finding;
         VoterAddressesChanged "voter-addresses-changed" Finding;
+        VoterListenerRenamed "voter-listener-renamed" Finding;
+        BrokerPasswordRejected "broker-password-rejected" Note;
+        UnsafeChange "unsafe-change" Directory;
+        ChangeNeedsStep "change-needs-step" Note;
+        ChangeWithoutEffect "change-without-effect" Note;
     }
 
     Containers {

@@ -51,7 +51,7 @@ declare_rules! {
     }
 }
 
-const MECHANISMS: [ScramMechanism; 2] = [ScramMechanism::Sha256, ScramMechanism::Sha512];
+pub(super) const MECHANISMS: [ScramMechanism; 2] = [ScramMechanism::Sha256, ScramMechanism::Sha512];
 
 /// Adds the expectations of a controller's listeners. Broker-only nodes are skipped, because their
 /// bootstrap records never reach the cluster.

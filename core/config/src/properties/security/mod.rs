@@ -5,6 +5,7 @@
 pub(crate) mod allow_lists;
 pub(crate) mod authorizer;
 pub(crate) mod bootstrap_users;
+pub(crate) mod broker_login;
 pub(crate) mod classes;
 mod jaas;
 mod jaas_file;

@@ -155,8 +155,8 @@ impl TreePrinter<'_> {
             tree.object(entity, true, |tree| tree.values(values));
         });
         self.section("users", &metadata.users, |tree, (user, credentials)| {
-            tree.section(user, credentials, |tree, (mechanism, count)| {
-                tree.value(mechanism, &json!({"iterations": count}));
+            tree.section(user, credentials, |tree, (mechanism, stored)| {
+                tree.value(mechanism, &json!({"iterations": stored.iterations}));
             });
         });
     }

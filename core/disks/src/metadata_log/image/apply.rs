@@ -16,6 +16,7 @@ use krabka_format_formatter::internal::records::kafka::schema::{
 };
 use krabka_format_formatter::records::ScramMechanism;
 
+use super::StoredCredential;
 use super::error::Conflict;
 use super::partition::PartitionUpdate;
 use super::{AccessControl, ConfigResourceType, Grouped, Metadata, Registration, Token, key};
@@ -60,7 +61,10 @@ impl Metadata {
             }
             api_key => {
                 let mut message = decode_metadata(Some(value))?;
-                redact(&mut message);
+                // The image keeps only a credential's verifier, which no command prints.
+                if api_key != key::USER_SCRAM_CREDENTIAL {
+                    redact(&mut message);
+                }
                 let fields = message.body_mut();
                 // Each of these ignores the record types that it does not handle.
                 self.apply_topic_record(api_key, fields, context)?;
@@ -224,10 +228,18 @@ impl Metadata {
                 let mechanism = ScramMechanism::from_code(fields.int("mechanism")?);
                 let mechanism = mechanism.map_or("unknown mechanism", ScramMechanism::name);
                 let user: String = fields.take("name")?;
-                let iterations = fields.int("iterations").ok();
+                let credential = fields
+                    .int("iterations")
+                    .ok()
+                    .map(|iterations| StoredCredential {
+                        iterations,
+                        salt: fields.take("salt").unwrap_or_default(),
+                        stored_key: fields.take("storedKey").unwrap_or_default(),
+                    });
+                let is_removal = credential.is_none();
                 let previous =
-                    set_or_remove(&mut self.users, user.clone(), mechanism.into(), iterations);
-                if previous.or(iterations).is_none() && !context.is_krabka {
+                    set_or_remove(&mut self.users, user.clone(), mechanism.into(), credential);
+                if is_removal && previous.is_none() && !context.is_krabka {
                     return Err(Conflict::NotFound("such credential of the user", user));
                 }
             }

@@ -1,7 +1,8 @@
 //! The metadata of a cluster as of one record of its log: Kafka's `MetadataImage`, and the quorum.
 //!
 //! [`Replay`] selects the records to apply, `apply` implements each record type, and `topics`
-//! stores the partitions. Secrets are redacted before they reach the image.
+//! stores the partitions. Secrets are redacted before they reach the image, except for the
+//! salt and the stored key of a SCRAM credential, with which nobody can log in.
 
 mod apply;
 mod error;
@@ -55,8 +56,18 @@ pub(crate) struct Metadata {
     pub(crate) quotas: Grouped<String, f64>,
     pub(crate) tokens: BTreeMap<String, Token>,
     pub(crate) topics: Topics,
-    /// The SCRAM iteration count of each user, by mechanism.
-    pub(crate) users: Grouped<String, i32>,
+    /// The SCRAM credentials of each user, by mechanism.
+    pub(crate) users: Grouped<String, StoredCredential>,
+}
+
+/// The part of a SCRAM credential that verifies a password.
+#[derive(derive_more::Debug)]
+pub(crate) struct StoredCredential {
+    pub(crate) iterations: i32,
+    #[debug(skip)]
+    pub(crate) salt: Vec<u8>,
+    #[debug(skip)]
+    pub(crate) stored_key: Vec<u8>,
 }
 
 /// A registered broker.
