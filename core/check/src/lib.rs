@@ -46,10 +46,12 @@ extern crate alloc;
 #[cfg(test)]
 extern crate std;
 
+mod changes;
 pub mod cluster;
 mod command;
 pub mod compose;
 mod container;
+mod deployed;
 pub mod deployment;
 pub mod discovery;
 mod explanations;
@@ -58,6 +60,7 @@ mod harmless_fields;
 mod kubernetes;
 pub mod registry;
 pub mod report;
+pub mod restart;
 mod run;
 mod script;
 pub mod shell;

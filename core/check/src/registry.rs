@@ -19,6 +19,11 @@ use crate::report::finding::Finding;
 register! {
     includes: [krabka_format_formatter::internal::REGISTRY, krabka_format_config::registry::REGISTRY],
     rules: [
+        crate::changes::edits,
+        crate::changes::left_behind,
+        crate::changes::owner,
+        crate::changes::report,
+        crate::changes::settings,
         crate::cluster::addresses,
         crate::cluster::authorizers,
         crate::cluster::initial_controllers,

@@ -10,16 +10,19 @@ use krabka_format_config::properties::dialect::Dialect;
 use krabka_format_config::properties::release::Kafka;
 use krabka_format_config::properties::server_properties::ServerProperties;
 use krabka_format_formatter::filesystem::Fault;
+use krabka_format_formatter::filesystem::FsError;
 use krabka_format_formatter::internal::diagnostics::Place;
 use krabka_format_formatter::internal::filesystem::clean;
 use zeroize::Zeroizing;
 
+use crate::changes;
 use crate::cluster::Cluster;
 use crate::command::collection::{Collection, PropertiesFile};
 use crate::command::versions::FileCluster;
 use crate::command::{compose, properties, scripts};
 use crate::compose::ComposeOptions;
 use crate::container::files::split_path;
+use crate::deployed::{DeployedNode, DeployedNodes};
 use crate::discovery::comments::IgnoreComments;
 use crate::discovery::git::{TrackedInputs, WorkTrees};
 use crate::discovery::input::{Input, InputResult};
@@ -42,19 +45,53 @@ pub struct Answer {
 /// Checks files and directories. `kafka` is the version to assume unless a node's image names one.
 ///
 /// # Errors
-/// The only path of [`Program::KrabkaFormat`] cannot be read. Other I/O errors become findings.
-pub fn run(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result<Answer, Fault> {
+/// The only path of [`Program::KrabkaFormat`], or the deployed version, cannot be read. Other I/O errors
+/// become findings.
+pub fn run(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result<Answer, FsError> {
+    let Some(deployed) = &request.against else {
+        return Ok(check_version(request, kafka, inputs)?.finish(request, inputs));
+    };
+    let old_request = &request.for_deployed(deployed, inputs);
+    let request = &request.excluding(deployed);
+    let mut new = check_version(request, kafka, inputs)?;
+    let mut old = check_version(old_request, kafka, inputs)?.finish(old_request, inputs);
+    let checked = &mut new.answer.checked;
+    changes::add_findings((checked, request), (&mut old.checked, old_request), inputs);
+    Ok(new.finish(request, inputs))
+}
+
+/// The result for one version of the files, before `--ignore` and `--strict` apply.
+struct OpenResult {
+    answer: Answer,
+    comments: BTreeMap<String, IgnoreComments>,
+    has_named_file: bool,
+}
+
+impl OpenResult {
+    fn finish(mut self, request: &Request, inputs: &dyn Inputs) -> Answer {
+        let checked = &mut self.answer.checked;
+        apply_ignores(checked, request, self.comments, inputs);
+        add_cures(checked);
+        if is_refused(checked, request, self.has_named_file) {
+            checked.refuse_success();
+        }
+        self.answer
+    }
+}
+
+fn check_version(
+    request: &Request,
+    kafka: &Kafka,
+    inputs: &dyn Inputs,
+) -> Result<OpenResult, FsError> {
     let trees = &WorkTrees::new(inputs);
-    if request.is_tracked_only {
-        check_inputs(
-            request,
-            kafka,
-            &TrackedInputs::new(request, inputs, trees),
-            trees,
-        )
+    let result = if request.is_tracked_only {
+        let tracked = &TrackedInputs::new(request, inputs, trees);
+        check_inputs(request, kafka, tracked, trees)
     } else {
         check_inputs(request, kafka, inputs, trees)
-    }
+    };
+    result.map_err(|fault| fault.at(request.paths.first().map_or("-", String::as_str)))
 }
 
 fn check_inputs(
@@ -62,7 +99,7 @@ fn check_inputs(
     kafka: &Kafka,
     inputs: &dyn Inputs,
     trees: &WorkTrees<'_>,
-) -> Result<Answer, Fault> {
+) -> Result<OpenResult, Fault> {
     let mut files = Collection::read(request, inputs, trees)?;
     let dialect = kafka.dialect;
     let outside = &request.outside;
@@ -126,14 +163,13 @@ fn check_inputs(
     checked.files_in_other_languages = unread
         .filter(|path| !projects.read.contains(path))
         .collect();
-    apply_ignores(&mut checked, request, files.comments, inputs);
-    add_cures(&mut checked);
-    if is_refused(&checked, request, files.has_named_file) {
-        checked.refuse_success();
-    }
-    Ok(Answer {
-        checked,
-        has_configuration: files.has_configuration,
+    Ok(OpenResult {
+        answer: Answer {
+            checked,
+            has_configuration: files.has_configuration || request.against.is_some(),
+        },
+        comments: files.comments,
+        has_named_file: files.has_named_file,
     })
 }
 
@@ -237,12 +273,19 @@ fn check_properties(
             discovered.extend((!input.is_explicit).then(|| input.path.clone()));
             position = position.min(input.position);
         }
+        let nodes = cluster
+            .nodes()
+            .iter()
+            .filter(|_| inputs.compares_versions());
+        let deployed = nodes.map(|node| DeployedNode::of_config(node.config.clone(), dialect));
+        let deployed = DeployedNodes::of_cluster(deployed.collect());
         let mut checked = if request.is_each_alone {
             cluster.check_alone()
         } else {
             cluster.check_with(&request.outside, members.may_be_whole)
         };
         offer_to_accept(&mut checked, &discovered);
+        checked.deployed = deployed;
         InputResult { position, checked }
     };
     clusters.into_iter().map(check).collect()

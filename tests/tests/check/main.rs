@@ -7,6 +7,7 @@
 
 mod advice;
 mod bitnami_chart;
+mod changes;
 mod ci_flags;
 mod commands;
 mod compose;

@@ -294,6 +294,13 @@ fn failure(checked: &Checked, nodes: &str) -> Option<String> {
 /// Returns the sentences about what was ignored, excluded or left out.
 fn remarks(checked: &Checked, layout: CheckLayout) -> Vec<String> {
     let mut sentences = Vec::new();
+    sentences.extend(checked.compared_nodes.map(|count| match count {
+        0 => "No deployed node was compared.".into(),
+        count => format!(
+            "Compared with {}.",
+            counted(count, "deployed node", "deployed nodes")
+        ),
+    }));
     let ignored = checked.findings.iter().filter(|it| it.ignored).count();
     if ignored > 0 {
         sentences.push(format!(

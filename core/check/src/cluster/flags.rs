@@ -305,7 +305,7 @@ fn check_initial_controllers(nodes: &[CheckedNode]) -> Vec<Finding> {
 
 /// Returns whether `node` seeds every credential and ACL that `other` does. If either node has
 /// unknown credentials, any credentials count as a match.
-fn seeds_all_of(node: &CheckedNode, other: &CheckedNode) -> bool {
+pub(crate) fn seeds_all_of(node: &CheckedNode, other: &CheckedNode) -> bool {
     let [seed, other_seed] = [node, other].map(|node| node.request.seed());
     let has_credentials = if node.has_unknown_credentials || other.has_unknown_credentials {
         node.has_credentials() || !other.has_credentials()

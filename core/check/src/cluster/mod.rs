@@ -61,6 +61,11 @@ impl Cluster {
         }
     }
 
+    /// Returns the nodes of the files that Kafka accepts.
+    pub(crate) fn nodes(&self) -> &[ClusterNode] {
+        &self.nodes
+    }
+
     /// Compares the files. The findings are in the order of the files and their lines.
     pub fn check(self) -> Checked {
         self.check_with(&OutsideNames::default(), true)

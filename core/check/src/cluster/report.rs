@@ -323,6 +323,7 @@ impl Row {
             };
             self.finding.add_prefix(&format!("{listed}{others}: "));
         }
+        self.finding.services = self.services;
         self.finding
     }
 }

@@ -2,6 +2,7 @@
 
 use alloc::format;
 use alloc::string::{String, ToString as _};
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use krabka_format_config::properties::{Dialect, ServerProperties};
@@ -16,6 +17,7 @@ use zeroize::Zeroizing;
 
 use crate::cluster::flags::compare_formats;
 use crate::container::text::PartialText;
+use crate::deployed::{DeployedNode, DeployedNodes, NodeFormat, Rerun};
 use crate::discovery::request::{Inputs, MAX_CONFIG_BYTES};
 use crate::format_command::{CheckedNode, CommandFiles, FormatCall, Judged, Tool};
 use crate::report::{Checked, Finding, Severity};
@@ -29,13 +31,39 @@ pub(super) struct NearbyFiles<'a> {
 }
 
 impl NearbyFiles<'_> {
-    fn read(&self, path: &str) -> Result<Vec<u8>, Fault> {
+    fn resolve(&self, path: &str) -> String {
         match self.path.rsplit_once('/') {
-            Some((folder, _)) if !is_absolute(path) => {
-                self.inputs.file(&format!("{folder}/{path}"))
-            }
-            _ => self.inputs.file(path),
+            Some((folder, _)) if !is_absolute(path) => format!("{folder}/{path}"),
+            _ => path.into(),
         }
+    }
+
+    fn read(&self, path: &str) -> Result<Vec<u8>, Fault> {
+        self.inputs.file(&self.resolve(path))
+    }
+
+    /// Describes the nodes of the file's commands, if the check compares versions.
+    pub(super) fn deployed(
+        &self,
+        commands: Vec<(CheckedNode, Tool)>,
+        rerun: Rerun,
+    ) -> DeployedNodes {
+        let describe = |(mut command, tool): (CheckedNode, Tool)| {
+            if let Some(config) = &mut Arc::make_mut(command.rerun.as_mut()?).config {
+                config.rename_file(&|path| self.resolve(path));
+            }
+            let place = Place::line(self.path, command.line);
+            let command = Arc::new(command);
+            DeployedNode::of_format(
+                NodeFormat {
+                    command,
+                    tool,
+                    place,
+                },
+                rerun,
+            )
+        };
+        DeployedNodes::of_cluster(commands.into_iter().filter_map(describe).collect())
     }
 }
 
@@ -116,7 +144,14 @@ pub(super) fn check(path: &str, bytes: &[u8], inputs: &dyn Inputs) -> Checked {
             Err(error) => result.refuse(line, error),
         }
     }
-    result.finish()
+    let commands = core::mem::take(&mut result.commands);
+    Checked {
+        deployed: DeployedNodes {
+            undescribed: result.gaps,
+            ..NearbyFiles { path, inputs }.deployed(commands, Rerun::Required)
+        },
+        ..result.finish()
+    }
 }
 
 fn usage(text: &str) -> Diagnostic {
@@ -130,8 +165,12 @@ struct FlagFile {
     findings: Vec<Finding>,
     /// True if a line is invalid or has a gap, so that the nodes cannot be compared.
     lacks_node: bool,
+    /// The number of lines with a gap.
+    gaps: usize,
     has_sample_id: bool,
     hidden: HiddenWords,
+    /// The nodes with their programs, if the check compares versions.
+    commands: Vec<(CheckedNode, Tool)>,
 }
 
 impl FlagFile {
@@ -178,6 +217,22 @@ impl FlagFile {
             }
         }
         self.lacks_node |= judged.node.is_none();
+        self.gaps = self.gaps.saturating_add(judged.node.is_none().into());
+        if let Some(node) = judged.node.as_ref().filter(|node| node.rerun.is_some()) {
+            let has_config = node.rerun.as_ref().is_some_and(|it| it.config.is_some());
+            let tool = if has_config {
+                Tool::DropIn
+            } else {
+                Tool::KrabkaFormat
+            };
+            self.commands.push((
+                CheckedNode {
+                    line,
+                    ..node.clone()
+                },
+                tool,
+            ));
+        }
         self.nodes
             .extend(judged.node.map(|node| CheckedNode { line, ..node }));
     }

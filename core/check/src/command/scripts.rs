@@ -10,6 +10,7 @@ use krabka_format_formatter::internal::filesystem::clean;
 
 use super::flag_file::{NearbyFiles, script_text};
 use crate::container::files::split_path;
+use crate::deployed::Rerun;
 use crate::discovery::input::{Input, InputResult};
 use crate::discovery::request::Inputs;
 use crate::discovery::unsupported::{Unsupported, single_finding_result};
@@ -46,7 +47,11 @@ pub(crate) fn check(
             let findings = result.problems.into_iter().map(|(line, problem)| {
                 Finding::from_diagnostic(&problem.at(&Place::line(path, line.saturating_add(1))))
             });
-            Checked::with(0, findings.collect())
+            Checked {
+                // The walk does not tell whether the script goes on after a failed format.
+                deployed: NearbyFiles { path, inputs }.deployed(result.commands, Rerun::Optional),
+                ..Checked::with(0, findings.collect())
+            }
         }
         None if input.is_explicit => single_finding_result(&Unsupported::Script.note(path)),
         None => return None,

@@ -11,6 +11,7 @@ use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
 use super::dockerfile::BuiltImage;
 use super::service::Service;
 use super::variables::Environment;
+use super::volume_names::VolumeNames;
 use super::{fields, mounts, runtime, service_container};
 use crate::container::files::FileCache;
 use crate::container::mounts::Mounts;
@@ -20,6 +21,7 @@ use crate::deployment::format::{
     runtime_unknown,
 };
 use crate::deployment::krabka;
+use crate::deployment::versioned::Host;
 use crate::format_command::{FormatVariables, Formatter, program_name};
 
 declare_rules! {
@@ -203,6 +205,7 @@ impl<'a> FormatServices<'a> {
     pub(super) fn add_krabka(
         &mut self,
         service: &Service,
+        volume_names: Option<&VolumeNames>,
         files: &mut FileCache<'_>,
         deployment: &mut Deployment,
     ) -> bool {
@@ -228,7 +231,11 @@ impl<'a> FormatServices<'a> {
                 if format.initial_voters().voters.len() > 1 {
                     findings.extend(format.findings([krabka_names()]));
                 }
-                deployment.cluster.count_node();
+                deployment.add_krabka(volume_names.and_then(|names| {
+                    let settings = broker.settings(files);
+                    let describe = |host: &Host<'_>| host.krabka(broker.process, &settings, format);
+                    names.with_host(service, broker.process.user, files, describe)
+                }));
             }
             Err(error) => findings.push(error),
         }

@@ -28,6 +28,7 @@ pub(crate) mod service_container;
 #[cfg(test)]
 mod tests;
 pub(crate) mod variables;
+mod volume_names;
 pub(crate) mod voter_ports;
 
 pub(crate) use outline::Outline;

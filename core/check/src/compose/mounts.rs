@@ -12,6 +12,7 @@ use super::service::{ScopedValue, Service};
 use crate::container::files::{FileCache, resolve};
 use crate::container::mounts::{Mount, MountSource, Mounts, VolumeKind};
 use crate::container::text::PartialText;
+use crate::container::volume::{Location, Volume};
 use crate::deployment::fields::field_needs;
 
 /// Adds the mounts of a service, with a "not checked" note for each unknown path.
@@ -43,6 +44,12 @@ pub(super) fn add_all(
         let (source, target) = source_and_target(&volume, files)?;
         let mut mount = mount_for_source(&volume, source.known());
         mount.is_read_only = is_read_only(&volume, files);
+        if mount.is_persistent && source.known().is_none() {
+            let written = volume.get("source").unwrap_or_else(|| volume.clone());
+            let written = written.yaml.text().unwrap_or_default();
+            let name = written.rsplit_once(":/").map_or(written, |(name, _)| name);
+            mount.location = Some(Location::new(Volume::Described(name.into()), ""));
+        }
         if is_in_swarm {
             mount.storage_id = None;
         }
@@ -149,7 +156,14 @@ fn mount_for_source(volume: &ScopedValue, source: Option<&str>) -> Mount {
             mount.starts_empty = true;
         }
         Some(path) if path.starts_with('.') || (is_piped && path.starts_with('/')) => {
+            let is_relative = path.starts_with('.');
             let path = volume.scope.resolve(path);
+            let base = if is_relative {
+                Volume::BesideFiles
+            } else {
+                Volume::Machine
+            };
+            mount.location = Some(Location::new(base, &path));
             mount.kind = VolumeKind::HostDirectory;
             mount.storage_id = Some(path.clone());
             mount.source = MountSource::Path(path);
@@ -157,6 +171,7 @@ fn mount_for_source(volume: &ScopedValue, source: Option<&str>) -> Mount {
         Some(path) if path.contains(['/', '\\']) => {
             mount.kind = VolumeKind::HostDirectory;
             mount.storage_id = Some(String::from(path));
+            mount.location = Some(Location::new(Volume::Machine, path));
         }
         Some(name) => {
             let sub_path = volume.yaml.text_at(&["volume", "subpath"]);
@@ -164,6 +179,7 @@ fn mount_for_source(volume: &ScopedValue, source: Option<&str>) -> Mount {
                 mount.kind = VolumeKind::DockerVolume;
             }
             let sub_path = sub_path.unwrap_or_default();
+            mount.location = Some(Location::new(Volume::OfProject(name.into()), sub_path));
             mount.storage_id =
                 (!sub_path.contains('$')).then(|| format!("volume:{name}/{sub_path}"));
         }

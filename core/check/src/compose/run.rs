@@ -23,6 +23,7 @@ use super::pipelines::{self, Job};
 use super::project::{Layer, Project, Selection};
 use super::service::{ScopedValue, Service};
 use super::service_container::{self, ProjectContext};
+use super::volume_names::VolumeNames;
 use super::{consistency, host_ports, mounts, published, schema_validation, voter_ports};
 use crate::cluster::Cluster;
 use crate::cluster::outside::OutsideNames;
@@ -193,6 +194,8 @@ fn read_services<'a>(
             BTreeSet::new()
         },
         volumes,
+        volume_names: (options.formatter.compares_versions())
+            .then(|| VolumeNames::read(project, files)),
         networks: Networks::default(),
         deployment: Deployment::default(),
         nodes: BTreeSet::new(),
@@ -219,7 +222,12 @@ fn read_services<'a>(
     let mut formats =
         FormatServices::read(&services, options.formatter, files, &mut reader.deployment);
     for service in &services {
-        if formats.add_krabka(service, files, &mut reader.deployment) {
+        if formats.add_krabka(
+            service,
+            reader.volume_names.as_ref(),
+            files,
+            &mut reader.deployment,
+        ) {
             reader.nodes.insert(service.name.clone());
         }
         reader.add(service, &mut formats, files);
@@ -312,6 +320,8 @@ struct ServiceReader<'a> {
     builders: Builders<'a>,
     volumes: BTreeMap<&'a str, Vec<ScopedValue>>,
     unshared_volumes: BTreeSet<String>,
+    /// Set if the check compares versions.
+    volume_names: Option<VolumeNames>,
     services: Vec<&'a Service>,
     networks: Networks,
     deployment: Deployment,
@@ -387,6 +397,10 @@ impl ServiceReader<'_> {
                     self.deployment.cluster.add_finding(&finding);
                 }
             }
+            let deployed = self.volume_names.as_ref().zip(reviewed.as_ref().ok());
+            let deployed = deployed.and_then(|(names, reviewed)| {
+                names.with_host(service, user, files, |host| host.kafka(reviewed, format))
+            });
             self.nodes.insert(service.name.clone());
             self.deployment.add(NodeCandidate {
                 name: display_name(&service.name),
@@ -401,6 +415,7 @@ impl ServiceReader<'_> {
                 reviewed,
                 initial_voters: format.map(FormatContainer::initial_voters),
                 auxiliary_ports,
+                deployed,
             });
         }
     }

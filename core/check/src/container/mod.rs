@@ -14,4 +14,5 @@ pub(crate) mod runtime;
 mod scalar;
 pub(crate) mod server_name;
 pub(crate) mod text;
+pub(crate) mod volume;
 pub(crate) mod yaml;

@@ -10,6 +10,7 @@ use krabka_format_formatter::internal::filesystem::{clean, join};
 use zeroize::Zeroizing;
 
 use super::files::resolve;
+use super::volume::Location;
 
 /// A mounted file whose text is known, such as a key of a `ConfigMap`.
 #[derive(Clone)]
@@ -61,6 +62,9 @@ pub(crate) struct Mount {
     pub(crate) source: MountSource,
     /// Identifies the underlying storage across all containers that mount it.
     pub(crate) storage_id: Option<String>,
+    /// Identifies the storage across versions of the files. `None` for an anonymous Docker volume,
+    /// and unless the mount is persistent.
+    pub(crate) location: Option<Location>,
     /// True if its content outlasts the container, or the pod.
     pub(crate) is_persistent: bool,
     pub(crate) is_read_only: bool,
@@ -80,6 +84,7 @@ impl Mount {
             kind,
             source: MountSource::Unknown,
             storage_id: None,
+            location: None,
             is_persistent: false,
             is_read_only: kind == VolumeKind::ConfigFiles,
             is_sub_path: false,

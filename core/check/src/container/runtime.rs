@@ -33,6 +33,8 @@ pub(crate) struct Security {
     pub(crate) supplemental_groups: Vec<u32>,
     /// Kubernetes' `fsGroup`, which owns the pod's volumes.
     pub(crate) fs_group: Option<u32>,
+    /// True if the kubelet gives that group the files of a volume only if its root has another group.
+    pub(crate) skips_owned_volumes: bool,
     /// The line that makes the image's own files read-only.
     pub(crate) read_only_root: Option<Place>,
     /// The line that sets `runAsNonRoot`.

@@ -23,6 +23,7 @@ use crate::container::mounted;
 use crate::container::mounts::MountedText;
 use crate::container::programs::{BITNAMI_ENTRYPOINT, file_name, is_bitnami};
 use crate::container::text::{Assignment, PartialText, Variables};
+use crate::deployed::Rerun;
 use crate::shell::syntax::ShellParser;
 use crate::shell::{self, Interpretation, Invocation, ShellContext, Stop, Trace};
 
@@ -213,6 +214,29 @@ pub(super) fn analyze(
         starts_only_once,
         unformatted_note,
     })
+}
+
+/// Finds out how a command treats its format at a restart, by letting that format fail.
+pub(super) fn format_rerun(
+    command: &[Argument],
+    context: ShellContext<'_>,
+    files: &mut FileCache<'_>,
+) -> Rerun {
+    let context = ShellContext {
+        is_formatted: true,
+        has_foreign_disks: true,
+        ..context
+    };
+    let restart = interpret(command, context, files);
+    let calls = restart.trace.storage_calls.iter();
+    let mut subcommands = calls.filter_map(|call| call.arguments.first()?.known());
+    if !subcommands.any(|name| name == "format") {
+        Rerun::Skipped
+    } else if matches!(restart.stop, Stop::Exited(_)) {
+        Rerun::Required
+    } else {
+        Rerun::Optional
+    }
 }
 
 /// Fails with an error of the command. But a program that a client lacks keeps no node from starting.

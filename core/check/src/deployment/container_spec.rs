@@ -6,6 +6,7 @@
 use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::mem::take;
 
@@ -40,6 +41,7 @@ use super::first_format::{MountedFiles, OtherFormats};
 use super::influence::Influence;
 use super::member::InitialVoters;
 use super::provider_references::{self, forget_provider_values};
+use super::restarts::{self, ScriptVoters};
 use super::rules;
 use super::rules::node_container::{ConfigSource, NodeContainer};
 use super::storage_commands::{self, FormattedNode, StorageCommands, resolve_argument};
@@ -51,6 +53,7 @@ use crate::container::programs::{is_below, is_bitnami};
 use crate::container::reference::{ImageVersion, KafkaImage};
 use crate::container::runtime::Runtime;
 use crate::container::text::{Assignment, PartialText, Variables, is_set};
+use crate::deployed::{NodeFormat, Rerun};
 use crate::format_command::{FormatCall, FormatVariables, Formatter};
 use crate::shell::syntax::ShellParser;
 use crate::shell::{HostNames, ShellContext};
@@ -179,6 +182,10 @@ pub(crate) struct CheckedContainer {
     pub(super) initial_voters: Option<InitialVoters>,
     /// The note to report unless another container formats the node.
     pub(super) unformatted_note: Option<Diagnostic>,
+    /// The format in the command, if the check compares versions.
+    pub(super) format: Option<NodeFormat>,
+    pub(super) rerun: Rerun,
+    pub(super) script_voters: ScriptVoters,
     pub(crate) mounts: Mounts,
 }
 
@@ -210,6 +217,11 @@ impl CheckedContainer {
                 self.review
                     .not_checked
                     .remove(UNCHECKED_INITIAL_CONTROLLERS);
+                self.format = checked.rerun.is_some().then(|| NodeFormat {
+                    command: Arc::new(checked),
+                    tool: node.tool,
+                    place: place.clone(),
+                });
             }
         } else if commands.unknown_format.is_some() {
             // The format already has its own note.
@@ -275,6 +287,10 @@ impl ContainerSpec {
         for (name, assignment) in self.service_variables.clone() {
             self.variables.entry(name).or_insert(assignment);
         }
+        let of_command = (formatter.compares_versions() && !self.command.is_empty()).then(|| {
+            let context = self.shell_context(formatter.shell_parser());
+            command::format_rerun(&self.command, context, files)
+        });
         let launch = self.analyze_command(formatter.shell_parser(), files)?;
         self.check_format_flags(&launch, formatter, files)?;
         if !self.is_node(&launch.start) {
@@ -311,6 +327,11 @@ impl ContainerSpec {
             .map_or_default(|_| keys.entries.clone());
         forget_provider_values(&mut entries);
         let node_place = self.place.clone();
+        let rerun = restarts::rerun(self.reference, &launch, &commands, of_command);
+        let by_script = self
+            .reference
+            .filter(|_| self.chart.is_none() && commands.format.is_none());
+        let script_voters = restarts::bitnami_voters(by_script, &self.variables);
         let mut reviewed = self.check_config(keys, &start, machine, dialect)?;
         let mounts = take(&mut reviewed.mounts);
         let cluster_id = reviewed.cluster_id.clone();
@@ -323,7 +344,12 @@ impl ContainerSpec {
             cluster_id: cluster_id.as_ref(),
         };
         reviewed.check_storage_commands(&node, &commands, &place, formatter);
-        Ok(Some(CheckedContainer { mounts, ..reviewed }))
+        Ok(Some(CheckedContainer {
+            rerun,
+            script_voters,
+            mounts,
+            ..reviewed
+        }))
     }
 
     fn other_formats(&self) -> OtherFormats<'_> {
@@ -434,6 +460,7 @@ impl ContainerSpec {
             has_all_variables: self.not_checked_notes.is_empty(),
             may_have_unknown_files: self.may_have_unknown_files() || self.is_newer(),
             is_formatted: false,
+            has_foreign_disks: false,
         }
     }
 
@@ -527,6 +554,9 @@ impl ContainerSpec {
             generates_cluster_id: keys.generates_cluster_id,
             initial_voters,
             unformatted_note: None,
+            format: None,
+            rerun: Rerun::Unknown,
+            script_voters: ScriptVoters::None,
             mounts: self.mounts,
         })
     }

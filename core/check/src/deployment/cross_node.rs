@@ -1,5 +1,7 @@
 //! Collects the nodes of a Compose project or a set of manifests, and applies the cross-node rules.
 
+use alloc::boxed::Box;
+use alloc::collections::BTreeMap;
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::sync::Arc;
@@ -17,6 +19,7 @@ use super::network::{Network, Placement};
 use super::reachability::Reachability;
 use super::{advertised, shared_namespace, volumes};
 use crate::cluster::{Cluster, ClusterNode, rules};
+use crate::deployed::{DeployedCluster, DeployedNode, DeployedNodes};
 use crate::report::result::Checked;
 
 declare_rules! {
@@ -69,6 +72,8 @@ pub(crate) struct NodeCandidate {
     pub(crate) initial_voters: Option<InitialVoters>,
     /// The ports that it may open in addition to its listeners, if they are known.
     pub(crate) auxiliary_ports: Option<BTreeSet<i32>>,
+    /// Set if the check compares versions.
+    pub(crate) deployed: Option<DeployedNode>,
 }
 
 /// The platform-specific rules, which receive the nodes of one cluster.
@@ -83,9 +88,23 @@ pub(crate) struct Deployment {
     partial_members: Vec<Member>,
     /// True if an unchecked container may be a node of any of the clusters.
     has_unknown_nodes: bool,
+    /// The krabka brokers by their cluster ids, if the check compares versions.
+    krabka_clusters: BTreeMap<Option<String>, DeployedCluster>,
+    undescribed_krabka_nodes: usize,
 }
 
 impl Deployment {
+    /// Counts a krabka broker, which is checked apart from the other nodes.
+    pub(crate) fn add_krabka(&mut self, deployed: Option<DeployedNode>) {
+        self.cluster.count_node();
+        if let Some(node) = deployed {
+            let id = node.cluster_id.as_ref().map(|id| id.value.clone());
+            self.krabka_clusters.entry(id).or_default().push(node);
+        } else {
+            self.undescribed_krabka_nodes = self.undescribed_krabka_nodes.saturating_add(1);
+        }
+    }
+
     /// Returns a deployment with the findings so far, and without nodes.
     pub(crate) fn with_same_findings(&self) -> Self {
         Self {
@@ -152,6 +171,7 @@ impl Deployment {
             cluster_id: reviewed.cluster_id,
             generates_cluster_id: reviewed.generates_cluster_id,
             auxiliary_ports,
+            deployed: candidate.deployed.map(Box::new),
             initial_voters: candidate.initial_voters.or(reviewed.initial_voters),
         });
     }
@@ -166,10 +186,14 @@ impl Deployment {
             has_unknown_nodes: self.has_unknown_nodes,
         };
         let mut partial_errors = Vec::new();
+        let mut deployed = Vec::from_iter(self.krabka_clusters.into_values());
         if !self.partial_members.is_empty() {
             let mut all = self.partial_members;
             all.extend_from_slice(&members);
-            partial_errors = comparison.errors_in_known_parts(all);
+            partial_errors = comparison.errors_in_known_parts(all, &mut deployed);
+            for member in &mut members {
+                member.deployed = None;
+            }
             comparison.has_unknown_nodes = true;
         }
         sort(&mut members);
@@ -187,11 +211,18 @@ impl Deployment {
             let problem = too_many_profiles(MAX_PROFILES);
             cluster.add_finding(&member.node.finding(NODE_ID, problem));
         }
-        for group in clusters.groups {
+        for mut group in clusters.groups {
+            deployed.extend(group.take_deployed());
             comparison.check_group(group, &mut cluster);
         }
         cluster.add_new_findings(&partial_errors);
-        into_result(cluster)
+        Checked {
+            deployed: DeployedNodes {
+                clusters: deployed,
+                undescribed: self.undescribed_krabka_nodes,
+            },
+            ..into_result(cluster)
+        }
     }
 }
 
@@ -246,11 +277,16 @@ impl Comparison<'_> {
 
     /// Compares the known parts of all nodes. Notes are left out, since a partly known node already
     /// has a note, and an unknown setting often answers the others.
-    fn errors_in_known_parts(mut self, mut members: Vec<Member>) -> Vec<Diagnostic> {
+    fn errors_in_known_parts(
+        mut self,
+        mut members: Vec<Member>,
+        deployed: &mut Vec<DeployedCluster>,
+    ) -> Vec<Diagnostic> {
         sort(&mut members);
         self.has_unknown_nodes |= members.iter().any(|member| !member.knows_endpoints);
         let mut findings = check_shared_resources(&members);
         for mut group in group_into_clusters(members, self.network).groups {
+            deployed.extend(group.take_deployed());
             let nodes: Vec<ClusterNode> = group
                 .members
                 .iter()

@@ -26,6 +26,7 @@ use crate::cluster::flags::compare_formats;
 use crate::container::mounts::Mounts;
 use crate::container::runtime::{Security, User};
 use crate::container::text::PartialText;
+use crate::deployed::NodeFormat;
 use crate::format_command::{CheckedNode, FormatCall, FormatVariables, Formatter, Tool, Words};
 use crate::report::finding::Finding;
 use crate::source_mask::HiddenWords;
@@ -384,6 +385,18 @@ impl FormatContainer {
 
     pub(crate) const fn request(&self) -> &CheckedRequest {
         &self.node.request
+    }
+
+    pub(super) const fn mounts(&self) -> &Mounts {
+        &self.process.mounts
+    }
+
+    pub(super) fn as_node_format(&self) -> NodeFormat {
+        NodeFormat {
+            command: Arc::new(self.node.clone()),
+            tool: self.tool,
+            place: self.process.place.clone(),
+        }
     }
 
     /// Turns problems into findings at the line of the format command.

@@ -13,6 +13,7 @@ use krabka_format_formatter::internal::voters::reachability::is_own_machine;
 
 use super::member::{ControllerAddress, Member};
 use super::network::{HOST_MACHINE, HostTarget, Network};
+use crate::deployed::DeployedCluster;
 
 /// The maximum number of profiles checked per cluster. Nodes without a profile are part of each.
 pub(super) const MAX_PROFILES: usize = 32;
@@ -22,6 +23,17 @@ pub(super) struct NodeGroup {
     pub(super) members: Vec<Member>,
     /// True if nothing suggests that the cluster has more nodes.
     pub(super) is_complete: bool,
+}
+
+impl NodeGroup {
+    /// Removes the descriptions of the nodes for `check --against`, if they have any.
+    pub(super) fn take_deployed(&mut self) -> Option<DeployedCluster> {
+        let members = self.members.iter_mut();
+        let nodes: DeployedCluster = members
+            .filter_map(|it| Some(*it.deployed.take()?))
+            .collect();
+        (!nodes.is_empty()).then_some(nodes)
+    }
 }
 
 /// All groups of a deployment.

@@ -1,5 +1,6 @@
 //! A cluster member: a containerised node with the facts that the cross-node rules need.
 
+use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -19,6 +20,7 @@ use krabka_format_formatter::voters::ListenerName;
 
 use super::network::{HostTarget, Network, Placement};
 use crate::cluster::ClusterNode;
+use crate::deployed::DeployedNode;
 
 /// The voters with which an init container formats a node of a dynamic quorum.
 #[derive(Clone)]
@@ -89,6 +91,8 @@ pub(crate) struct Member {
     pub(super) directories: Vec<StoredDirectory>,
     /// The ports that it may open in addition to its listeners, if they are known.
     pub(super) auxiliary_ports: Option<BTreeSet<i32>>,
+    /// Set if the check compares versions.
+    pub(super) deployed: Option<Box<DeployedNode>>,
 }
 
 /// A controller address that a node is configured with.

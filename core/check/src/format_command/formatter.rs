@@ -6,9 +6,12 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use krabka_format_config::finding::PlannedBootstrap;
+use krabka_format_config::properties::NodeConfig;
 use krabka_format_config::properties::{Dialect, ServerProperties};
 use krabka_format_formatter::Code;
+use krabka_format_formatter::features::{Feature, KrabkaRelease};
 use krabka_format_formatter::format::RunOptions;
+use krabka_format_formatter::ids::NodeId;
 use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::flags::Command;
 use krabka_format_formatter::internal::format::CheckedRequest;
@@ -23,6 +26,9 @@ pub trait Formatter {
 
     /// Describes the flag that one argument has swallowed, whatever the rest of its text is.
     fn joined_flag(&self, argument: &str, command: Command) -> Option<String>;
+
+    /// Returns whether the check compares two versions of the files, and so has to keep their nodes.
+    fn compares_versions(&self) -> bool;
 
     /// Returns the parser for the scripts in which the commands stand.
     fn shell_parser(&self) -> &dyn ShellParser;
@@ -44,6 +50,8 @@ pub struct FirstFormat<'a> {
     /// True if the command has more credentials than `arguments` shows.
     pub has_unknown_credentials: bool,
     pub files: &'a dyn CommandFiles,
+    /// True if the result needs its [`RerunFacts`].
+    pub may_rerun: bool,
 }
 
 /// The environment variables of a command.
@@ -109,6 +117,22 @@ pub struct CheckedNode {
     pub controllers: BTreeSet<String>,
     /// The pod's name. If it is set, messages identify the node by it instead of by the line.
     pub name: Option<Arc<str>>,
+    /// Set if the check [compares versions](Formatter::compares_versions).
+    pub rerun: Option<Arc<RerunFacts>>,
+}
+
+/// What decides a later run of a format command, apart from its request.
+#[derive(Debug, Clone)]
+pub struct RerunFacts {
+    /// The nodes of `--replaced-nodes`, whatever their deadlines are.
+    pub replaced_nodes: Vec<NodeId>,
+    /// The features whose level the command names.
+    pub stated_features: Vec<Feature>,
+    /// `None` for a command that formats for krabka.
+    pub kafka: Option<Dialect>,
+    pub krabka: Option<KrabkaRelease>,
+    /// The configuration of `kafka-storage format`.
+    pub config: Option<NodeConfig>,
 }
 
 impl CheckedNode {

@@ -219,6 +219,7 @@ impl<'a> FormatCall<'a> {
             krabka: self.krabka_version(),
             has_unknown_credentials: words.unknown_values().any(|(flag, _)| is_credential(flag)),
             files: self.files,
+            may_rerun: formatter.compares_versions(),
         });
         match (run, unknown) {
             (Ok(run), unknown) => Ok(run.map(|run| self.conclude(run, unknown, &words))),

@@ -13,7 +13,9 @@ mod tool;
 mod variables;
 mod words;
 
-pub use formatter::{CheckedNode, CommandFiles, FirstFormat, FirstRun, Formatter, KnownVariables};
+pub use formatter::{
+    CheckedNode, CommandFiles, FirstFormat, FirstRun, Formatter, KnownVariables, RerunFacts,
+};
 pub(crate) use judge::{FormatCall, Judged};
 pub(crate) use tool::{Tool, program_name};
 pub(crate) use variables::FormatVariables;

@@ -13,6 +13,7 @@ use super::objects::ObjectKind;
 use super::variables::{Environment, PodContext, config_reference, data_entries};
 use crate::container::mounts::{Mount, MountSource, MountedText, Mounts, VolumeKind};
 use crate::container::text::PartialText;
+use crate::container::volume::{Location, Volume};
 use crate::container::yaml::Yaml;
 use crate::deployment::fields::field_not_checked;
 
@@ -103,6 +104,7 @@ fn apply_sub_path(mut mount: Mount, sub_path: &str) -> Mount {
     mount.is_sub_path = true;
     let sub_path = clean(sub_path);
     mount.storage_id = mount.storage_id.map(|storage| join(&storage, &sub_path));
+    mount.location = mount.location.map(|location| location.join(&sub_path));
     if let MountSource::Embedded(texts) = &mut mount.source {
         mount.source = match texts.remove(&sub_path) {
             Some(text) => MountSource::Embedded([(String::new(), text)].into()),
@@ -138,6 +140,8 @@ fn resolve_volume(
         .iter()
         .any(|claim| claim.text_at(&["metadata", "name"]) == Some(name))
     {
+        let claim = format!("{name}-{}", context.pod.display_name());
+        mount.location = Some(locate_claim(claim, context));
         return Ok(Some(mount));
     }
     let Some(volume) = volumes
@@ -149,6 +153,7 @@ fn resolve_volume(
     // A volume without a kind is an `emptyDir`.
     let is_ephemeral = |(key, _): (&str, _)| key == "name" || EPHEMERAL.contains(&key);
     mount.is_persistent = !volume.pairs().all(is_ephemeral);
+    mount.location = mount.is_persistent.then(|| locate(volume, context));
     apply_volume_type(volume, &mut mount, environment, context);
     let projected = volume.items_at(&["projected", "sources"]).iter();
     let sources = projected.chain([volume]);
@@ -171,6 +176,27 @@ fn resolve_volume(
         mount.source = MountSource::Embedded(texts);
     }
     Ok(Some(mount))
+}
+
+fn locate_claim(name: String, context: PodContext<'_>) -> Location {
+    let namespace = context.pod.workload.object.namespace.clone();
+    Location::new(Volume::Claim { namespace, name }, "")
+}
+
+/// Locates a persistent volume that a pod defines itself.
+fn locate(volume: &Yaml, context: PodContext<'_>) -> Location {
+    let pod = context.pod.display_name();
+    let text = |kind, key| volume.text_at(&[kind, key]);
+    if let Some(claim) = text("persistentVolumeClaim", "claimName") {
+        locate_claim(claim.into(), context)
+    } else if let Some((server, path)) = text("nfs", "server").zip(text("nfs", "path")) {
+        Location::new(Volume::Server(server.into()), path)
+    } else if let Some(path) = text("hostPath", "path") {
+        Location::new(Volume::Machine, path)
+    } else {
+        let name = volume.text_at(&["name"]).unwrap_or_default();
+        Location::new(Volume::Described(format!("{name} of {pod}")), "")
+    }
 }
 
 /// Returns whether a file of a volume may be executable. Without a mode, each has 0644.

@@ -20,6 +20,7 @@ use super::container::{PodContainer, image_name, runs_krabka_format};
 use super::format_container::{self, PodFormat};
 use super::kustomize::{Kustomizations, is_kustomization};
 use super::objects::{KubernetesObject, ObjectKind, Objects};
+use super::security;
 use super::variables::PodContext;
 use super::workload::{Pod, Workload, has_containers, is_patch, mentions_kafka};
 use super::{api_validation, controller_routes, fields, secrets};
@@ -34,6 +35,7 @@ use crate::deployment::cross_node::{Deployment, NodeCandidate, display_name};
 use crate::deployment::first_format::OtherFormats;
 use crate::deployment::format::{self, FORMATTER_UID, FormatContainer, unrecognised_run};
 use crate::deployment::network::Placement;
+use crate::deployment::versioned::Host;
 use crate::deployment::{krabka, probes};
 use crate::format_command::Formatter;
 use crate::report::result::Checked;
@@ -531,7 +533,12 @@ impl<'a> PodReader<'_, 'a> {
                 ] {
                     self.report(&findings, &name);
                 }
-                self.manifests.deployment.cluster.count_node();
+                let deployed = self.formatter.compares_versions().then(|| {
+                    let settings = broker.settings(&mut self.manifests.files);
+                    let describe = |host: &Host<'_>| host.krabka(broker.process, &settings, format);
+                    with_host(yaml, pod, broker.process.user, false, describe)
+                });
+                self.manifests.deployment.add_krabka(deployed.flatten());
                 has_node = true;
                 is_for_krabka = true;
             } else if container.may_run_kafka() {
@@ -576,11 +583,13 @@ impl<'a> PodReader<'_, 'a> {
         let workload = pod.workload;
         let machine = pod.machine();
         let name = display_name(&pod.display_name());
-        let place = &container.yaml.place;
+        let yaml = container.yaml;
+        let place = &yaml.place;
         let api_errors = core::mem::take(&mut container.environment.findings);
         let instance = container.into_spec(self.pod_context(pod))?;
         let user = format::node_uid(&instance);
         let auxiliary_ports = probes::auxiliary_ports(&instance);
+        let is_prepared = instance.runtime.has_prepared_volumes;
         let reviewed = instance.check(
             &machine,
             self.dialect,
@@ -595,6 +604,15 @@ impl<'a> PodReader<'_, 'a> {
         if let (Some(format), Ok(reviewed)) = (format, &mut reviewed) {
             self.report(&format.check_against_kafka(reviewed, user), &name);
         }
+        let deployed = reviewed
+            .as_ref()
+            .ok()
+            .filter(|_| self.formatter.compares_versions());
+        let deployed = deployed.and_then(|reviewed| {
+            with_host(yaml, pod, user, is_prepared, |host| {
+                host.kafka(reviewed, format)
+            })
+        });
         self.manifests.deployment.add(NodeCandidate {
             name,
             workload: format!("{}/{}/{place}", workload.namespace, workload.object.name).into(),
@@ -608,9 +626,31 @@ impl<'a> PodReader<'_, 'a> {
             reviewed,
             initial_voters: format.map(FormatContainer::initial_voters),
             auxiliary_ports,
+            deployed,
         });
         Ok(true)
     }
+}
+
+/// Calls `describe` with the facts about a container that runs as `user`.
+fn with_host<T>(
+    container: &Yaml,
+    pod: Pod<'_>,
+    user: Option<u32>,
+    has_prepared_volumes: bool,
+    describe: impl FnOnce(&Host<'_>) -> T,
+) -> T {
+    let replicas = pod.workload.object.yaml.at(&["spec", "replicas"]);
+    describe(&Host {
+        name: &display_name(&pod.display_name()),
+        place: &container.place,
+        image_place: &container.get("image").unwrap_or(container).place,
+        replicas_place: replicas.map(|replicas| &replicas.place),
+        security: &security::read(container, pod.workload.spec),
+        user,
+        has_prepared_volumes,
+        docker_volume: None,
+    })
 }
 
 fn is_krabka(container: &Yaml) -> bool {

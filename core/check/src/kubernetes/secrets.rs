@@ -5,6 +5,7 @@
 //! message that is identical in both runs reveals no Secret. Every other message has its values
 //! redacted.
 
+use alloc::collections::BTreeMap;
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -16,6 +17,7 @@ use zeroize::Zeroizing;
 use super::objects::{KubernetesObject, ObjectKind};
 use super::variables::DataEntry;
 use crate::container::yaml::Yaml;
+use crate::deployed::{DeployedNode, DeployedNodes};
 use crate::report::finding::Finding;
 use crate::report::result::Checked;
 
@@ -75,6 +77,19 @@ fn decoy_character(character: char, keeps_punctuation: bool) -> char {
     }
 }
 
+/// Marks the nodes whose facts differ with decoys, so that `check --against` does not quote them.
+fn mark_secret_facts(deployed: &mut DeployedNodes, with_decoys: &DeployedNodes) {
+    let key = |node: &DeployedNode| (node.place.clone(), node.name.clone());
+    let decoys = with_decoys.clusters.iter().flatten();
+    let decoys: BTreeMap<_, _> = decoys.map(|node| (key(node), node)).collect();
+    for node in deployed.nodes_mut() {
+        let decoy = decoys.get(&key(node));
+        let id = |node: &DeployedNode| node.cluster_id.as_ref().map(|id| id.value.clone());
+        node.has_secret_cluster_id = decoy.is_none_or(|decoy| id(decoy) != id(node));
+        node.has_secret_values = decoy.is_none_or(|decoy| !decoy.has_same_quoted_facts(node));
+    }
+}
+
 /// Redacts every message that does not also appear in the result with decoys.
 pub(super) fn redact(checked: &mut Checked, with_decoys: &Checked) {
     fn wording(finding: &Finding) -> (Option<&str>, usize, &str) {
@@ -86,6 +101,7 @@ pub(super) fn redact(checked: &mut Checked, with_decoys: &Checked) {
             finding.hide_values();
         }
     }
+    mark_secret_facts(&mut checked.deployed, &with_decoys.deployed);
     let phrases = &mut checked.not_checked;
     let count = phrases.len();
     let public = BTreeSet::from_iter(&with_decoys.not_checked);

@@ -29,6 +29,8 @@ pub(super) fn read(container: &Yaml, pod_spec: &Yaml) -> Security {
         group: field("runAsGroup").and_then(number),
         supplemental_groups: groups.iter().filter_map(number).collect(),
         fs_group: field("fsGroup").and_then(number),
+        skips_owned_volumes: field("fsGroupChangePolicy").and_then(Yaml::text)
+            == Some("OnRootMismatch"),
         read_only_root: place_if_true("readOnlyRootFilesystem"),
         run_as_non_root: place_if_true("runAsNonRoot"),
         drops_dac_override: lists_dac_override("drop") && !lists_dac_override("add"),

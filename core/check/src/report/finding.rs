@@ -3,6 +3,8 @@
 use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::{String, ToString as _};
+use alloc::sync::Arc;
+use alloc::vec::Vec;
 
 use krabka_format_config::mask::known::is_known;
 use krabka_format_formatter::internal::diagnostics::{
@@ -88,6 +90,9 @@ pub struct Finding {
     /// The length of the prefix of service names in the message, in bytes.
     #[serde(skip)]
     prefix_length: usize,
+    /// The services or pods that the finding applies to.
+    #[serde(skip)]
+    pub(crate) services: Vec<Arc<str>>,
     /// True for an error that prevented the remaining rules from running on a node.
     #[serde(skip)]
     pub(crate) blocks_other_rules: bool,
@@ -134,6 +139,7 @@ impl Finding {
             hides_no_node: false,
             quoting: None,
             prefix_length: 0,
+            services: Vec::new(),
             blocks_other_rules: false,
             is_format_warning: false,
             is_fatal: !code.is_note(),

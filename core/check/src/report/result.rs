@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::finding::{Finding, Unjudged};
 use super::verdict::{ClusterVerdict, Verdict};
+use crate::deployed::DeployedNodes;
 
 /// The result of a check.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,6 +29,9 @@ pub struct Checked {
     /// The number of additional nodes that were checked only partly, because some keys are unknown.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub nodes_in_part: usize,
+    /// With `--against`: the number of deployed nodes whose disks were compared with the new files.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub compared_nodes: Option<usize>,
     /// The number of command lines that name a credentials file. These files are not read.
     pub unread_files: usize,
     /// The number of directories and configuration files that a `.gitignore` excluded. A directory
@@ -51,6 +55,9 @@ pub struct Checked {
     /// The services and pods that were counted as nodes.
     #[serde(skip)]
     pub(crate) members: BTreeSet<String>,
+    /// The nodes themselves, until `--against` has compared them.
+    #[serde(skip)]
+    pub(crate) deployed: DeployedNodes,
 }
 
 #[expect(
@@ -77,6 +84,8 @@ impl Checked {
             releases: BTreeSet::new(),
             clusters: Vec::new(),
             members: BTreeSet::new(),
+            deployed: DeployedNodes::default(),
+            compared_nodes: None,
         }
     }
 
@@ -91,6 +100,7 @@ impl Checked {
             merged.unread_files = merged.unread_files.saturating_add(part.unread_files);
             merged.nodes = merged.nodes.saturating_add(part.nodes);
             merged.releases.extend(part.releases);
+            merged.deployed.append(part.deployed);
             not_checked.extend(part.not_checked);
             let mut new_positions = Vec::new();
             for finding in part.findings {

@@ -21,29 +21,16 @@ pub(crate) mod verdict;
 mod walker;
 mod wrappers;
 
-use alloc::vec::Vec;
-
-use krabka_format_formatter::internal::diagnostics::Diagnostic;
+use verdict::ScriptResult;
 
 use crate::format_command::Formatter;
 pub(crate) use mentions::mentions_formatter;
 pub(crate) use source::{Origin, Script};
 use walker::Walker;
 
-/// The findings about a script.
-pub(crate) struct ScriptResult {
-    /// Each problem with its line, from 0.
-    pub(crate) problems: Vec<(usize, Diagnostic)>,
-    /// True if the script has a format command, judged or not.
-    pub(crate) has_format: bool,
-}
-
 impl Script<'_> {
     pub(crate) fn check(&self, formatter: &dyn Formatter) -> ScriptResult {
         let calls = Walker::new(self, formatter.shell_parser()).run();
-        ScriptResult {
-            has_format: !calls.formats.is_empty() || !calls.hidden.is_empty(),
-            problems: verdict::judge(self, &calls, formatter),
-        }
+        verdict::judge(self, &calls, formatter)
     }
 }

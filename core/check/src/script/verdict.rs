@@ -1,5 +1,6 @@
 //! Judges the format commands of a script, and decides which failures are certain.
 
+use alloc::collections::BTreeMap;
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -13,6 +14,7 @@ use super::calls::{Call, Calls, Config, describe_random_ids, is_random_id};
 use super::source::{Origin, Script};
 use crate::cluster::flags::compare_two_formats;
 use crate::container::text::{PartialText, UNKNOWN};
+use crate::format_command::Tool;
 use crate::format_command::judge::format_needs;
 use crate::format_command::{CheckedNode, CommandFiles, FormatCall, Formatter, Words};
 
@@ -102,12 +104,17 @@ impl CommandFiles for ResolvedConfig<'_> {
     }
 }
 
-/// Returns the problems with their lines, in the order of the lines.
-pub(super) fn judge(
-    script: &Script<'_>,
-    calls: &Calls,
-    formatter: &dyn Formatter,
-) -> Vec<(usize, Diagnostic)> {
+/// The findings about a script.
+pub(crate) struct ScriptResult {
+    /// Each problem with its line, from 0, in the order of the lines.
+    pub(crate) problems: Vec<(usize, Diagnostic)>,
+    /// True if the script has a format command, judged or not.
+    pub(crate) has_format: bool,
+    /// The commands that are the only format of their node, if the check compares versions.
+    pub(crate) commands: Vec<(CheckedNode, Tool)>,
+}
+
+pub(super) fn judge(script: &Script<'_>, calls: &Calls, formatter: &dyn Formatter) -> ScriptResult {
     let judge = Judge { script, formatter };
     let reachable = calls.formats.iter().filter(|call| call.is_reachable);
     let reached_lines: BTreeSet<usize> = reachable.map(|call| call.line).collect();
@@ -171,7 +178,27 @@ pub(super) fn judge(
     problems.sort_by_key(|(line, _)| *line);
     let mut seen = BTreeSet::new();
     problems.retain(|(line, problem)| seen.insert((*line, String::from(problem.text()))));
-    problems
+    ScriptResult {
+        problems,
+        has_format: !calls.formats.is_empty() || !calls.hidden.is_empty(),
+        commands: sole_formats(&calls.formats, outcomes),
+    }
+}
+
+/// Returns the valid commands, except those that are alternatives for one node.
+fn sole_formats(calls: &[Call], outcomes: Vec<Option<Outcome>>) -> Vec<(CheckedNode, Tool)> {
+    let mut by_id = BTreeMap::new();
+    for (call, outcome) in calls.iter().zip(outcomes) {
+        let node = outcome
+            .filter(|it| call.is_reachable && !it.fails())
+            .and_then(|it| it.node);
+        if let Some(node) = node.filter(|node| node.rerun.is_some()) {
+            (by_id.entry(node.request.node_id()))
+                .and_modify(|sole| *sole = None)
+                .or_insert(Some((node, call.tool)));
+        }
+    }
+    by_id.into_values().flatten().collect()
 }
 
 /// Returns what tells the node of a command from the other nodes.

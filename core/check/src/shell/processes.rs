@@ -102,7 +102,9 @@ impl Interpreter<'_, '_> {
                 // Even `--ignore-formatted` refuses a directory with another cluster id.
                 let refuses_rerun =
                     needs_empty_directories || rest.iter().any(PartialText::is_random);
-                Ok(!(refuses_rerun && child.context.is_formatted))
+                let is_format = rest.first().and_then(PartialText::known) == Some("format");
+                let is_foreign = is_format && child.context.has_foreign_disks;
+                Ok(!(is_foreign || refuses_rerun && child.context.is_formatted))
             }),
             Program::Entrypoint { sets_variables } => {
                 self.context.has_all_variables &= !sets_variables;

@@ -36,6 +36,7 @@ pub(crate) struct HostNames {
 
 /// The container in which a command runs.
 #[derive(Clone, Copy)]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub(crate) struct ShellContext<'a> {
     pub(crate) parser: &'a dyn ShellParser,
     pub(crate) reference: Option<KafkaImage>,
@@ -50,6 +51,8 @@ pub(crate) struct ShellContext<'a> {
     pub(crate) may_have_unknown_files: bool,
     /// True to simulate a restart, when the log directories are already formatted.
     pub(crate) is_formatted: bool,
+    /// True if they belong to another cluster, so that each format fails.
+    pub(crate) has_foreign_disks: bool,
 }
 
 /// The state of one process.

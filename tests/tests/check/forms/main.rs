@@ -35,7 +35,8 @@ fn cases(suite: Suite) -> Suite {
             refuses_arguments_that_are_not_utf_8,
             reads_each_supported_encoding,
             names_an_encoding_that_it_cannot_read,
-            reads_standard_input
+            reads_standard_input,
+            compares_with_the_deployed_version
         ]
     )
     .case_in(
@@ -477,5 +478,34 @@ fn reads_a_pipe(context: &Context) {
         let run = context.invocation(arguments).under(piped).run();
         run.assert_code(0);
         run.assert_stdout("1 node checked: no errors found.\n");
+    }
+}
+
+fn compares_with_the_deployed_version(context: &Context) {
+    let write = |version: &str, flags: &str| {
+        let lines = [1, 2, 3].map(|node| controller(node, flags));
+        context.create(version);
+        context.write(&format!("{version}/cluster.nodes"), lines.join("\n"));
+        context.path(version)
+    };
+    for broker in ["--krabka-version 1.2", "--kafka-version 4.3.1"] {
+        let old = write("old", &format!("{broker} --ignore-formatted"));
+        // The metadata log is then in a data directory.
+        let new = write(
+            "new",
+            &format!("{broker} --ignore-formatted --metadata-log-dir /new"),
+        );
+        for (version, exit_code, rule) in [
+            (&old, 0, Value::Null),
+            (&new, 3, "changes/metadata-log-lost".into()),
+        ] {
+            let report = context
+                .run(&["check", "--json", "--against", &old, version])
+                .json();
+            assert_valid("check", &report);
+            assert_eq!(report["comparedNodes"], 3, "{report}");
+            assert_eq!(report["exitCode"], exit_code, "{report}");
+            assert_eq!(report["findings"][0]["rule"], rule, "{report}");
+        }
     }
 }

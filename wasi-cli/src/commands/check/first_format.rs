@@ -2,7 +2,9 @@
 //! disks in memory.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
+use krabka_format_check::format_command::RerunFacts;
 use krabka_format_check::format_command::{CheckedNode, FirstFormat, FirstRun};
 use krabka_format_check::source_mask::HiddenWords;
 use krabka_format_command::format;
@@ -22,6 +24,7 @@ use krabka_format_formatter::internal::flags::{Flag, FormatArguments};
 use krabka_format_formatter::internal::format::{FormatError, Quorum, Run, plan_and_review};
 
 use super::empty_disks::EmptyDisks;
+use super::rerun::rerun_facts;
 use super::usage_errors;
 use crate::commands::configuration::kafka_version;
 use crate::commands::dump::ConsoleProgress;
@@ -92,9 +95,17 @@ fn run_with_flags(
         }
         Ok(None) | Err(_) => return Ok(None),
     };
+    let version = parsed.arguments.kafka_version.as_deref();
+    let kafka = version.filter(|_| format.may_rerun).map(|version| {
+        kafka_version::parse(version).map_or(Dialect::NOT_KNOWN, |kafka| kafka.dialect)
+    });
+    let rerun = format
+        .may_rerun
+        .then(|| rerun_facts(&parsed.arguments, kafka));
     let mut disks = assume_first_start(&mut parsed.arguments, format);
     let prepared = format::prepare(&parsed, &disks).map_err(|error| refusal(&error))?;
-    let node = checked_node(&prepared, &parsed.arguments);
+    let mut node = checked_node(&prepared, &parsed.arguments);
+    node.rerun = rerun.map(Arc::new);
     let prepared = for_planning(&node);
     let plan =
         |run: &mut Run<'_>, disks: &mut EmptyDisks<'_>| plan_and_review(run, disks).map(drop);
@@ -132,6 +143,9 @@ fn run_configured(
 ) -> Result<FirstRun, Diagnostic> {
     let mut kafka = kafka_of(format, arguments, kafka)?;
     let mut given = format_arguments(arguments, inputs);
+    let rerun = format
+        .may_rerun
+        .then(|| rerun_facts(&given, Some(kafka.dialect)));
     let mut disks = assume_first_start(&mut given, format);
     let file = configuration(format, arguments, kafka.dialect)?;
     let lacks_config = file.is_none();
@@ -160,6 +174,13 @@ fn run_configured(
             .map(|it| format!("{}:{}", it.host, it.port))
             .collect();
     }
+    node.rerun = rerun.map(|facts| {
+        let config = configuration
+            .review
+            .as_ref()
+            .and_then(|it| it.config.clone());
+        Arc::new(RerunFacts { config, ..facts })
+    });
     bound.prepared = for_planning(&node);
 
     // `doctor` would compare the configuration with the stored keys, which this plan lacks.
@@ -307,6 +328,7 @@ fn checked_node(prepared: &Prepared, given: &FormatArguments) -> CheckedNode {
         is_static_voter: false,
         controllers: BTreeSet::new(),
         name: None,
+        rerun: None,
     }
 }
 

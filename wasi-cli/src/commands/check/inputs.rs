@@ -3,9 +3,11 @@
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 
+use krabka_format_check::discovery::Request;
 use krabka_format_check::discovery::{Inputs, MAX_FILE_BYTES};
 use krabka_format_check::format_command::{FirstFormat, FirstRun, Formatter};
 use krabka_format_check::report::Checked;
+use krabka_format_check::restart::{Prediction, RestartingNode};
 use krabka_format_check::shell::syntax::ShellParser;
 use krabka_format_config::properties::{Kafka, Sources};
 use krabka_format_disks::doctor::is_server_log;
@@ -17,6 +19,7 @@ use krabka_format_formatter::internal::flags::mistakes::KnownFlags;
 use krabka_format_os::HOST_WINDOWS_PATHS;
 
 use super::first_format;
+use super::rerun;
 use super::shell_parser::BashParser;
 use crate::commands::configuration::CommandContext;
 use crate::commands::sandbox_inputs::{TRACKED_LISTING, WITHHELD_VARIABLES};
@@ -30,10 +33,15 @@ pub(super) struct CheckInputs<'a, 'c> {
     sources: RefCell<SourceFiles>,
     /// The variables that the host of the sandbox has, but does not share.
     withheld_variables: BTreeSet<String>,
+    compares_versions: bool,
 }
 
 impl<'a, 'c> CheckInputs<'a, 'c> {
-    pub(super) fn new(context: &'a CommandContext<'c>, kafka: &'a Kafka) -> Self {
+    pub(super) fn new(
+        context: &'a CommandContext<'c>,
+        kafka: &'a Kafka,
+        request: &Request,
+    ) -> Self {
         let sources = RefCell::default();
         let names = context.variable(WITHHELD_VARIABLES).unwrap_or_default();
         let withheld_variables = names.split_whitespace().map(String::from).collect();
@@ -42,6 +50,7 @@ impl<'a, 'c> CheckInputs<'a, 'c> {
             kafka,
             sources,
             withheld_variables,
+            compares_versions: request.against.is_some(),
         }
     }
 
@@ -104,6 +113,10 @@ impl Inputs for CheckInputs<'_, '_> {
         Some(listing.unwrap_or_default())
     }
 
+    fn predict_start(&self, node: &RestartingNode, disks: &dyn Filesystem) -> Vec<Prediction> {
+        rerun::predict_start(node, disks)
+    }
+
     fn is_server_log(&self, head: &[u8]) -> bool {
         is_server_log(head)
     }
@@ -134,6 +147,10 @@ impl Sources for CheckInputs<'_, '_> {
 impl Formatter for CheckInputs<'_, '_> {
     fn first_format(&self, format: &FirstFormat<'_>) -> Result<Option<FirstRun>, Diagnostic> {
         first_format::run(format, self.kafka)
+    }
+
+    fn compares_versions(&self) -> bool {
+        self.compares_versions
     }
 
     fn shell_parser(&self) -> &dyn ShellParser {

@@ -4,6 +4,7 @@
 mod empty_disks;
 mod first_format;
 mod inputs;
+mod rerun;
 mod shell_parser;
 mod usage_errors;
 
@@ -18,6 +19,7 @@ use krabka_format_command::format::GlobalFlags;
 use krabka_format_command::names;
 use krabka_format_command::system::{Inputs, System};
 use krabka_format_command::usage::Usage;
+use krabka_format_formatter::Code;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, FsError};
 use krabka_format_formatter::format::Failure;
@@ -60,6 +62,11 @@ pub struct CheckInvocation {
     /// Merge these compose files in this order, as docker compose -f does; repeatable
     #[arg(short = 'f', long = "file", value_name = "FILE")]
     compose_files: Vec<String>,
+
+    /// The deployed version of the files. Also report each edit that stops a node that has run, or
+    /// loses its data
+    #[arg(long, value_name = "OLD")]
+    against: Option<String>,
 
     /// The Kafka version to check against, unless an image tag sets it [default: from `KAFKA_HOME`
     /// or `KAFKA_VERSION`; otherwise a value is an error only if every version since 3.9 rejects
@@ -126,6 +133,7 @@ To accept a finding, put a comment on or above its line. --codes shows the rule:
 Examples:
   krabka-format check --kafka-version 4.3.1 node-*.properties
   krabka-format check .
+  krabka-format check --against ../deployed .
   krabka-format check -f compose.yaml -f compose.prod.yaml
   helm template CHART | krabka-format check -
 
@@ -140,7 +148,8 @@ the flag file. The format commands in shell scripts are checked too.
 Exit codes:
   0  each node was checked, and no errors were found
   2  syntax error, or a value that Kafka rejects
-  3  the nodes do not form a working cluster, or one is left open
+  3  the nodes do not form a working cluster, one is left open, or an edit
+     breaks a node that has run
   4  a node could not be judged, there is none, a file cannot be read, the
      initial controllers are invalid, or --strict failed
   5  invalid metadata.version, feature level or quorum mode";
@@ -179,7 +188,8 @@ impl CheckInvocation {
         system: &dyn System,
         console: &mut dyn Console,
     ) -> Result<SandboxInputs, ExitCode> {
-        let paths = [self.paths(), self.compose_files.clone()].concat();
+        let deployed = Vec::from_iter(self.against.clone());
+        let paths = [self.paths(), self.compose_files.clone(), deployed].concat();
         let shared = SandboxInputs::for_check(&paths, self.tracked, &self.program, system);
         shared.map_err(|fault| report_unreadable("-", fault, self.json, console))
     }
@@ -200,6 +210,7 @@ pub(crate) fn run(
     let request = Request {
         paths: invocation.paths(),
         compose_files: invocation.compose_files.clone(),
+        against: invocation.against.clone(),
         is_each_alone: invocation.each,
         is_tracked_only: invocation.tracked,
         is_strict: invocation.strict,
@@ -249,9 +260,9 @@ pub fn check_silently(
         console: &mut Vec::new(),
     };
     let kafka = kafka_version::detect(context)?;
-    let answer = krabka_format_check::run(request, &kafka, &CheckInputs::new(context, &kafka));
-    let first_path = request.paths.first().map_or("-", String::as_str);
-    let refusal = |fault: Fault| Diagnostic::new(fault.code(), fault.at(first_path));
+    let answer =
+        krabka_format_check::run(request, &kafka, &CheckInputs::new(context, &kafka, request));
+    let refusal = |error: FsError| Diagnostic::new(error.fault.code(), error);
     answer.map(|answer| answer.checked).map_err(refusal)
 }
 
@@ -271,15 +282,20 @@ pub(crate) fn check_and_print(
     output: OutputFlags,
     context: &mut CommandContext<'_>,
 ) -> Result<ExitCode, Diagnostic> {
+    let mut files = request.paths.iter().chain(&request.compose_files);
+    if request.against.as_deref() == Some("-") && files.any(|path| path == "-") {
+        let text = "standard input can have only one version. Save the other one to a file.";
+        return Err(Diagnostic::new(Code::Usage, text));
+    }
     let kafka = kafka_version::detect(context)?;
     let first_path = request.paths.first().map_or("-", String::as_str);
-    let inputs = CheckInputs::new(context, &kafka);
+    let inputs = CheckInputs::new(context, &kafka, request);
     let answer = match krabka_format_check::run(request, &kafka, &inputs) {
         Ok(answer) => answer,
-        Err(fault) => {
+        Err(error) => {
             return Ok(report_unreadable(
-                first_path,
-                fault,
+                &error.path,
+                error.fault,
                 context.is_json,
                 context.console,
             ));

@@ -149,6 +149,9 @@ impl CheckedProject<'_> {
         let paths: Vec<&str> = self.layers.iter().map(|layer| &*layer.path).collect();
         let mut checked = self.checked.clone();
         checked.name_clusters(&paths.join(" + "));
+        for node in checked.deployed.nodes_mut() {
+            node.files = paths.iter().copied().map(String::from).collect();
+        }
         let has_node = |layer: &Layer<'_>| {
             layer
                 .bytes

@@ -58,6 +58,12 @@ pub(crate) struct Broker<'a> {
     pub(crate) own_name: Option<&'a str>,
 }
 
+impl Broker<'_> {
+    pub(crate) fn settings(&self, files: &mut FileCache<'_>) -> BrokerSettings {
+        BrokerSettings::read(self.process, self.variables, files)
+    }
+}
+
 pub(crate) fn check(
     format: &FormatContainer,
     broker: &Broker<'_>,
@@ -67,7 +73,7 @@ pub(crate) fn check(
     if request.layout() != Layout::Krabka {
         return format.findings([layout_of_kafka()]);
     }
-    let settings = BrokerSettings::read(broker.process, broker.variables, files);
+    let settings = broker.settings(files);
     let mut problems = Vec::new();
     if let Some(Ok(id)) = settings.get(Setting::BrokerId).map(str::parse) {
         problems.extend(format.check_node_id(id));

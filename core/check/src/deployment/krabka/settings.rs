@@ -96,7 +96,7 @@ declare_rules! {
 
 /// A setting that is compared with the format.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Setting {
+pub(crate) enum Setting {
     AdvertisedListener,
     BootstrapServers,
     BrokerId,
@@ -180,7 +180,7 @@ struct GivenValue {
 
 /// The checked settings of a broker. A list is separated by commas.
 #[derive(Default)]
-pub(super) struct BrokerSettings {
+pub(crate) struct BrokerSettings {
     values: BTreeMap<Setting, PartialText>,
     given: BTreeMap<String, GivenValue>,
     /// True if a script or an unread file may set whatever no flag sets.
@@ -370,7 +370,7 @@ impl BrokerSettings {
     }
 
     /// Returns a setting or its default, unless it is unknown.
-    pub(super) fn get(&self, setting: Setting) -> Option<&str> {
+    pub(crate) fn get(&self, setting: Setting) -> Option<&str> {
         match self.values.get(&setting) {
             Some(value) => value.known(),
             None => (!self.has_unknown_source).then_some(setting.default_value()),
@@ -378,14 +378,14 @@ impl BrokerSettings {
     }
 
     /// Returns whether the node has a role, if its roles are known. An empty list means the default.
-    pub(super) fn has_role(&self, role: &str) -> Option<bool> {
+    pub(crate) fn has_role(&self, role: &str) -> Option<bool> {
         let roles = Some(self.get(Setting::Roles)?).filter(|roles| !roles.is_empty());
         let mut roles = roles.unwrap_or(Setting::Roles.default_value()).split(',');
         Some(roles.any(|own| own.eq_ignore_ascii_case(role)))
     }
 
     /// Returns the log directories, that of the metadata log first.
-    pub(super) fn directories(&self) -> Option<Vec<String>> {
+    pub(crate) fn directories(&self) -> Option<Vec<String>> {
         let first = self.get(Setting::LogDir)?;
         let metadata = self.get(Setting::MetadataLogDir)?;
         let extra = self

@@ -16,6 +16,7 @@ use zeroize::Zeroize as _;
 use super::{WorkTree, WorkTrees, not_found};
 use crate::discovery::request::{Inputs, Request};
 use crate::format_command::{FirstFormat, FirstRun, Formatter};
+use crate::restart::{Prediction, RestartingNode};
 use crate::shell::syntax::ShellParser;
 
 /// The inputs of a check, as a clone of the next commit would have them.
@@ -77,6 +78,10 @@ impl Inputs for TrackedInputs<'_> {
         self.all.filesystem()
     }
 
+    fn predict_start(&self, node: &RestartingNode, disks: &dyn Filesystem) -> Vec<Prediction> {
+        self.all.predict_start(node, disks)
+    }
+
     fn is_server_log(&self, head: &[u8]) -> bool {
         self.all.is_server_log(head)
     }
@@ -107,6 +112,10 @@ impl Formatter for TrackedInputs<'_> {
 
     fn joined_flag(&self, argument: &str, command: Command) -> Option<String> {
         self.all.joined_flag(argument, command)
+    }
+
+    fn compares_versions(&self) -> bool {
+        self.all.compares_versions()
     }
 
     fn shell_parser(&self) -> &dyn ShellParser {
