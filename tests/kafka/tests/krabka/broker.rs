@@ -84,7 +84,7 @@ impl Broker {
         until("the end of the start", || {
             if self.has_exited() {
                 Some(Start::Exited)
-            } else if self.log().contains(READY_LINE) {
+            } else if self.is_ready() {
                 Some(Start::Ready)
             } else {
                 (begin.elapsed() > START_TIMEOUT).then_some(Start::Stuck)
@@ -116,6 +116,10 @@ impl Broker {
                 .success()
         );
         until("the shutdown", || self.has_exited().then_some(()));
+    }
+
+    pub(crate) fn is_ready(&self) -> bool {
+        self.log().contains(READY_LINE)
     }
 
     pub(crate) fn has_exited(&mut self) -> bool {
