@@ -1,8 +1,9 @@
 """`check` on clusters of 100 and 1,000 nodes, against one run of Kafka's tool on one node and against
-the latest release. Also among unrelated files, against `grep`, as a pre-commit hook, and on a hostile
-script."""
+the latest release. Also with `--against`, among unrelated files, against `grep`, as a pre-commit hook,
+and on a hostile script."""
 
 import re
+from itertools import product
 from pathlib import Path
 from statistics import mean, median
 
@@ -170,9 +171,32 @@ def unclosed_substitutions(binary: str, folder: Path) -> list[Bound]:
     return [Bound("instructions of 400,000 unclosed $( / 100,000", growth, "<=", 5)]
 
 
+def against_deployed(binary: str, folder: Path) -> list[Bound]:
+    """An upgrade is the slowest edit, since it restarts every node on its disks."""
+    check = [binary, "check", "--kafka-version=4.3.1"]
+    edits = {"168": "72", "kafka:4.3.1": "kafka:4.4.0"}
+    bounds = []
+    kinds = {"files": properties, "services": compose, "pods": manifests}
+    for (kind, files), nodes in product(kinds.items(), (3, 300)):
+        old, new = (folder / f"{kind}-{nodes}-{side}" for side in ("old", "new"))
+        for version in (old, new):
+            version.mkdir()
+            files(version, nodes)
+        for path, edit in product(new.iterdir(), edits.items()):
+            path.write_text(path.read_text().replace(*edit))
+        plain, compared = f"{nodes} {kind}", f"{nodes} {kind} with --against"
+        commands = {
+            plain: [*check, str(new)],
+            compared: [*check, "--against", str(old), str(new)],
+        }
+        bounds.append(ratio(in_turn(commands, 21, mean), compared, plain, "<=", 3))
+    return bounds
+
+
 def run(binary: str, folder: Path) -> list[Bound]:
     parts = [
         clusters,
+        against_deployed,
         among_unrelated_files,
         as_pre_commit_hook,
         unclosed_substitutions,
