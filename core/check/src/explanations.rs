@@ -5,6 +5,22 @@ use krabka_format_formatter::internal::diagnostics::Explanation;
 
 pub(crate) const EXPLANATIONS: &[Explanation] = &[
     Explanation {
+        codes: &[Code::UnsafeChange],
+        meaning: "`check --against`: the edit stops a node on its disks, or loses its data.",
+        advice: "Undo the edit, or [make it safely](../guide/ci.md#change-a-running-cluster). Accept \
+                 a deliberate reset with `--ignore`.",
+    },
+    Explanation {
+        codes: &[Code::ChangeNeedsStep],
+        meaning: "`check --against`: the edit is safe only after a step that the files cannot show.",
+        advice: "Take the step that the finding names, and then accept it with `--ignore`.",
+    },
+    Explanation {
+        codes: &[Code::ChangeWithoutEffect],
+        meaning: "`check --against`: the edit changes a format, which skips a formatted node.",
+        advice: "Make the change with the tool that the finding names.",
+    },
+    Explanation {
         codes: &[Code::HostUnknown],
         meaning: "The host of a voter or a listener does not resolve to its container.",
         advice: "Use the service name, or `POD.SERVICE`.",

@@ -82,6 +82,17 @@ declare_rules! {
         help: "First set the credential with kafka-configs.",
     }
 
+    fn sole_voter_moved(old: Detail<'_>) {
+        name: "changes/sole-voter-address",
+        code: ChangeWithoutEffect,
+        format: Silent,
+        check: Strict,
+        doctor: Note,
+        message: "the only voter was at {old}, and krabka keeps connecting to that address. Its start \
+                  hangs if its controller no longer listens there.",
+        help: "Keep the address.",
+    }
+
     fn other_broker(old: &str) {
         name: "changes/other-broker",
         code: NotChecked,
@@ -157,7 +168,7 @@ fn other_voters(edit: Edit<'_>, new: &NodeFormat) -> Option<Diagnostic> {
         .then(|| initial_controllers_unused(&edit.old_voters()))
 }
 
-/// Checks what `doctor` has no rule for: a change of the broker, and krabka's levels and static voters.
+/// Checks what `doctor` has no rule for: a change of the broker, and krabka's levels and voters.
 pub(super) fn check_software(edit: Edit<'_>) -> Option<Diagnostic> {
     let (old, new) = (&edit.old.software, &edit.new.software);
     match (old.value, new.value) {
@@ -175,11 +186,24 @@ pub(super) fn check_software(edit: Edit<'_>) -> Option<Diagnostic> {
             if before != after && unsupported.is_some() {
                 return Some(edit.explain_downgrade());
             }
+            if let Some(finding) = check_sole_voter(edit) {
+                return Some(finding);
+            }
             let sorted = |node: &Node| BTreeSet::from_iter(node.static_voters.clone());
             (!edit.cluster.is_dynamic && sorted(edit.old) != sorted(edit.new))
                 .then(|| edit.at_key(VOTERS, static_voters_changed(&edit.old_voters())))
         }
     }
+}
+
+/// Unlike Kafka, krabka does not replace the recorded address of a sole voter with the configured one.
+fn check_sole_voter(edit: Edit<'_>) -> Option<Diagnostic> {
+    let old = edit.old.initial_voters.get(&edit.old.id)?.destination();
+    let new = edit.new.initial_voters.get(&edit.new.id)?.destination();
+    (edit.cluster.voters.len() == 1 && old != new).then(|| {
+        let places = (edit.old.format_place(), edit.new.format_place());
+        edit.between(&places.0, &places.1, sole_voter_moved(&old))
+    })
 }
 
 pub(super) fn check_added_controller(

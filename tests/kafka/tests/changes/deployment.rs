@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::fs;
+use std::net::Ipv4Addr;
 use std::path::Path;
 
 use krabka_format_kafka_tests::cluster::ports;
@@ -141,7 +142,7 @@ impl Deployment {
         }
         let listeners = listeners
             .iter()
-            .map(|(name, port)| format!("{name}://127.0.0.1:{port}"));
+            .map(|(name, port)| format!("{name}://{}:{port}", Ipv4Addr::LOCALHOST));
         let quorum = match self.quorum {
             Quorum::Static => ("controller.quorum.voters", self.voters()),
             Quorum::Standalone | Quorum::Initial => (
