@@ -174,7 +174,7 @@ def unclosed_substitutions(binary: str, folder: Path) -> list[Bound]:
 def against_deployed(binary: str, folder: Path) -> list[Bound]:
     """An upgrade is the slowest edit, since it restarts every node on its disks."""
     check = [binary, "check", "--kafka-version=4.3.1"]
-    edits = {"168": "72", "kafka:4.3.1": "kafka:4.4.0"}
+    edits = {"hours=168": "hours=72", "kafka:4.3.1": "kafka:4.4.0"}
     bounds = []
     kinds = {"files": properties, "services": compose, "pods": manifests}
     for (kind, files), nodes in product(kinds.items(), (3, 300)):

@@ -65,21 +65,21 @@ fn add_directory(node: &mut Node) {
 pub(crate) const TUNE: Edit = Edit::new("another setting", |_, _| ());
 
 pub(crate) const CLUSTER_ID: Edit = Edit::new("another cluster id", |it, _| {
-    it.cluster_id = "Zk3pV0aRT6uXn1cQe8LmBw"
+    it.cluster_id = "Zk3pV0aRT6uXn1cQe8LmBw";
 });
 
 pub(crate) const NODE_ID: Edit = Edit::new("another node id", |it, node| it.nodes[node].id = 7);
 
 pub(crate) const MOVE_LOG: Edit = Edit::new("another path for the first node's log", |it, _| {
-    move_log(&mut it.nodes[0])
+    move_log(&mut it.nodes[0]);
 });
 
 pub(crate) const MOVE_ALL_LOGS: Edit = Edit::new("another path on each node", |it, _| {
-    it.nodes.iter_mut().for_each(move_log)
+    it.nodes.iter_mut().for_each(move_log);
 });
 
 pub(crate) const ADD_DIRECTORY: Edit = Edit::new("an added directory", |it, node| {
-    add_directory(&mut it.nodes[node])
+    add_directory(&mut it.nodes[node]);
 });
 
 pub(crate) const ADD_DIRECTORY_WITH_CONSENT: Edit =
@@ -89,11 +89,11 @@ pub(crate) const ADD_DIRECTORY_WITH_CONSENT: Edit =
     });
 
 pub(crate) const SWAP_DIRECTORIES: Edit = Edit::new("swapped directories", |it, _| {
-    it.nodes[0].directories.reverse()
+    it.nodes[0].directories.reverse();
 });
 
 pub(crate) const DROP_DIRECTORY: Edit = Edit::new("a dropped directory", |it, _| {
-    it.nodes[0].directories.truncate(1)
+    it.nodes[0].directories.truncate(1);
 });
 
 pub(crate) const DROP_METADATA_DIRECTORY: Edit = Edit::new("a dropped first directory", |it, _| {
@@ -108,7 +108,7 @@ pub(crate) const NAME_METADATA_DIRECTORY: Edit =
     });
 
 pub(crate) const NEW_METADATA_DIRECTORY: Edit = Edit::new("a new metadata.log.dir", |it, _| {
-    it.nodes[0].metadata_directory = Some("metadata".into())
+    it.nodes[0].metadata_directory = Some("metadata".into());
 });
 
 pub(crate) const ONE_PORT: Edit = Edit::new("another port for one controller", |it, node| {
@@ -121,11 +121,11 @@ pub(crate) const ONE_PORT: Edit = Edit::new("another port for one controller", |
 });
 
 pub(crate) const TWO_PORTS: Edit = Edit::new("other ports for two controllers", |it, node| {
-    move_ports(&mut it.nodes[node % 2..][..2])
+    move_ports(&mut it.nodes[node % 2..][..2]);
 });
 
 pub(crate) const ALL_PORTS: Edit = Edit::new("other ports for all controllers", |it, _| {
-    move_ports(&mut it.nodes)
+    move_ports(&mut it.nodes);
 });
 
 pub(crate) const RENAME_LISTENER: Edit = Edit::new("a renamed controller listener", |it, _| {
@@ -144,12 +144,12 @@ pub(crate) const ADD_LISTENER: Edit = Edit::new("a second controller listener", 
 });
 
 pub(crate) const ADD_BROKER: Edit = Edit::new("an added broker", |it, _| {
-    it.nodes.push(Node::new(8, false))
+    it.nodes.push(Node::new(8, false));
 });
 
 pub(crate) const ADD_BROKER_ROLE: Edit =
     Edit::new("a controller that is also a broker", |it, _| {
-        it.nodes[0].is_broker = true
+        it.nodes[0].is_broker = true;
     });
 
 pub(crate) const REMOVE_LAST_NODE: Edit = Edit::new("a removed broker", |it, _| {
@@ -164,26 +164,26 @@ pub(crate) const ADD_TWO_VOTERS: Edit = Edit::new("three voters instead of one",
 });
 
 pub(crate) const MAKE_DYNAMIC: Edit = Edit::new("bootstrap servers instead of voters", |it, _| {
-    it.quorum = Quorum::Standalone
+    it.quorum = Quorum::Standalone;
 })
 .with_step(Step::RaiseKraftVersion);
 
 pub(crate) const MAKE_STATIC: Edit = Edit::new("voters instead of bootstrap servers", |it, _| {
-    it.quorum = Quorum::Static
+    it.quorum = Quorum::Static;
 });
 
 pub(crate) const DIRECTORY_IDS: Edit = Edit::new("other ids in --initial-controllers", |it, _| {
-    it.directory_id_prefix = 'B'
+    it.directory_id_prefix = 'B';
 });
 
 pub(crate) const ROTATE_PASSWORD: Edit =
     Edit::new("another password between the brokers", |it, _| {
-        it.password = Some(NEW_PASSWORD)
+        it.password = Some(NEW_PASSWORD);
     })
     .with_step(Step::SetPassword);
 
 pub(crate) const UPGRADE: Edit = Edit::new("Kafka 4.4.0", |it, _| {
-    it.software = Software::Kafka(Release::V4_4_0)
+    it.software = Software::Kafka(Release::V4_4_0);
 });
 
 pub(crate) const DOWNGRADE: Edit = Edit::new("Kafka 4.3.1", |it, _| {

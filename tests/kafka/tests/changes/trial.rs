@@ -125,7 +125,7 @@ fn follow(
         Step::AddListenerFirst => return rename_in_steps(machine, old),
     };
     machine.deploy((old, old), Order::Together, |machine| {
-        drop(machine.call(old, call, members))
+        drop(machine.call(old, call, members));
     })?;
     machine.deploy((old, new), Order::Together, |_| ())
 }
