@@ -207,15 +207,12 @@ pub(crate) fn examine_for_repair(
         node_user,
     };
     let open = OpenNode::open(files, &mut directories);
-    let has_krabka_run = open.has_krabka_run();
     if let (true, Some(Layout::Kafka), Some(first)) =
-        (has_krabka_run, options.broker, directories.first())
+        (open.has_krabka_run(), options.broker, directories.first())
     {
         return stop_early(options, &krabka::refuse_kafkas_rules(&first.path));
     }
-    let inferred = has_krabka_run.then_some(Layout::Krabka);
-    let inferred = inferred.or_else(|| open.detect_kafka_on_krabka_layout());
-    let inferred = inferred.unwrap_or_else(|| NodeFacts::infer_broker(&directories));
+    let inferred = open.infer_broker(&directories);
     let broker = options.broker.unwrap_or(inferred);
     let options = &options.for_broker(broker);
     let mut facts = NodeFacts::for_broker(directories, Some(broker));

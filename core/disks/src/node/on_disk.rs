@@ -159,15 +159,26 @@ impl<'a> OpenNode<'a> {
         has_krabka_run(&directories, log.as_ref())
     }
 
-    /// Describes the node for the broker that has run on it, or else for that of its format.
+    /// Returns the broker that has run on the directories, or else that of their format. Every command
+    /// that judges used disks decides it here.
+    pub(crate) fn infer_broker(&self, directories: &[DirectoryFacts]) -> Layout {
+        if self.has_krabka_run() {
+            return Layout::Krabka;
+        }
+        (self.detect_kafka_on_krabka_layout())
+            .unwrap_or_else(|| NodeFacts::infer_broker(directories))
+    }
+
+    /// Describes the node for the [inferred broker](Self::infer_broker).
     pub(crate) fn infer_facts(&self, directories: Vec<DirectoryFacts>) -> NodeFacts {
-        NodeFacts::for_broker(directories, self.has_krabka_run().then_some(Layout::Krabka))
+        let broker = self.infer_broker(&directories);
+        NodeFacts::for_broker(directories, Some(broker))
     }
 
     /// Returns `Layout::Kafka` if the directories were formatted for krabka, but only Kafka has run
     /// on them. Kafka writes a topic id for the metadata log at its first start, and krabka never
     /// does.
-    pub(crate) fn detect_kafka_on_krabka_layout(&self) -> Option<Layout> {
+    fn detect_kafka_on_krabka_layout(&self) -> Option<Layout> {
         self.folder(0)?.kind(BOOTSTRAP_RECORDS)?;
         let mut folders = self.folders.iter().flatten();
         if folders.any(|folder| folder.kind(INCARNATION_ID).is_some()) {
