@@ -92,7 +92,15 @@ pub struct Risk {
 struct BrokerReplicas<'a> {
     /// True if all log directories of the broker were read.
     is_complete: bool,
-    topics: BTreeMap<Uuid, &'a HeldTopic>,
+    topics: BTreeMap<(Uuid, &'a str), &'a HeldTopic>,
+}
+
+impl<'a> BrokerReplicas<'a> {
+    /// A krabka broker without a metadata log knows its topics only by name.
+    fn topic(&self, id: Uuid, name: &'a str) -> Option<&'a HeldTopic> {
+        let mut keys = [(id, ""), (Uuid::ZERO, name)].into_iter();
+        keys.find_map(|key| self.topics.get(&key).copied())
+    }
 }
 
 struct InspectedReplica<'a> {
@@ -111,7 +119,19 @@ fn replicas_by_broker<'a>(quorum: &Quorum<'a>) -> BTreeMap<i32, BrokerReplicas<'
             let topics = holdings
                 .topics
                 .iter()
-                .map(|topic| (topic.id, topic))
+                .map(|topic| {
+                    (
+                        (
+                            topic.id,
+                            if topic.id == Uuid::ZERO {
+                                &topic.name
+                            } else {
+                                ""
+                            },
+                        ),
+                        topic,
+                    )
+                })
                 .collect();
             brokers.insert(
                 member.node_id(),
@@ -153,7 +173,7 @@ pub(crate) fn find_risks(quorum: &Quorum<'_>) -> Vec<Risk> {
         let mut by_node_and_cause: BTreeMap<_, Vec<i32>> = BTreeMap::new();
         for (index, lists) in (0..i32::MAX).zip(assignments.partitions(topic)) {
             let inspect = |id: &i32| {
-                InspectedReplica::find(*id, brokers.get(id)?.topics.get(&topic.id)?, index)
+                InspectedReplica::find(*id, brokers.get(id)?.topic(topic.id, &topic.name)?, index)
             };
             let inspected: Vec<InspectedReplica<'_>> =
                 lists.replicas.iter().filter_map(inspect).collect();

@@ -30,7 +30,7 @@ declare_rules! {
         code: DirectoryIdChanged,
         doctor: Note,
         message: "{node} has directory id {found}, but the voter set has {voter}. krabka lets it \
-                  vote anyway",
+                  vote anyway, once it has fetched the log",
     }
 
     fn cluster_id_differs(node: Detail<'_>, id: Shown<'_>, best: Detail<'_>, expected: Shown<'_>) {

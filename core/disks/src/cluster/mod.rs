@@ -336,6 +336,14 @@ impl<'a> Quorum<'a> {
         intact_voters.count() >= self.majority() && outdated::find(self).is_none()
     }
 
+    /// Returns whether a node has a voter's node id, but a new disk without records. Even krabka elects
+    /// nobody with its vote.
+    fn is_empty_replacement(&self, replica: &Replica) -> bool {
+        let is_replaced =
+            |voter: ReplicaKey| ![Uuid::ZERO, replica.directory_id()].contains(&voter.directory_id);
+        replica.end().offset == 0 && self.voter_key(replica).is_some_and(is_replaced)
+    }
+
     fn majority(&self) -> usize {
         (self.voters.len() / 2).saturating_add(1)
     }
@@ -351,7 +359,9 @@ impl<'a> Quorum<'a> {
             findings.any(|finding| finding.doctor_effect() == consequence)
         };
         let mut voting = self.surviving_voters();
-        voting.retain(|survivor| !has_finding(survivor, Fails));
+        voting.retain(|survivor| {
+            !has_finding(survivor, Fails) && !self.is_empty_replacement(survivor)
+        });
         let can_win = |candidate: &&Replica| {
             let is_candidate = self.voter_records().is_empty()
                 || (recorded_voters(candidate).into_iter()).any(|voter| is_voter(candidate, voter));
@@ -359,9 +369,13 @@ impl<'a> Quorum<'a> {
             is_candidate && votes.count() >= self.majority()
         };
         let is_uncertain = |replica: &Replica| {
-            has_finding(replica, Unknown)
+            // A node that stops on its `quorum-state` casts no vote, whatever else it has.
+            let stops_on_vote =
+                |it: &Diagnostic| it.code() == Code::QuorumState && it.doctor_effect() == Fails;
+            let is_open = has_finding(replica, Unknown)
                 || has_finding(replica, MayNotStart)
-                || self.is_flawed(replica)
+                || self.is_flawed(replica);
+            is_open && !self.findings_on(replica).iter().any(stops_on_vote)
         };
         let is_known = !self.voters.is_empty() && !self.replicas.all.iter().any(is_uncertain);
         is_known.then(|| voting.iter().any(can_win) && outdated::find(self).is_none())

@@ -10,6 +10,7 @@ use krabka_format_formatter::internal::layout::METADATA_PARTITION;
 use crate::node::search::Search;
 use crate::node::{OpenNode, PartitionFacts, SegmentReader};
 use crate::startup::kafka::KafkaChecker;
+use crate::startup::krabka::inventory::Inventory;
 use crate::startup::misplaced_records::{self, Guarded, SearchRoots};
 use crate::startup::{EmitFinding, LoadedReplica, PartitionDirectory, Startup, krabka};
 
@@ -105,14 +106,12 @@ pub(super) fn check_krabka(
         let facts = open.krabka_log(0, METADATA_PARTITION, reader);
         findings.extend(krabka::metadata_log::check_segments(start, &facts));
     }
-    if start.is_broker {
-        let emit = &mut |finding| findings.push(finding);
-        check_krabka_partitions(start, open, reader, emit, &mut |_, _, _| ());
-    }
+    let emit = &mut |finding| findings.push(finding);
+    check_krabka_partitions(start, open, reader, emit, &mut |_, _, _| ());
     findings.into_iter().map(Guarded::without_actions).collect()
 }
 
-/// Checks the partitions of a krabka node, and passes each to `visit`.
+/// Checks the disks and partitions of a krabka node, and passes each partition to `visit`.
 pub(crate) fn check_krabka_partitions(
     start: &Startup<'_>,
     open: &OpenNode<'_>,
@@ -120,11 +119,13 @@ pub(crate) fn check_krabka_partitions(
     emit: EmitFinding<'_>,
     visit: PartitionVisitor<'_>,
 ) {
-    for directory in krabka::partitions::served(start) {
+    let mut inventory = Inventory::default();
+    for directory in krabka::partitions::served(start).filter(|_| start.is_broker) {
         let facts = open.krabka_log(directory.log_dir.number, directory.name, reader);
         let (findings, loaded) = krabka::partitions::check(start, directory, &facts);
         findings.into_iter().for_each(&mut *emit);
+        inventory.add(start, directory, &facts);
         visit(directory, &facts, loaded);
     }
-    (krabka::partitions::check_inventory(start).into_iter()).for_each(emit);
+    krabka::check_disks(start, &inventory).for_each(emit);
 }

@@ -37,6 +37,7 @@ pub(crate) struct Holdings {
 #[serde(rename_all = "camelCase")]
 pub(crate) struct HeldTopic {
     pub(crate) name: String,
+    /// Zero if a krabka broker has no metadata log that shows it.
     pub(crate) id: Uuid,
     /// True if the broker's own metadata log has the topic, or deletes it.
     pub(crate) is_in_own_log: bool,

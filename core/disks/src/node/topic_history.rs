@@ -41,6 +41,10 @@ impl TopicHistory {
         self.deleted.contains(&id)
     }
 
+    pub(crate) fn has_deleted_name(&self, name: &str) -> bool {
+        self.deleted_names.contains(name)
+    }
+
     /// Returns whether the topic `id` may reuse the name of a deleted topic.
     pub(crate) fn may_be_recreated(&self, id: Uuid) -> bool {
         self.possibly_recreated.contains(&id)

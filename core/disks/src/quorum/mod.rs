@@ -4,6 +4,7 @@
 //! This module reads the directories and reports, and builds the [`Description`]. The checks
 //! themselves are in `cluster`.
 
+mod brokers;
 mod description;
 mod nodes;
 pub(crate) mod partitions;
@@ -29,7 +30,6 @@ use crate::doctor::{Effect, Entry, OpenLinked};
 use crate::dump::IsoTime;
 use crate::metadata_log::Silent;
 use crate::node::{Coverage, NodeFiles, QuorumChange, Replica, ReplicaKey, Replicas, Summary};
-use partitions::OtherDirectories;
 use report_file::Sealed;
 
 pub use crate::cluster::leader_risks::{Risk, RiskCause};
@@ -61,15 +61,13 @@ pub fn describe(
     let mut details = NodeDetails::default();
     let summaries = read_reports(&paths, files, &mut details);
     let mut replicas = Replicas::observe(files, &paths, summaries, output);
-    for (replica, node) in replicas.all.iter_mut().zip(&nodes) {
-        let others = OtherDirectories {
-            paths: &node.others,
-            is_exhaustive: is_one_node,
-        };
-        if let Some(partitions) = partitions::scan_broker(replica, others, files, output) {
-            details.partitions.insert(replica.number, partitions);
-        }
-    }
+    details.partitions.extend(brokers::scan_all(
+        &mut replicas,
+        &nodes,
+        is_one_node,
+        files,
+        output,
+    ));
     for number in Quorum::with_details(&replicas, &details).nodes_to_replay() {
         replicas.replay(number, files, output);
     }

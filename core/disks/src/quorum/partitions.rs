@@ -15,6 +15,7 @@ use crate::cluster::leaders::latest_log_end;
 use crate::cluster::report::Partitions;
 use crate::doctor::walk;
 use crate::metadata_log::Output;
+use crate::node::LoadedLog;
 use crate::node::{
     Disk, HeldTopic, Holdings, NodeFiles, OpenNode, PartitionFacts, ReplayScope, Replica,
     SegmentReader, StoredReplica, observe_directory, partition_key,
@@ -38,10 +39,12 @@ pub(crate) struct HoldingsBuilder<'a> {
 }
 
 /// Scans the partitions of a node, or returns `None` unless it is a stopped broker.
-/// The scan replays the whole metadata log, which is stored in `replica` for reuse.
+/// The scan replays the whole metadata log, which is stored in `replica` for reuse. `newest_log` stands
+/// in for the log that a krabka broker lacks.
 pub(super) fn scan_broker(
     replica: &mut Replica,
     others: OtherDirectories<'_>,
+    newest_log: Option<&LoadedLog>,
     files: NodeFiles<'_>,
     output: &mut dyn Output,
 ) -> Option<Partitions> {
@@ -63,7 +66,10 @@ pub(super) fn scan_broker(
         node_id: Some(node_id),
         ..GivenConfig::default()
     };
-    let startup = &Startup::infer(&node, given);
+    let startup = &mut Startup::infer(&node, given);
+    if let Some(log) = newest_log {
+        startup.borrow_log(log);
+    }
     let is_new_krabka = replica.is_krabka() && !is_registered && !startup.has_partitions();
     let partitions = (startup.is_broker && !is_new_krabka).then(|| {
         let reader = &mut SegmentReader::new(false, output);
@@ -171,12 +177,14 @@ impl<'a> HoldingsBuilder<'a> {
         let id = match self.startup.node.broker {
             // Kafka renames a directory without the id of a topic to `-stray`.
             Layout::Kafka => facts.files.stored_topic_id(),
-            // krabka stores no id, and a node that is only a broker has no log to look it up in.
-            Layout::Krabka => {
-                self.holdings.is_complete &= self.startup.is_registered_broker();
-                let topics = self.startup.image().map(|image| &image.metadata.topics);
-                topics.and_then(|all| Some(all.named(directory.parsed.topic)?.id))
-            }
+            // krabka stores no id. Without a log to look it up in, only the name identifies the topic.
+            Layout::Krabka => match self.startup.image() {
+                Some(image) if self.startup.is_registered_broker() => {
+                    let topic = image.metadata.topics.named(directory.parsed.topic);
+                    topic.map(|topic| topic.id)
+                }
+                Some(_) | None => Some(Uuid::ZERO),
+            },
         };
         let Some(id) = id else {
             return;

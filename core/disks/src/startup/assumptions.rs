@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::internal::features::KafkaVersion;
 
 use super::Startup;
+use crate::node::LoadedLog;
 use crate::node::{NodeOnDisk, QuorumState};
 
 /// The configuration that the user has given. Missing values are inferred.
@@ -47,6 +48,7 @@ impl<'a> Startup<'a> {
             node: &node.facts,
             disks: &node.disks,
             log: node.log.as_ref(),
+            has_borrowed_log: false,
             bootstrap_checkpoint: node.bootstrap_checkpoint.as_ref(),
             node_id: None,
             given_node_id: given.node_id,
@@ -73,6 +75,13 @@ impl<'a> Startup<'a> {
             || first_used == Some(0)
             || (given.metadata_holds_partitions).unwrap_or(first_used.is_none());
         startup
+    }
+
+    /// Takes the metadata from another node's log. A krabka node that is only a broker has none.
+    pub(crate) fn borrow_log(&mut self, log: &'a LoadedLog) {
+        self.log = Some(log);
+        self.has_borrowed_log = true;
+        self.voters = self.latest_voters(&[]);
     }
 
     /// Returns whether two views of one node agree on every value that can be inferred.

@@ -22,6 +22,9 @@ use crate::remedy::directories as remedy;
 use crate::remedy::metadata_log::mount_the_target;
 use crate::remedy::partitions::DELETE_AGAIN;
 
+/// With fewer free blocks or inodes than this, the node may or may not start.
+pub(super) const LOW_SPACE: u64 = 64;
+
 declare_rules! {
     fn locked_by_node(holder: Detail<'_>) {
         code: NodeRunning,
@@ -287,17 +290,10 @@ pub(super) fn check_free_space(
     log_dir: LogDir<'_>,
     segments_at_risk: u64,
 ) -> Option<Diagnostic> {
-    /// With fewer free blocks or inodes than this, the node may or may not start.
-    const LOW_SPACE: u64 = 64;
     let free = match &log_dir.disk.free_space {
         Err(fault) if fault.kind == ErrorKind::ReadOnly => {
-            // Disks that are mounted only for inspection are all read-only. If another disk is
-            // writable, this one is read-only for the node too.
-            let is_another_writable = startup
-                .log_dirs()
-                .any(|other| other.disk.free_space.is_ok());
             let finding = match startup.unless_comparing_nodes(Unknown) {
-                Unknown if is_another_writable => {
+                Unknown if has_writable_disk(startup) => {
                     startup.offline_finding(log_dir.number, log_dir.path, read_only_alone())
                 }
                 consequence => read_only().at_path(log_dir.path).with_effect(consequence),
@@ -326,6 +322,13 @@ pub(super) fn check_free_space(
             .with_effect(consequence)
             .with(remedy::free_disk_space()),
     )
+}
+
+/// Disks that are mounted only for inspection are all read-only. If one disk is writable, the others
+/// are read-only for the node too.
+pub(super) fn has_writable_disk(startup: &Startup<'_>) -> bool {
+    let mut log_dirs = startup.log_dirs();
+    log_dirs.any(|log_dir| log_dir.disk.free_space.is_ok())
 }
 
 /// Reports the first permission problem or read error.

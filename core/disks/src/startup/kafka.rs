@@ -13,6 +13,7 @@ use krabka_format_formatter::internal::log_directories::State;
 use krabka_format_formatter::internal::partition_name::PartitionState;
 
 use super::cloned_disks::{self, ClonedDisk};
+use super::disk_rules::{DiskRules, RuleOutcome};
 use super::dropped_disks::DroppedDisks;
 use super::files::{self, LogFolder};
 use super::leader_epochs::LeaderEpochs;
@@ -309,32 +310,41 @@ impl<'a> KafkaChecker<'a> {
         self.stale_disks
             .explained
             .extend(outdated.keys().chain(self.start_offsets.disks()));
-        let emit = &mut |finding| emit(self.adjust_for_registration(finding));
-        for log_dir in startup.loaded_log_dirs() {
-            let obstacles =
-                directories::check_access(startup, log_dir.number, &log_dir.disk.access_problems);
-            let at_risk = self.segments_at_risk.get(&log_dir.number).copied();
-            obstacles
-                .into_iter()
-                .chain(directories::check_free_space(
-                    startup,
-                    log_dir,
-                    at_risk.unwrap_or(0),
-                ))
-                .for_each(&mut *emit);
-        }
+        let mut missing_replicas = Vec::new();
         if startup.can_find_missing_replicas() {
-            self.inventory.check_missing(startup, emit);
+            let add = &mut |finding| missing_replicas.push(finding);
+            self.inventory.check_missing(startup, add);
         }
-        cleaner::check(startup)
-            .into_iter()
-            .chain(self.dropped_disks.findings(startup))
-            .chain(self.stale_disks.findings(startup))
-            .chain(outdated.into_values().flatten())
-            .chain(self.start_offsets.findings(startup))
-            .chain(unclean_stop::check(startup))
-            .chain(restored::suspended_cleanup(startup))
-            .for_each(emit);
+        let unwritable = |log_dir: LogDir<'_>| {
+            let obstacles = &log_dir.disk.access_problems;
+            let at_risk = self.segments_at_risk.get(&log_dir.number).copied();
+            [
+                directories::check_access(startup, log_dir.number, obstacles),
+                directories::check_free_space(startup, log_dir, at_risk.unwrap_or(0)),
+            ]
+        };
+        let rules = DiskRules {
+            unwritable: RuleOutcome::applied(
+                startup.loaded_log_dirs().flat_map(unwritable).flatten(),
+            ),
+            missing_replicas: RuleOutcome::applied(missing_replicas),
+            duplicate_partitions: RuleOutcome::not_applied(
+                "the inventory reports each with its partition",
+            ),
+            unknown_partitions: RuleOutcome::not_applied(
+                "`strays` reports each with its partition",
+            ),
+            cleaner: RuleOutcome::applied(cleaner::check(startup)),
+            dropped_disks: RuleOutcome::applied(self.dropped_disks.findings(startup)),
+            stale_disks: RuleOutcome::applied(self.stale_disks.findings(startup)),
+            leader_epochs: RuleOutcome::applied(outdated.into_values().flatten()),
+            start_offsets: RuleOutcome::applied(self.start_offsets.findings(startup)),
+            unclean_stop: RuleOutcome::applied(unclean_stop::check(startup)),
+            suspended_cleanup: RuleOutcome::applied(restored::suspended_cleanup(startup)),
+        };
+        for finding in rules.into_findings() {
+            emit(self.adjust_for_registration(finding));
+        }
     }
 
     /// Checks `meta.properties`. Kafka reads these files first, but their remedies need the

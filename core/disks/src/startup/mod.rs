@@ -16,6 +16,7 @@ pub(crate) mod controller;
 pub(crate) mod directories;
 pub(crate) mod directory_identity;
 pub(crate) mod disk_evidence;
+mod disk_rules;
 pub(crate) mod dropped_disks;
 pub(crate) mod emptied_metadata;
 mod failed_recovery;
@@ -74,12 +75,15 @@ pub(crate) use loaded_replica::LoadedReplica;
 
 /// A node that is about to start: the facts from its disks, and its given or inferred
 /// configuration.
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub(crate) struct Startup<'a> {
     pub(crate) node: &'a NodeFacts,
     /// The contents of each of `node.directories`. `None` if the directory could not be listed.
     pub(crate) disks: &'a [Option<Disk>],
     /// The metadata log.
     pub(crate) log: Option<&'a LoadedLog>,
+    /// True if `log` is that of another node, since this one has none.
+    has_borrowed_log: bool,
     bootstrap_checkpoint: Option<&'a ReplayedFile>,
     pub(crate) node_id: Option<i32>,
     /// The node id, if the user gave it.
@@ -156,6 +160,11 @@ impl<'a> Startup<'a> {
 
     pub(crate) fn is_only_voter(&self) -> bool {
         !self.is_observer() && self.node_id.is_some_and(|id| self.voters == [id])
+    }
+
+    /// Returns whether `log` is certain to have every committed record, unless its disk is outdated.
+    fn has_log_of_only_voter(&self) -> bool {
+        self.is_only_voter() || self.has_borrowed_log && self.voters.len() == 1
     }
 
     /// Returns whether the node is known to have no vote. Its metadata log is then only a copy.

@@ -114,9 +114,15 @@ pub(super) fn check(startup: &Startup<'_>) -> Vec<Diagnostic> {
         .zip(startup.cluster_id());
     let is_of_other_cluster =
         cluster_ids.is_some_and(|(id, own)| Uuid::parse(own).is_ok_and(|own| own != id));
-    // Without this file, the node could vote twice in one epoch. So there is no advice to remove it.
     if log.files.krabka.rejects_quorum_state || is_of_other_cluster {
-        findings.push(stops(QUORUM_STATE, election_refused()));
+        let remedy = if is_of_other_cluster {
+            remedy::keep_the_metadata_log()
+        } else if startup.is_sole_voter_or_observer() {
+            remedy::move_aside()
+        } else {
+            remedy::forget_vote()
+        };
+        findings.push(stops(QUORUM_STATE, election_refused()).with(remedy));
     }
     if log.files.krabka.high_watermark == Parsed::Refused {
         findings.push(stops(HIGH_WATERMARK, high_watermark_refused()).with(remedy::move_aside()));

@@ -5,14 +5,21 @@
 //! | this one | the log directories and the bootstrap files |
 //! | `log` | what the metadata log and a partition have in common |
 //! | `metadata_log` | the snapshots, the vote, and a log that is absent |
-//! | `partitions` | damaged, missing and duplicate partitions |
+//! | `partitions` | damaged partitions |
+//! | `inventory` | missing, duplicate and unknown partitions |
+//! | `leader_epochs` | a disk from an earlier run |
+//! | `unwritable` | full and read-only disks |
 
+pub(crate) mod inventory;
+pub(crate) mod leader_epochs;
 pub(crate) mod log;
 pub(crate) mod metadata_log;
 pub(crate) mod partitions;
+pub(crate) mod unwritable;
 
 use alloc::vec::Vec;
 
+use self::inventory::Inventory;
 use krabka_format_formatter::ids::NodeId;
 use krabka_format_formatter::internal::diagnostics::DoctorEffect::{Fails, Note, Unknown};
 use krabka_format_formatter::internal::diagnostics::{
@@ -23,6 +30,7 @@ use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::layout::{BOOTSTRAP_RECORDS, LOST_AND_FOUND, Layout};
 use krabka_format_formatter::internal::log_directories::{State, Unreadable};
 
+use super::disk_rules::{DiskRules, RuleOutcome};
 use super::{Startup, bootstrap_agreement};
 use crate::diagnostics::identity;
 use crate::node::LoadedLog;
@@ -97,6 +105,43 @@ pub(crate) fn check(startup: &Startup<'_>) -> Vec<Diagnostic> {
     }
     findings.extend(metadata_log::check(startup));
     findings
+}
+
+/// Runs the rules that need all partitions.
+pub(crate) fn check_disks(
+    startup: &Startup<'_>,
+    inventory: &Inventory<'_>,
+) -> impl Iterator<Item = Diagnostic> + use<> {
+    let unwritable = |log_dir| unwritable::check(startup, log_dir);
+    let if_broker = |findings: Vec<Diagnostic>| {
+        RuleOutcome::applied(findings.into_iter().filter(|_| startup.is_broker))
+    };
+    let duplicates = inventory.duplicates();
+    let unknown_partitions = inventory.unknown_partitions(startup);
+    // Both prove what the epochs only suggest: that a disk has missed a run.
+    let outdated = inventory
+        .leader_epochs
+        .findings(startup)
+        .filter(|_| duplicates.is_empty() && unknown_partitions.is_empty());
+    let leader_epochs = RuleOutcome::applied(outdated);
+    let rules = DiskRules {
+        unwritable: RuleOutcome::applied(startup.log_dirs().filter_map(unwritable)),
+        missing_replicas: if_broker(inventory.missing_replicas(startup)),
+        duplicate_partitions: RuleOutcome::applied(duplicates),
+        unknown_partitions: RuleOutcome::applied(unknown_partitions),
+        cleaner: RuleOutcome::not_applied("it is about the limits of Kafka's own cleaner"),
+        dropped_disks: RuleOutcome::not_applied(
+            "it needs the offset checkpoints of a disk, which krabka lacks",
+        ),
+        stale_disks: RuleOutcome::not_applied("it needs Kafka's clean shutdown file"),
+        leader_epochs,
+        start_offsets: RuleOutcome::not_applied(
+            "krabka keeps the start offset within each partition",
+        ),
+        unclean_stop: RuleOutcome::not_applied("it needs Kafka's clean shutdown file"),
+        suspended_cleanup: RuleOutcome::not_applied("restore refuses krabka's disks"),
+    };
+    rules.into_findings()
 }
 
 /// Checks the ids in `meta.properties`, and the metadata log.

@@ -1,40 +1,18 @@
 //! The rules for the partitions of a krabka node. A partition has no topic id on the disk, so its name
 //! is all that ties it to the metadata.
 
-use alloc::collections::BTreeMap;
-use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::internal::diagnostics::Diagnostic;
 use krabka_format_formatter::internal::diagnostics::DoctorEffect::{Degraded, Unknown};
-use krabka_format_formatter::internal::diagnostics::{Diagnostic, declare_rules};
-use krabka_format_formatter::internal::filesystem::join;
 use krabka_format_formatter::internal::partition_name::PartitionState;
-use krabka_format_formatter::internal::shown::Shown;
 
 use super::log;
-use crate::node::{CheckpointedOffsets, LogEnd, NO_EPOCH, PartitionFacts, partition_key};
+use crate::node::{CheckpointedOffsets, LogEnd, NO_EPOCH, PartitionFacts};
 use crate::remedy::krabka as remedy;
-use crate::startup::replica_inventory::missing;
 use crate::startup::{
     AssignedReplica, LoadedReplica, PartitionDirectory, Startup, loss_without_remedy,
 };
-
-declare_rules! {
-    fn on_missing_disk(directory_id: Uuid) {
-        code: DiskMissing,
-        doctor: ByState,
-        message: "is on the disk with directory id {directory_id}, which is not one of these \
-                  directories. krabka recreates it, without records",
-    }
-
-    fn duplicate(first: Shown<'_>) {
-        code: DuplicatePartition,
-        doctor: Unknown,
-        message: "is the same partition as {first}. krabka serves the one in the first of its log \
-                  directories",
-    }
-}
 
 /// Lists the partitions that krabka opens.
 pub(crate) fn served<'a>(startup: &Startup<'a>) -> impl Iterator<Item = PartitionDirectory<'a>> {
@@ -90,7 +68,7 @@ pub(crate) fn check(
 }
 
 /// Without metadata, nothing shows whether the partition has other replicas.
-fn loss_finding(
+pub(super) fn loss_finding(
     replica: Option<AssignedReplica<'_>>,
     path: &str,
     problem: Diagnostic,
@@ -99,33 +77,4 @@ fn loss_finding(
         Some(replica) => loss_without_remedy(replica.peers, path, problem),
         None => problem.at_path(path).with_effect(Degraded),
     }
-}
-
-/// Compares the partitions on the disks with each other, and with the replicas in the metadata.
-pub(crate) fn check_inventory(startup: &Startup<'_>) -> Vec<Diagnostic> {
-    let mut findings = Vec::new();
-    let mut found = BTreeMap::<&str, String>::new();
-    for directory in served(startup) {
-        let path = directory.log_dir.target(directory.name).path();
-        if let Some(first) = found.insert(directory.name, path.clone()) {
-            findings.push(duplicate(Shown(&first)).at_path(&path));
-        }
-    }
-    for topic in startup.known_topics().iter().flat_map(|all| all.iter()) {
-        for (index, partition) in topic.partitions.iter() {
-            let name = partition_key(&topic.name, index);
-            let replica = startup.replica_of(topic, partition);
-            let Some(replica) = replica.filter(|_| !found.contains_key(name.as_str())) else {
-                continue;
-            };
-            let (path, problem) = match replica.directory.map(|id| (id, startup.disk_with_id(id))) {
-                Some((_, Some(disk))) => (join(startup.path(disk), &name), missing()),
-                Some((id, None)) => (name, on_missing_disk(id)),
-                None => (name, missing()),
-            };
-            let finding = loss_finding(Some(replica), &path, problem);
-            findings.push(finding.with(remedy::mount_the_disk()));
-        }
-    }
-    findings
 }
