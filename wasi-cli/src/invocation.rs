@@ -251,7 +251,7 @@ fn other_invocation(
             None => Invocation::Info(InfoInvocation::new(&arguments)?),
         },
         OtherCommand::Doctor(arguments) => match arguments.node_options() {
-            Some(node) => configured(node, Task::Doctor, arguments.json),
+            Some(node) => configured(node, Task::doctor(&arguments), arguments.json),
             None => Invocation::Doctor(DoctorInvocation::new(arguments, inputs)?),
         },
         OtherCommand::Repair(arguments) => {

@@ -39,7 +39,7 @@ fn detects_a_downgrade_from_the_log_and_from_the_disk() {
     let home = unpack_disks("single-4.3.1");
     home.bash("krabka-format doctor server-3.9.1.log")
         .assert_output(3, "[level-not-supported]");
-    home.bash("krabka-format doctor -c n1.properties")
+    home.bash("krabka-format doctor --verbose -c n1.properties")
         .assert_output(0, "Assumed: Apache Kafka 4.3 or later");
     home.bash("krabka-format doctor -c n1.properties --kafka-version 4.3")
         .assert_output(0, "starts");

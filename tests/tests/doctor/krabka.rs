@@ -128,7 +128,7 @@ fn a_restart_without_a_banner_is_a_new_start(context: &Context) {
 fn kafkas_rules_never_offer_to_move_krabkas_files(context: &Context) {
     unpack("krabka/disks/used-clean.tar.gz", context.dir());
     shell("rm d1/bootstrap.*", context.dir());
-    run_line(context, "doctor @/d1 @/d2")
+    run_line(context, "doctor --verbose @/d1 @/d2")
         .assert_code(0)
         .assert_stdout_contains("Assumed: krabka");
     for flag in ["--broker kafka", "--kafka-version 4.3.1"] {

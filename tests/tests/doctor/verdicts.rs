@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 use std::fs;
+use std::os::unix::fs::FileExt;
 use std::process::Command;
 
 use krabka_format_tests::command_line::{CLUSTER, documented_output, run_line, run_script};
@@ -52,7 +53,8 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
             doctor_quotes_hostile_names_in_commands,
             doctor_prints_no_command_that_depends_on_other_nodes,
             doctor_groups_1200_foreign_names_into_one_finding,
-            doctor_reads_the_middle_of_a_segment_only_with_deep,
+            doctor_reads_the_middle_of_a_segment,
+            doctor_says_what_is_beyond_its_budget,
             doctor_applies_no_rule_of_kafka_to_krabka,
             doctor_is_named_by_info_and_verify,
             doctor_prints_what_the_documents_show
@@ -298,7 +300,27 @@ fn doctor_groups_1200_foreign_names_into_one_finding(context: &Context) {
     assert_eq!(findings(&json(context, &["d1", "d2"])).len(), 1);
 }
 
-fn doctor_reads_the_middle_of_a_segment_only_with_deep(context: &Context) {
+/// The segment is one batch of zeros with a wrong checksum, and then the real batches.
+fn doctor_says_what_is_beyond_its_budget(context: &Context) {
+    const GAP: u32 = 257 << 20;
+    node_state("clean", context.dir());
+    let path = "d2/users-0/00000000000000000000";
+    let batches = fs::read(context.path(&format!("{path}.log"))).unwrap();
+    let mut header = batches[..61].to_vec();
+    header[8..12].copy_from_slice(&(GAP - 12).to_be_bytes());
+    let log = fs::File::create(context.path(&format!("{path}.log"))).unwrap();
+    log.write_all_at(&header, 0).unwrap();
+    log.write_all_at(&batches, GAP.into()).unwrap();
+    context.write(
+        &format!("{path}.index"),
+        [1, GAP].map(u32::to_be_bytes).concat(),
+    );
+    doctor(context, &["d1", "d2"])
+        .assert_code(0)
+        .assert_stdout_contains("the tails of 1 segment beyond the budget of 256 MiB");
+}
+
+fn doctor_reads_the_middle_of_a_segment(context: &Context) {
     node_state("clean", context.dir());
     // Repeats the 30 records of a real segment at later offsets, and indexes only the last batch.
     let path = "d2/users-0/00000000000000000000";
@@ -324,11 +346,12 @@ fn doctor_reads_the_middle_of_a_segment_only_with_deep(context: &Context) {
     doctor(context, &["--deep", "d1", "d2"]).assert_code(0);
     log[150] ^= 1;
     context.write(&format!("{path}.log"), &log);
-    doctor(context, &["d1", "d2"])
-        .assert_code(0)
-        .assert_stdout_contains("--deep reads them");
-    let answer = json(context, &["--deep", "d1", "d2"]);
-    assert_eq!(findings(&answer)[0]["code"], "damaged-batch");
+    for arguments in [&["d1", "d2"][..], &["--deep", "d1", "d2"]] {
+        assert_eq!(
+            findings(&json(context, arguments))[0]["code"],
+            "damaged-batch"
+        );
+    }
     context.write(&format!("{path}.log"), &log[..log.len() - 9]);
     let answer = json(context, &["d1", "d2"]);
     assert_eq!(findings(&answer)[0]["code"], "torn-after-clean-shutdown");

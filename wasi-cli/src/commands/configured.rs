@@ -22,9 +22,17 @@ use crate::render::SourceFiles;
 #[derive(Clone)]
 pub(crate) enum Task {
     Info,
-    Doctor,
+    Doctor { is_verbose: bool },
     Repair(Box<RepairInvocation>),
     Restore(Box<RestoreInvocation>),
+}
+
+impl Task {
+    pub(crate) const fn doctor(arguments: &doctor::DoctorArguments) -> Self {
+        Self::Doctor {
+            is_verbose: arguments.verbose,
+        }
+    }
 }
 
 /// A command of `krabka-format` whose node a configuration describes.
@@ -53,7 +61,7 @@ impl ConfiguredInvocation {
     pub fn sandbox_inputs(&self, system: &dyn System) -> Option<Result<SandboxInputs, Fault>> {
         let examines = match self.task {
             Task::Info => false,
-            Task::Doctor => true,
+            Task::Doctor { .. } => true,
             Task::Repair(_) | Task::Restore(_) => return None,
         };
         let shared =
@@ -88,10 +96,17 @@ pub(crate) fn run(task: &Task, context: &mut CommandContext<'_>) -> Result<ExitC
                 context.console,
             )
         }
-        Task::Doctor => {
+        Task::Doctor { is_verbose } => {
             let options = options(context)?;
             let sources = sources(context);
-            doctor::run_on_directories(&options, json, &sources, context.system, context.console)
+            doctor::run_on_directories(
+                &options,
+                json,
+                *is_verbose,
+                &sources,
+                context.system,
+                context.console,
+            )
         }
         Task::Repair(repair) => repair::run(
             &repair.for_node(options(context)?),

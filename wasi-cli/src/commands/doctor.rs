@@ -37,7 +37,7 @@ pub(crate) struct DoctorArguments {
     #[command(flatten)]
     configuration: ConfigurationArguments,
 
-    /// Read every batch and index, not only what Kafka reads at startup
+    /// Read every batch and index, not only 256 MiB beyond what the node reads at startup
     #[arg(long)]
     deep: bool,
 
@@ -68,6 +68,10 @@ pub(crate) struct DoctorArguments {
     /// repeatable or comma-separated
     #[arg(long, value_name = "CODE", value_delimiter = ',', value_parser = parse_ignored_code)]
     ignore: Vec<Code>,
+
+    /// Also print what a clean verdict assumes about the node
+    #[arg(long)]
+    pub(crate) verbose: bool,
 
     /// Print one JSON object
     #[arg(long)]
@@ -120,6 +124,7 @@ pub struct DoctorInvocation {
     pub options: DoctorOptions,
     /// True if the answer is JSON.
     pub json: bool,
+    is_verbose: bool,
     /// True if no flag names a path as a log directory.
     may_be_server_logs: bool,
 }
@@ -188,6 +193,7 @@ impl DoctorInvocation {
             inputs: inputs.without_arguments(),
             options,
             json,
+            is_verbose: arguments.verbose,
             may_be_server_logs,
         })
     }
@@ -204,6 +210,7 @@ pub(crate) fn run(
         return run_on_directories(
             options,
             invocation.json,
+            invocation.is_verbose,
             &SourceFiles::default(),
             system,
             console,
@@ -233,6 +240,7 @@ fn has_disk_options(options: &DoctorOptions) -> bool {
 pub(crate) fn run_on_directories(
     options: &DoctorOptions,
     is_json: bool,
+    is_verbose: bool,
     files: &SourceFiles,
     system: &dyn System,
     console: &mut dyn Console,
@@ -241,9 +249,11 @@ pub(crate) fn run_on_directories(
     if is_json {
         console.print(&render::data(answer.to_json()));
     } else if let Some(screen) = console.screen() {
-        console.print_all(&render::examination_on_screen(&answer, files, screen));
+        console.print_all(&render::examination_on_screen(
+            &answer, is_verbose, files, screen,
+        ));
     } else {
-        console.print_all(&render::examination(&answer));
+        console.print_all(&render::examination(&answer, is_verbose));
     }
     finish(answer.exit_code, console)
 }

@@ -147,7 +147,8 @@ fn execute(
         Command::RandomUuid => Ok(random_uuid::run(1, context.system, context.console)),
         Command::Doctor => {
             context.node.ignored = arguments.ignored(doctor::parse_ignored_code)?;
-            configured::run(&Task::Doctor, context)
+            let is_verbose = arguments.has(Flag::Verbose);
+            configured::run(&Task::Doctor { is_verbose }, context)
         }
         Command::Properties => properties::run(arguments, context),
         Command::Check => {

@@ -19,15 +19,29 @@ const MAX_PATHS: usize = 3;
 const MAX_COMMANDS: usize = 20;
 
 /// Returns the verdict, the findings, and the limits of the verdict.
-pub(crate) fn examination(answer: &Examination) -> Vec<Line> {
+pub(crate) fn examination(answer: &Examination, is_verbose: bool) -> Vec<Line> {
     let mut lines = vec![Line::stdout(answer.verdict.name()), Line::stdout("")];
     lines.extend(sorted_findings(answer).into_iter().flat_map(entry));
     lines.extend(combined_remedy(answer));
+    if is_brief(answer, is_verbose) {
+        lines.push(Line::stdout(not_read(answer)));
+        return lines;
+    }
     lines.extend(answer.assumed.iter().map(assumed).map(Line::stdout));
     lines.push(Line::stdout("Not read:"));
     let not_read = answer.not_read.iter();
     lines.extend(not_read.map(|what| Line::stdout(format!("  {what}"))));
     lines
+}
+
+/// A clean verdict omits its assumptions, unless it does not hold for later Kafka versions.
+fn is_brief(answer: &Examination, is_verbose: bool) -> bool {
+    let is_bounded = (answer.assumed.iter()).any(|node| node.newest_kafka_version.is_some());
+    answer.verdict == Verdict::Starts && !is_verbose && !is_bounded
+}
+
+pub(super) fn not_read(answer: &Examination) -> String {
+    format!("Not read: {}.", answer.not_read.join("; "))
 }
 
 /// Returns the command that applies all safe remedies, unless a finding already shows it.
@@ -60,6 +74,7 @@ fn sorted_findings(answer: &Examination) -> Vec<&Entry> {
 /// first may have scrolled away.
 pub(crate) fn examination_on_screen(
     answer: &Examination,
+    is_verbose: bool,
     files: &SourceFiles,
     screen: Screen,
 ) -> Vec<Line> {
@@ -70,11 +85,10 @@ pub(crate) fn examination_on_screen(
         lines.extend(entry_on_screen(entry, files, screen));
     }
     lines.extend(combined_remedy(answer));
-    lines.extend(answer.assumed.iter().map(assumed).map(paragraph));
-    lines.push(paragraph(format!(
-        "Not read: {}.",
-        answer.not_read.join("; ")
-    )));
+    if !is_brief(answer, is_verbose) {
+        lines.extend(answer.assumed.iter().map(assumed).map(paragraph));
+    }
+    lines.push(paragraph(not_read(answer)));
     lines.extend(explain_hint(answer.findings.iter().map(|entry| entry.code)).map(Line::stdout));
     lines.push(Line::stdout(""));
     lines.push(Line::stdout(format!("{verdict}: {}", summary(answer))));

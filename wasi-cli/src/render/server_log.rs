@@ -6,6 +6,7 @@ use krabka_format_formatter::internal::shown::{Shown, counted};
 
 use super::Line;
 use super::diagnostic::{Detail, SourceFiles};
+use super::doctor::not_read;
 use super::doctor::{coloured_verdict, headline};
 use super::explain::explain_hint;
 use super::wrap::wrap_escaped;
@@ -71,10 +72,6 @@ fn on_screen(answer: &Examination, screen: Screen) -> Vec<String> {
     lines.push(wrap_escaped(&not_read(answer), screen.width));
     lines.extend(explain_hint(answer.findings.iter().map(|entry| entry.code)));
     lines
-}
-
-fn not_read(answer: &Examination) -> String {
-    format!("Not read: {}.", answer.not_read.join("; "))
 }
 
 fn log_line(entry: &Entry) -> Option<String> {

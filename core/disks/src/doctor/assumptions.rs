@@ -1,15 +1,18 @@
 //! Describes what a verdict assumes about the node, and what it does not cover.
 
+use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::internal::features::KafkaVersion;
 use krabka_format_formatter::internal::layout::Layout;
+use krabka_format_formatter::internal::shown::counted;
 
 use super::DoctorOptions;
+use super::READ_BUDGET_MIB;
 use super::examination::Assumed;
 use crate::startup::settings::{Acceptors, newest_acceptor};
-use crate::startup::{CheckScope, GivenConfig, LogDir, Roles, Startup, release};
+use crate::startup::{CheckScope, GivenConfig, Roles, Startup, release};
 use krabka_format_config::definitions::Definitions;
 
 /// Converts the user's options into the input of the startup checks.
@@ -69,7 +72,11 @@ pub(super) fn describe(options: &DoctorOptions, start: &Startup<'_>) -> Assumed 
 }
 
 /// Lists what the verdict does not cover.
-pub(super) fn not_read(options: &DoctorOptions, start: &Startup<'_>) -> Vec<String> {
+pub(super) fn not_read(
+    options: &DoctorOptions,
+    start: &Startup<'_>,
+    partly_read_segments: u64,
+) -> Vec<String> {
     let is_krabka = start.node.broker == Layout::Krabka;
     let has_partitions = start.has_partitions();
     let shows_access = start
@@ -113,7 +120,7 @@ pub(super) fn not_read(options: &DoctorOptions, start: &Startup<'_>) -> Vec<Stri
             has_partitions && is_krabka,
             "records outside the segments of partitions",
         ),
-        (has_partitions && !options.is_deep, unread_segments(start)),
+        (has_partitions && !options.is_deep, &unread_segments(partly_read_segments)),
         (
             has_partitions,
             "the records within batches, and producer snapshots",
@@ -148,14 +155,13 @@ fn unread_snapshots(start: &Startup<'_>) -> &'static str {
     }
 }
 
-fn unread_segments(start: &Startup<'_>) -> &'static str {
-    let is_recovered =
-        |log_dir: LogDir<'_>| log_dir.disk.has_partitions() && start.recovers(log_dir);
-    if start.node.broker == Layout::Kafka && start.is_broker && start.log_dirs().any(is_recovered) {
-        "all but the tails of the segments that Kafka does not recover (--deep reads them in full)"
-    } else if start.node.broker == Layout::Krabka {
-        "all but the tails of the segments before each last one (--deep reads them in full)"
-    } else {
-        "all but the tails of segments and indexes (--deep reads them in full)"
+fn unread_segments(count: u64) -> String {
+    if count == 0 {
+        return "most of the indexes (--deep reads them)".into();
     }
+    format!(
+        "all but the tails of {} beyond the budget of {READ_BUDGET_MIB} MiB, and most of the indexes \
+         (--deep reads them)",
+        counted(count, "segment", "segments")
+    )
 }

@@ -63,6 +63,10 @@ pub use server_log::{
 };
 pub(crate) use unlocked::may_run_unlocked;
 
+/// The size of the segments that are read whole by default, beyond those that a start reads. A slow disk
+/// takes two seconds for it.
+const READ_BUDGET_MIB: u64 = 256;
+
 /// The input of `doctor`: a node's log directories, and what the user knows about the node. Unset
 /// values are inferred from the disks.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -232,6 +236,7 @@ pub(crate) fn examine_for_repair(
         },
     );
     let reader = &mut SegmentReader::new(options.is_deep, output);
+    reader.budget = READ_BUDGET_MIB << 20;
     let search = &Search::new(&open, files, options.is_deep);
     let findings = match node.facts.broker {
         Layout::Kafka => walk::check_kafka(start, &options.ignored, &open, reader, search),
@@ -243,7 +248,7 @@ pub(crate) fn examine_for_repair(
         stopped_node.map(|stopped_node| collector.add_repair_commands(&stopped_node, filesystem));
     collector.append(readable_keys::check(start, filesystem));
     let assumed = assumptions::describe(options, start);
-    let not_read = assumptions::not_read(options, start);
+    let not_read = assumptions::not_read(options, start, reader.partly_read_segments);
     ExaminationWithRepairs {
         examination: collector.finish(&options.ignored, Some(assumed), not_read),
         offers: repairs::offers(start, offered.unwrap_or_default()),

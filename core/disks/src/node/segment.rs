@@ -2,7 +2,7 @@
 //!
 //! The *tail* of a segment is the part from the last offset index entry on. Like Kafka after a
 //! clean shutdown, the reader normally reads only tails. It reads a whole segment if that is small,
-//! looks damaged or would be recovered by Kafka, and with `--deep`.
+//! looks damaged, would be recovered by Kafka or fits into the budget, and with `--deep`.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -81,6 +81,10 @@ impl Segment {
 pub(crate) struct SegmentReader<'a> {
     /// True if every batch and index is read, and not only the tails.
     is_deep: bool,
+    /// The bytes that are left for reading segments whole without another reason.
+    pub(crate) budget: u64,
+    /// The number of segments of which only the tail was read.
+    pub(crate) partly_read_segments: u64,
     /// The offset from which every batch is read, as Kafka does after an unclean shutdown. A power
     /// loss can leave damage before a valid tail.
     pub(crate) recovery_point: Option<i64>,
@@ -111,6 +115,8 @@ impl<'a> SegmentReader<'a> {
     pub(crate) fn new(is_deep: bool, output: &'a mut dyn Output) -> Self {
         Self {
             is_deep,
+            budget: 0,
+            partly_read_segments: 0,
             recovery_point: None,
             needs_recovery: false,
             output,
@@ -247,7 +253,9 @@ impl<'a> SegmentReader<'a> {
             || segment.txn_index_check == TxnIndexCheck::Recovers;
         let needs_full_read =
             is_suspect || self.needs_recovery && segment.size > SMALL_SEGMENT_BYTES;
-        batches.take_if(|_| self.is_deep || needs_full_read && from != Some(0));
+        batches.take_if(|_| {
+            self.is_deep || from != Some(0) && (needs_full_read || self.spend_budget(segment.size))
+        });
         segment.batches = batches.unwrap_or_else(|| {
             let batches =
                 self.walk_and_check_indexes(folder, &mut segment, &index, &index_file("timeindex"));
@@ -264,6 +272,20 @@ impl<'a> SegmentReader<'a> {
         self.open_transactions = audit.open;
         segment.unlisted_abort = audit.unlisted;
         segment
+    }
+
+    /// Returns whether to read the rest of a segment. One that does not fit leaves the budget to
+    /// smaller ones.
+    fn spend_budget(&mut self, size: u64) -> bool {
+        if size <= SMALL_SEGMENT_BYTES {
+            return false;
+        }
+        let rest = self.budget.checked_sub(size);
+        match rest {
+            Some(rest) => self.budget = rest,
+            None => self.partly_read_segments = self.partly_read_segments.saturating_add(1),
+        }
+        rest.is_some()
     }
 
     /// Reads a range of a segment, and passes each batch to `visit` and to a fresh `self.audit`.

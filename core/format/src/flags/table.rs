@@ -254,8 +254,8 @@ flags! {
         drop_in_help: "Also print the findings as GitHub Actions annotations",
     }
     Verbose "--verbose", Switch, {
-        in: [Check],
-        drop_in_help: "Print each note and each cluster, and what was left out",
+        in: [Check, Doctor],
+        drop_in_help: "Print each note, cluster and assumption, and what was left out",
     }
     DryRun "--dry-run", Switch, {
         in: [Format, DropInFormat],

@@ -64,7 +64,7 @@ fn doctor_sees_full_disks(context: &Context) {
         rename(&to, &from);
         filler.remove_all();
         rename(&from, &to);
-        assert_doctor(0, "starts\n\nAssumed");
+        assert_doctor(0, "starts\n\nNot read");
     }
     disks[1].make_read_only();
     assert_doctor(3, "degraded\n\ndegraded: d2 is mounted read-only");
