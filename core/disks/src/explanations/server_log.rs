@@ -12,6 +12,12 @@ pub(crate) const EXPLANATIONS: &[Explanation] = &[
                  `doctor` on the disks.",
     },
     Explanation {
+        codes: &[Code::FatalError],
+        meaning: "krabka has exited with an error that `doctor` only quotes.",
+        advice: "Correct the flag or the setting that the error names. Run `check` on the \
+                 configuration, and `doctor` on the disks.",
+    },
+    Explanation {
         codes: &[Code::ControllerUnreachable],
         meaning: "The node cannot connect to a controller.",
         advice: "Read that controller's log. Check its address in the list of voters, its \

@@ -402,6 +402,7 @@ codes! {
 
     ServerLog {
         NoCauseInLog "no-cause-in-log" Finding;
+        FatalError "fatal-error" Finding;
         ControllerUnreachable "controller-unreachable" Finding;
         NoLeader "no-leader" Finding;
         TlsHandshake "tls-handshake" Finding;

@@ -75,9 +75,14 @@ pub(super) fn each_line(outer: &Line<'_>, matcher: &Matcher, visit: &mut dyn FnM
     text.push_str(field(&object, &MESSAGE_FIELDS).unwrap_or_default());
     // krabka's `error` is the reason for its message, and no exception with lines of its own.
     let target = field(&object, &["target"]).unwrap_or_default();
-    match field(&object, &["error"]).filter(|_| target.starts_with("krabka_")) {
+    match field(&object, &["error", "reason"]).filter(|_| target.starts_with("krabka_")) {
         Some(reason) => text.extend([" ", reason]),
         None => add_exception_fields(&object, &mut text),
+    }
+    if let Some(path) =
+        field(&object, &["log_dir"]).filter(|_| target.ends_with("::log_dir_status"))
+    {
+        text.extend([" in ", path]);
     }
     let time = time_of(&object);
     let is_from_systemd = field(&object, &["SYSLOG_IDENTIFIER"]) == Some("systemd");

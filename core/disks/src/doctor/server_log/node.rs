@@ -177,7 +177,7 @@ impl Node {
         self.is_krabka = true;
         self.close_entry(matcher);
         // krabka checks its directories before it prints its banner.
-        if self.start.has_come_up() && krabka::is_startup_error(error) {
+        if self.start.has_come_up() && !krabka::may_end_a_run(error) {
             self.begin_start();
         }
         self.entry.begin(None);
@@ -188,7 +188,7 @@ impl Node {
         self.match_fragments(number, &Line { message, ..*line }, matcher);
         // The next start may fail without a banner too.
         self.close_entry(matcher);
-        self.start.exit();
+        self.start.exit_with(Quote::new(number, message, 0));
     }
 
     /// Adds the pattern fragments and the marks in a line to the current entry and start attempt.

@@ -36,6 +36,8 @@ const REASON_MISSING: &str =
     "The log does not include the beginning of startup, which may show why.";
 const NOT_ACCEPTED: &str = "The broker has given up waiting for the quorum leader to accept it, and \
     the log does not show why. This is the first error of the last start.";
+const KRABKA_EXITED: &str = "krabka has exited with this error.";
+const CORRECT_THE_SETTING: &str = "If it names a flag or a setting, correct that.";
 const COMMAND_FAILED: &str = "A command has failed after the last start. No known cause matches.";
 const ENDS_AT_FORMAT: &str = "The log ends where the image's start script runs the format. If the \
     container has exited, the format has failed, and the script has hidden its error.";
@@ -169,7 +171,8 @@ impl<'a> ReportBuilder<'a> {
         let is_same = |old: &&mut RankedEntry| {
             let old = &old.entry;
             let new = &new.entry;
-            let has_same_line = old.code != Code::NoCauseInLog || old.kafka_logs == new.kafka_logs;
+            let has_same_line = ![Code::NoCauseInLog, Code::FatalError].contains(&old.code)
+                || old.kafka_logs == new.kafka_logs;
             old.message == new.message && old.consequence == new.consequence && has_same_line
         };
         let Some(RankedEntry { entry, .. }) = self.findings.iter_mut().find(is_same) else {
@@ -265,6 +268,7 @@ impl<'a> ReportBuilder<'a> {
                 "The log does not show that this stops the node. ",
             ),
             (Outcome::BeginningMissing(hit), _) => self.partial_log_finding(&hit),
+            (Outcome::Exited(error), _) => exit_finding(&error),
             (Outcome::NotAccepted(error), _) => not_accepted_finding(&error),
             (
                 Outcome::NoKnownCause {
@@ -303,7 +307,10 @@ impl<'a> ReportBuilder<'a> {
     fn client_finding(&self, summary: &NodeSummary) -> Option<RankedEntry> {
         match &summary.last {
             _ if !summary.is_client => None,
-            Outcome::Failed { .. } | Outcome::Degraded { .. } | Outcome::NotAccepted(_) => None,
+            Outcome::Failed { .. }
+            | Outcome::Degraded { .. }
+            | Outcome::NotAccepted(_)
+            | Outcome::Exited(_) => None,
             Outcome::Waiting(hit) | Outcome::BeginningMissing(hit) => {
                 Some(self.match_finding(hit, Effect::Unknown, ""))
             }
@@ -502,6 +509,16 @@ fn hidden_error_finding(format: AnnouncedFormat) -> RankedEntry {
     RankedEntry {
         entry: Entry::without_path(Code::StartScript, Effect::Fails, FORMAT_FAILED.into()),
         advice: Vec::from([advice]),
+        is_secondary: false,
+    }
+}
+
+fn exit_finding(error: &Quote) -> RankedEntry {
+    let mut entry = Entry::without_path(Code::FatalError, Effect::Fails, KRABKA_EXITED.into());
+    set_log_line(&mut entry, error, &[], Trust::Unknown);
+    RankedEntry {
+        entry,
+        advice: Vec::from([Advice::Text(CORRECT_THE_SETTING), Advice::RunCheckAndDoctor]),
         is_secondary: false,
     }
 }

@@ -86,6 +86,8 @@ pub(super) enum Outcome {
     BeginningMissing(CauseMatch),
     /// The broker has given up although the quorum had a leader. The value is its first error.
     NotAccepted(Quote),
+    /// krabka has exited with an error that matches no known cause.
+    Exited(Quote),
     /// No known cause matches. `started` and `signalled` are line numbers.
     NoKnownCause {
         started: Option<u64>,
@@ -112,6 +114,8 @@ pub(super) struct StartAttempt {
     /// The second at which the node announced its exit.
     exit_announced: Option<u32>,
     has_exited: bool,
+    /// The error with which krabka has exited.
+    exit_error: Option<Quote>,
     next_command: NextCommand,
     /// True if the attempt is only the output of a command after a failed start.
     pub(super) is_later_command: bool,
@@ -298,6 +302,11 @@ impl StartAttempt {
         self.has_exited = true;
     }
 
+    pub(super) fn exit_with(&mut self, error: Quote) {
+        self.exit();
+        self.exit_error = Some(error);
+    }
+
     fn die(&mut self) {
         if self.has_returned() {
             self.next_command = NextCommand::Died;
@@ -325,6 +334,16 @@ impl StartAttempt {
         let is_in_time = (self.fatal_entry).is_none_or(|fatal| fatal == self.now.entries);
         is_in_time
             && (self.cause.as_ref()).is_some_and(|timed| timed.hit.kind == CauseKind::Summary)
+    }
+
+    /// Returns whether `hit` has the reason for a failed handshake, which Kafka logs only afterwards.
+    fn refines_cause(&self, hit: &CauseMatch) -> bool {
+        let is_more_general = |old: &TimedMatch| {
+            old.hit.code == Code::TlsHandshake
+                && old.hit.code == hit.code
+                && hit.cause_index < old.hit.cause_index
+        };
+        self.cause.as_ref().is_some_and(is_more_general)
     }
 
     pub(super) fn add_error(&mut self, error: Quote) {
@@ -366,7 +385,7 @@ impl StartAttempt {
                 let hit = recent.map_or(hit, |timed| timed.hit);
                 self.cause = Some(TimedMatch { hit, at });
             }
-            CauseKind::Fatal if self.can_replace_summary() => {
+            CauseKind::Fatal if self.can_replace_summary() || self.refines_cause(&hit) => {
                 self.cause = Some(TimedMatch { hit, at });
             }
             CauseKind::Fatal
@@ -414,7 +433,12 @@ impl StartAttempt {
     pub(super) fn outcome(mut self) -> Outcome {
         let lacks_beginning = !self.has_beginning();
         let has_died = self.end == Some(Termination::Died);
-        let outcome = self.apparent_outcome();
+        let outcome = match (self.apparent_outcome(), self.exit_error.take()) {
+            (Outcome::NoKnownCause { .. } | Outcome::Waiting(_), Some(error)) => {
+                return Outcome::Exited(error);
+            }
+            (outcome, _) => outcome,
+        };
         let has_run = match &outcome {
             // A running node survives the error that takes one of its directories offline.
             Outcome::Failed { .. } => {

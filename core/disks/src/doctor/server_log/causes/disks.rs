@@ -117,6 +117,9 @@ causes! {
         "Kafka expected a directory, but found a file or a dangling symlink.", RUN_DOCTOR, KEEP_FILES;
 
     // Snapshots and segments
+    Rejected MetadataLogGap, "a new in-memory snapshot at epoch…already a snapshot with epoch",
+        "The metadata log ends before its latest snapshot, which this Kafka version cannot handle.",
+        RUN_DOCTOR, KEEP_FILES;
     Fatal SnapshotMissing, "Inconsistent snapshot state",
         "The snapshot that covers the start of the metadata log is missing.", RUN_DOCTOR, KEEP_FILES;
     Fatal DamagedBatch | RecordConflict | SegmentsOverlap, "Split operation is only permitted",

@@ -8,7 +8,46 @@ use super::{Advice, KEEP_FILES, KEEP_IDENTITY};
 const RUN_DOCTOR: Advice =
     Advice::Text("Stop the node, and run krabka-format doctor on all its log directories.");
 
+const BEFORE_RESTART: Advice = Advice::Text(
+    "Stop the node, and fix the disk. Run krabka-format doctor on all its log directories before it \
+     starts again: empty copies of the partitions may hide their records.",
+);
+
 causes! {
+    Offline NoSpace,
+        "marking offline…No space left on device" | "marking offline…Disk quota exceeded"
+        | "flipped to OFFLINE…No space left on device" | "flipped to OFFLINE…Disk quota exceeded",
+        "A log directory is offline, because its file system is full.", BEFORE_RESTART;
+    Offline ReadOnly,
+        "marking offline…Read-only file system" | "flipped to OFFLINE…Read-only file system",
+        "A log directory is offline, because its file system is read-only.", BEFORE_RESTART;
+    Offline NoAccess,
+        "marking offline…Permission denied" | "flipped to OFFLINE…Permission denied",
+        "A log directory is offline, because the node's user may not write to it.", BEFORE_RESTART;
+    Offline InputOutput, "marking offline" | "flipped to OFFLINE",
+        "A log directory is offline, because the node cannot write to it.", BEFORE_RESTART;
+
+    // The errors of the operating system precede those about the file at which they occur.
+    Fatal NoSpace, "No space left on device" | "Disk quota exceeded",
+        "A file system is full.",
+        "Enlarge the volume, or free up space outside the log directories. Do not delete segments.", RUN_DOCTOR;
+    Fatal ReadOnly, "Read-only file system",
+        "The node writes to a file system that is read-only.", "Mount it writable.", RUN_DOCTOR;
+    Fatal PortTaken, "Address already in use",
+        "The port is already in use by another process or listener.",
+        "Stop that process (ss -ltnp shows it), or give the listener another port.";
+    Fatal HostUnknown, "Cannot assign requested address",
+        "A listener's address is not one of this machine or container.",
+        "Listen on 0.0.0.0. The address for clients belongs in --advertised-listener.";
+    Fatal NoAccess, "Permission denied" | "Operation not permitted",
+        "The node's user may not use this path or port.",
+        "Change the owner of a path to that user with chown, or set fsGroup in Kubernetes.", KEEP_FILES;
+    Fatal TooManyOpenFiles, "Too many open files",
+        "The process has reached its open file limit.", "Raise ulimit -n, or LimitNOFILE, to 100000 or more.";
+    Fatal InputOutput, "Input/output error",
+        "The disk or its file system is failing.",
+        "See the system log for details. Copy the disk before any repair.", RUN_DOCTOR;
+
     Fatal ClusterIdMismatch, "INCONSISTENT_CLUSTER_ID: configured cluster id" | "Invalid cluster.id in",
         "The cluster id of a log directory differs from that of --cluster-id, or of another directory.",
         "Pass the cluster id that krabka-format info shows for the node's disks.", KEEP_IDENTITY;
