@@ -32,6 +32,7 @@ register! {
         crate::startup::raft,
         crate::startup::files,
         crate::startup::release,
+        crate::startup::removed_controllers,
         crate::startup::restored,
         crate::startup::seed,
         crate::startup::segments,

@@ -42,6 +42,13 @@ pub(crate) fn keep_kafka_version() -> Remedy {
     Remedy::new("Stay on a Kafka version that supports it. No known downgrade keeps all data.")
 }
 
+pub(crate) fn unregister_controller(id: i32) -> Remedy {
+    Remedy::new(format!(
+        "After the upgrade, start a controller with id {id} once, on the new Kafka version. Then upgrade the \
+         features, stop that controller, and run kafka-cluster unregister-controller."
+    ))
+}
+
 pub(crate) fn wait_for_snapshot() -> Remedy {
     Remedy::new(
         "Keep the current Kafka version running until this node has written a snapshot, which \

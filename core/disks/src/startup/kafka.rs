@@ -17,6 +17,7 @@ use super::disk_rules::{DiskRules, RuleOutcome};
 use super::dropped_disks::DroppedDisks;
 use super::files::{self, LogFolder};
 use super::leader_epochs::LeaderEpochs;
+use super::removed_controllers;
 use super::replica_inventory::{self, ReplicaInventory};
 use super::segments::PartitionLog;
 use super::stale_disks::StaleDisks;
@@ -70,6 +71,7 @@ impl<'a> KafkaChecker<'a> {
         if let Some(kafka) = startup.kafka {
             findings.extend(release::check(startup, kafka));
             findings.extend(settings::check(startup, kafka));
+            findings.extend(removed_controllers::check(startup, kafka));
         } else {
             findings.extend(settings::check_for_readers(startup));
         }

@@ -31,6 +31,7 @@ pub(crate) mod misplaced_records;
 pub(crate) mod newer_format;
 pub(crate) mod raft;
 pub mod release;
+pub(crate) mod removed_controllers;
 pub(crate) mod replica_inventory;
 pub(crate) mod restored;
 pub(crate) mod seed;

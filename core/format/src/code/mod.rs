@@ -398,6 +398,7 @@ codes! {
         AbortedRecordsServed "aborted-records-served" Finding;
         CleanerDies "cleaner-dies" Finding;
         StrayDirectory "stray-directory" Note;
+        ControllerStillRegistered "controller-still-registered" Note;
     }
 
     ServerLog {

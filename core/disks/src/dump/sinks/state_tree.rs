@@ -127,8 +127,8 @@ impl TreePrinter<'_> {
         self.section(
             "controllers",
             &metadata.controllers,
-            |tree, (id, endpoints)| {
-                tree.value(id, &json!({"endPoints": addresses(endpoints)}));
+            |tree, (id, controller)| {
+                tree.value(id, &json!({"endPoints": addresses(&controller.endpoints)}));
             },
         );
         self.section("delegationTokens", &metadata.tokens, |tree, member| {

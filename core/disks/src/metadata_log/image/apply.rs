@@ -16,6 +16,7 @@ use krabka_format_formatter::internal::records::kafka::schema::{
 };
 use krabka_format_formatter::records::ScramMechanism;
 
+use super::ControllerRegistration;
 use super::StoredCredential;
 use super::error::Conflict;
 use super::partition::PartitionUpdate;
@@ -153,7 +154,7 @@ impl Metadata {
                 };
             }
             key::REGISTER_BROKER => {
-                context.detect_krabka(fields)?;
+                context.read_features(fields)?;
                 let broker = Registration {
                     epoch: fields.int("brokerEpoch")?,
                     endpoints: fields.each("endPoints", read_endpoint)?,
@@ -189,15 +190,9 @@ impl Metadata {
                 }
             }
             key::REGISTER_CONTROLLER => {
-                context.detect_krabka(fields)?;
-                let endpoints = fields.each("endPoints", |mut part: Struct| {
-                    part.code("securityProtocol", |code| {
-                        matches!(code, 0..=3).then_some(())
-                    })?;
-                    read_endpoint(part)
-                })?;
+                let registration = read_controller(fields, context)?;
                 self.controllers
-                    .insert(fields.int("controllerId")?, endpoints);
+                    .insert(fields.int("controllerId")?, registration);
             }
             key::UNREGISTER_CONTROLLER => {
                 let id: i32 = fields.int("controllerId")?;
@@ -294,16 +289,41 @@ impl Metadata {
 }
 
 impl ReplayContext {
-    /// Detects from a registration's supported features whether the node runs krabka.
-    fn detect_krabka(&mut self, registration: &mut Struct) -> Result<(), FieldError> {
-        let names = registration.each("features", |mut feature: Struct| {
-            feature.take::<String>("name")
+    /// Returns the highest supported level of each feature in a registration, and detects from them
+    /// whether the node runs krabka.
+    fn read_features(
+        &mut self,
+        registration: &mut Struct,
+    ) -> Result<Vec<(String, i16)>, FieldError> {
+        let features = registration.each("features", |mut feature: Struct| {
+            Ok((
+                feature.take::<String>("name")?,
+                feature.int("maxSupportedVersion")?,
+            ))
         })?;
-        if !names.is_empty() {
-            self.is_krabka = names.iter().any(|name| name == "krabka.version");
+        if !features.is_empty() {
+            self.is_krabka = features.iter().any(|(name, _)| name == "krabka.version");
         }
-        Ok(())
+        Ok(features)
     }
+}
+
+fn read_controller(
+    fields: &mut Struct,
+    context: &mut ReplayContext,
+) -> Result<ControllerRegistration, FieldError> {
+    let mut features = context.read_features(fields)?.into_iter();
+    let endpoints = fields.each("endPoints", |mut part: Struct| {
+        part.code("securityProtocol", |code| {
+            matches!(code, 0..=3).then_some(())
+        })?;
+        read_endpoint(part)
+    })?;
+    Ok(ControllerRegistration {
+        endpoints,
+        max_metadata_level: features
+            .find_map(|(name, level)| (name == "metadata.version").then_some(level)),
+    })
 }
 
 /// Sets or removes a value, and returns the former one.

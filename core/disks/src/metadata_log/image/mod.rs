@@ -47,7 +47,7 @@ pub(crate) struct Metadata {
     pub(crate) access_control: BTreeMap<Uuid, AccessControl>,
     pub(crate) brokers: BTreeMap<i32, Registration>,
     pub(crate) configurations: Grouped<(ConfigResourceType, String), String>,
-    pub(crate) controllers: BTreeMap<i32, Vec<VoterEndpoint>>,
+    pub(crate) controllers: BTreeMap<i32, ControllerRegistration>,
     pub(crate) features: BTreeMap<String, i16>,
     pub(crate) migration: MigrationState,
     /// The first producer id that no broker has been given.
@@ -68,6 +68,14 @@ pub(crate) struct StoredCredential {
     pub(crate) salt: Vec<u8>,
     #[debug(skip)]
     pub(crate) stored_key: Vec<u8>,
+}
+
+/// A registered controller.
+#[derive(Debug)]
+pub(crate) struct ControllerRegistration {
+    pub(crate) endpoints: Vec<VoterEndpoint>,
+    /// The highest level of `metadata.version` that it supports.
+    pub(crate) max_metadata_level: Option<i16>,
 }
 
 /// A registered broker.
