@@ -223,6 +223,7 @@ pub(crate) fn examine_for_repair(
     if options.configuration.is_some() {
         facts.path_source = PathSource::Configuration;
     }
+    open.read_ahead();
     let node = open.read(facts, ReplayScope::All, output);
     if let Some(finding) = node.other_product() {
         return stop_early(options, &finding);

@@ -119,6 +119,13 @@ impl<'a> OpenNode<'a> {
         Self { folders }
     }
 
+    /// Lets the platform load the partitions of all disks at once, before they are read in turn.
+    pub(crate) fn read_ahead(&self) {
+        for folder in self.folders.iter().flatten() {
+            folder.handle.read_ahead();
+        }
+    }
+
     fn folder(&self, disk: usize) -> Option<&Folder<'a>> {
         self.folders.get(disk)?.as_ref()
     }

@@ -61,6 +61,7 @@ pub(super) fn scan_broker(
     directories
         .extend((others.paths.iter()).map(|path| observe_directory(files, path, Depth::Names)));
     let open = OpenNode::open(files, &mut directories);
+    open.read_ahead();
     let node = open.read(open.infer_facts(directories), ReplayScope::All, output);
     let given = GivenConfig {
         node_id: Some(node_id),

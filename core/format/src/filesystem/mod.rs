@@ -153,7 +153,7 @@ pub enum SyncStart {
 /// A handle on one directory. Apart from [`open_parent`](Self::open_parent) and
 /// [`sync_parent`](Self::sync_parent), its methods reach nothing outside of the directory.
 ///
-/// Only the methods about owners, modes and repairs have defaults, which say that the platform lacks
+/// Only hints and the methods about owners, modes and repairs have defaults, which say that the platform lacks
 /// them. For any other operation that a platform may lack, the method has a result that says so,
 /// such as [`Lock::Unsupported`] or [`Durability::BestEffort`].
 pub trait Directory: core::fmt::Debug {
@@ -391,6 +391,10 @@ pub trait Directory: core::fmt::Debug {
     fn access(&self, _name: Option<&str>) -> Option<Access> {
         None
     }
+
+    /// Hints that the files in the subdirectories will be read soon, in the order of the subdirectories'
+    /// names. A platform may load them in the background, until this handle is dropped.
+    fn read_ahead(&self) {}
 
     /// Returns the operations that `repair` needs, or `None` if the platform cannot lock a node.
     fn repairable(&self) -> Option<&dyn Repairable> {

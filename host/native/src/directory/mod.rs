@@ -2,6 +2,7 @@
 
 mod creator;
 mod owner;
+mod read_ahead;
 mod rename_limits;
 mod repairable;
 mod system_calls;
@@ -28,6 +29,7 @@ use system_calls::{move_exclusively, sync_directory};
 
 pub use crate::permissions::{entry_permissions, is_restricted, is_world_readable};
 pub use creator::EntryCreator;
+pub use read_ahead::ReadAhead;
 pub use system_calls::{open_for_sync, rename_exclusively, sync_to_disk};
 
 /// A handle on one directory of the operating system.
@@ -39,6 +41,7 @@ pub struct NativeDirectory {
     /// The locks that this handle holds on files, by their names.
     file_locks: RefCell<BTreeMap<String, Arc<RecordLock>>>,
     creator: RefCell<EntryCreator>,
+    read_ahead: OnceCell<Option<ReadAhead>>,
 }
 
 impl NativeDirectory {
@@ -49,6 +52,7 @@ impl NativeDirectory {
             lock: OnceCell::new(),
             file_locks: RefCell::default(),
             creator: RefCell::default(),
+            read_ahead: OnceCell::new(),
         }
     }
 
@@ -118,6 +122,11 @@ impl Directory for NativeDirectory {
         }
         let file = open_regular(&self.directory, name, Operation::Open)?;
         Ok(Box::new(OpenFile::new(file.into_std())?))
+    }
+
+    fn read_ahead(&self) {
+        self.read_ahead
+            .get_or_init(|| ReadAhead::start(&self.directory));
     }
 
     fn create_directory(&self, name: &str) -> Result<(), Fault> {

@@ -316,6 +316,11 @@ impl Directory for GuestDirectory {
         self.host_confirms(name, "is-world-readable")
     }
 
+    /// WASI has no such hint for a directory, so only the sandbox host gets it.
+    fn read_ahead(&self) {
+        self.host_confirms(".", "read-ahead");
+    }
+
     fn permissions(&self, name: &str) -> Result<Option<EntryPermissions>, Fault> {
         let answer = self.ask_host(name, "permissions", Operation::Inspect)?;
         Ok(EntryPermissions::decode(&answer))

@@ -6,7 +6,7 @@ use std::any::Any;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::ptr;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use async_trait::async_trait;
 use cap_fs_ext::DirExt;
@@ -33,7 +33,7 @@ use crate::grant::{Grant, ITSELF, Operation, PARENT};
 use crate::limits::{Allowances, OpenHandle, PATH_LIMIT};
 use krabka_format_native::internal::ambient;
 use krabka_format_native::internal::directory::{
-    EntryCreator, open_for_sync, open_regular, rename_exclusively,
+    EntryCreator, ReadAhead, open_for_sync, open_regular, rename_exclusively,
 };
 use krabka_format_native::internal::lock::record_lock_holder;
 use krabka_format_native::internal::room::{access_to, room};
@@ -57,6 +57,7 @@ pub(crate) struct GuestDirectory {
     /// The locks of this run on log directories.
     locks: Arc<DirectoryLocks>,
     creator: EntryCreator,
+    read_ahead: OnceLock<Option<ReadAhead>>,
 }
 
 impl GuestDirectory {
@@ -81,6 +82,7 @@ impl GuestDirectory {
             handle: allowances.count_handle()?,
             listing: Listing::default(),
             created: Mutex::default(),
+            read_ahead: OnceLock::new(),
             locks: Arc::default(),
             creator,
         })
@@ -108,6 +110,7 @@ impl GuestDirectory {
             handle: self.another_handle()?,
             listing: Listing::default(),
             created: Mutex::default(),
+            read_ahead: OnceLock::new(),
             locks: Arc::clone(&self.locks),
             creator: self.creator.clone(),
         })

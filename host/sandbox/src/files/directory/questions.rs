@@ -1,4 +1,4 @@
-//! Answers the guest's questions about permissions, which WASI does not have.
+//! Answers the guest's questions about permissions, and takes its hint to read ahead. WASI has neither.
 //!
 //! The guest reads the symbolic link `NAME/QUESTION`, and the host makes up its target. No real link
 //! is ever read. `wasi-cli/format/src/guest/directory.rs` asks the questions.
@@ -7,7 +7,7 @@ use krabka_format_formatter::filesystem::Readers;
 use krabka_format_formatter::internal::layout::METADATA_PARTITION;
 use krabka_format_formatter::internal::meta_properties::TEMPORARY_FILE_NAME;
 use krabka_format_native::internal::directory::{
-    entry_permissions, is_restricted, is_world_readable,
+    ReadAhead, entry_permissions, is_restricted, is_world_readable,
 };
 use wasi_common::{Error, ErrorExt};
 
@@ -24,6 +24,12 @@ impl GuestDirectory {
                 }
                 let permissions = entry_permissions(&self.directory, name).map_err(error)?;
                 Ok(permissions.encode())
+            }
+            Some((ITSELF, "read-ahead")) => {
+                self.require(ITSELF, Operation::Probe)?;
+                let start = || ReadAhead::start(&self.directory);
+                self.read_ahead.get_or_init(start);
+                Ok(true.to_string())
             }
             Some((ITSELF, "try-file")) => self.try_file(Readers::Everybody),
             Some((ITSELF, "try-private-file")) => self.try_file(Readers::Owner),
