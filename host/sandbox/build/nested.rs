@@ -14,10 +14,6 @@ const GUEST_TARGET: &str = "wasm32-wasip1";
 /// The files of the workspace that determine the guest, in addition to those of its packages.
 const WORKSPACE_FILES: [&str; 3] = ["Cargo.lock", "Cargo.toml", "rust-toolchain.toml"];
 
-/// The compiler flag that selects hash functions with loops. These functions are smaller than
-/// unrolled ones, and wasmtime compiles them better.
-const COMPACT_HASHES: &str = "--cfg=sha2_backend_soft=\"compact\"";
-
 /// Builds the guest, tells cargo which files the guest depends on, and returns the guest's path.
 pub(crate) fn build_guest(out: &Path) -> Result<PathBuf> {
     let workspace = Path::new(&variable("CARGO_MANIFEST_DIR")?).join("../..");
@@ -56,13 +52,10 @@ fn guest_profile() -> Result<&'static str> {
     })
 }
 
-/// Returns the compiler's flags. One flag selects the hash functions. The others replace the
-/// folders that panic messages contain, so that the same sources give the same bytes in any folder.
+/// Returns the compiler's flags. They replace the folders that panic messages contain, so that the same
+/// sources give the same bytes in any folder.
 fn flags(workspace: &Path) -> Result<String> {
-    let mut flags = vec![
-        remap(&workspace.canonicalize()?, "/krabka-format"),
-        COMPACT_HASHES.to_owned(),
-    ];
+    let mut flags = vec![remap(&workspace.canonicalize()?, "/krabka-format")];
     let crates = cargo_home()?.join("registry/src");
     // Each registry has one folder, which is named after the address of the registry.
     for registry in fs::read_dir(&crates).into_iter().flatten() {
