@@ -25,9 +25,12 @@ macro_rules! trials {
 mod accidents;
 mod broker;
 mod check;
+mod cluster;
+mod disks;
 mod formats;
 mod formatter;
 mod guide;
 mod ledger;
 mod manifest;
 mod network;
+mod outages;
