@@ -15,6 +15,7 @@ use std::thread::{self, JoinHandle};
 
 use cap_fs_ext::DirExt;
 use cap_std::fs::{Dir, File};
+use rustix::process::{Resource, getrlimit};
 
 use super::open_for_reading;
 
@@ -72,11 +73,22 @@ impl ReadAhead {
             let work = Arc::clone(&work);
             thread::Builder::new().spawn(move || work.run()).ok()
         };
-        let allowed = wanted.min(MAX_THREADS.saturating_sub(THREADS.load(Relaxed)));
+        let allowed = wanted.min(max_threads().saturating_sub(THREADS.load(Relaxed)));
         let threads: Vec<_> = (0..allowed).map_while(spawn).collect();
         THREADS.fetch_add(threads.len(), Relaxed);
         Some(Self { work, threads })
     }
+}
+
+/// A thread has three files open. The inspection must never run out of descriptors because of that.
+fn max_threads() -> usize {
+    // The C library reserves 64 MiB of addresses for each thread that allocates.
+    if getrlimit(Resource::As).current.is_some() {
+        return 0;
+    }
+    let limit = getrlimit(Resource::Nofile).current;
+    let limit = limit.and_then(|limit| usize::try_from(limit / 8).ok());
+    limit.unwrap_or(MAX_THREADS).min(MAX_THREADS)
 }
 
 impl Drop for ReadAhead {
