@@ -18,7 +18,7 @@ pub(super) fn exit_message(line: &Line<'_>, is_krabka: bool) -> Option<String> {
     })
 }
 
-fn is_startup_error(error: &str) -> bool {
+pub(super) fn is_startup_error(error: &str) -> bool {
     STARTUP_ERRORS.iter().any(|start| error.starts_with(start))
 }
 

@@ -108,6 +108,14 @@ impl Node {
                 .any(|name| last.ends_with(name.as_bytes()))
     }
 
+    /// Any program in Rust exits with a line like krabka's.
+    fn may_be_krabka(&self) -> bool {
+        let is_node = self.name.is_empty()
+            || self.looks_like_kafka()
+            || memmem::find(&self.name, b"krabka").is_some();
+        self.is_krabka || is_node && !self.has_kafka_output
+    }
+
     /// Returns whether the lines so far are those of a client, and not of a node with a client.
     fn is_client(&self) -> bool {
         self.author == Some(Author::Client) && !self.start.has_run_node()
@@ -146,7 +154,9 @@ impl Node {
                 matcher,
             );
         }
-        if let Some(error) = krabka::exit_message(line, self.is_krabka) {
+        if let Some(error) = krabka::exit_message(line, self.is_krabka)
+            && (self.may_be_krabka() || krabka::is_startup_error(&error))
+        {
             return self.add_krabka_exit(line_number, &error, line, matcher);
         }
         if self.begins_command(line, matcher) {
