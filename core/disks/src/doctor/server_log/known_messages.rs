@@ -105,8 +105,8 @@ const MESSAGES: &[&[Token]] = &[
     &[Text("SSL trust store password cannot be specified for PEM format")],
     &[Text("SSL private key can be specified only for PEM, but key store type is "), Name],
     // krabka's configuration
-    &[Text("failed to parse "), Path, Text(": TOML parse error at line "), Number, Text(", column "), Number],
-    &[Text("failed to read "), Path, Text(": No such file or directory")],
+    &[Text("failed to parse "), Path, Text(" TOML parse error at line "), Number, Text(", column "), Number],
+    &[Text("failed to read "), Path, Text(" No such file or directory")],
     &[Text("(expected `controller`, `broker`, or `witness`)")],
     // Disks
     &[Text("Found directory "), Path, Text(", '"), Path, Text("' is not in the form")],
