@@ -9,7 +9,10 @@ from inputs import BigLog
 from timing import Bound, in_turn, ratio
 
 PARTITIONS = 4_000
-PARALLEL_READ = 'find "$0" -mindepth 1 -maxdepth 1 -type d -print0 | xargs -0 -P16 -n250 sh -c \'find "$@" -type f -exec cat {} +\' sh'
+PARALLEL_READ = (
+    'find "$0" -mindepth 1 -maxdepth 1 -type d -print0 | '
+    "xargs -0 -P16 -n250 sh -c 'find \"$@\" -type f -exec cat {} +' sh"
+)
 
 
 def drop_caches(_: str) -> None:

@@ -128,7 +128,7 @@ impl Work {
                 let file = open_for_reading(&partition, name)?;
                 for range in ranges {
                     self.requested_bytes
-                        .fetch_add(range.end - range.start, Relaxed);
+                        .fetch_add(range.end.saturating_sub(range.start), Relaxed);
                     request(&file, range);
                 }
             }
@@ -154,7 +154,7 @@ fn ranges_to_read(name: &Path, size: u64) -> [Range<u64>; 2] {
 
 #[cfg(target_os = "linux")]
 fn request(file: &File, range: Range<u64>) {
-    if let Some(length) = std::num::NonZeroU64::new(range.end - range.start) {
+    if let Some(length) = std::num::NonZeroU64::new(range.end.saturating_sub(range.start)) {
         let _refused = rustix::fs::fadvise(
             file,
             range.start,
