@@ -499,9 +499,8 @@ fn compares_with_the_deployed_version(context: &Context) {
             (&old, 0, Value::Null),
             (&new, 3, "changes/metadata-log-lost".into()),
         ] {
-            let report = context
-                .run(&["check", "--json", "--against", &old, version])
-                .json();
+            let run = context.run(&["check", "--json", "--against", &old, version]);
+            let report: Value = serde_json::from_str(&run.stdout).unwrap();
             assert_valid("check", &report);
             assert_eq!(report["comparedNodes"], 3, "{report}");
             assert_eq!(report["exitCode"], exit_code, "{report}");
