@@ -490,14 +490,14 @@ fn compares_with_the_deployed_version(context: &Context) {
     };
     for broker in ["--krabka-version 1.2", "--kafka-version 4.3.1"] {
         let old = write("old", &format!("{broker} --ignore-formatted"));
-        // The metadata log is then in a data directory.
+        // The metadata log is then in a data directory, which a real format refuses.
         let new = write(
             "new",
             &format!("{broker} --ignore-formatted --metadata-log-dir /new"),
         );
         for (version, exit_code, rule) in [
             (&old, 0, Value::Null),
-            (&new, 3, "changes/metadata-log-lost".into()),
+            (&new, 3, "changes/log-directories".into()),
         ] {
             let run = context.run(&["check", "--json", "--against", &old, version]);
             let report: Value = serde_json::from_str(&run.stdout).unwrap();
